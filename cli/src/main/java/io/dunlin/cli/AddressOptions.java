@@ -32,7 +32,7 @@ final class AddressOptions {
                     "Set the UDP port for data path traffic, 1024 to 49151. Default: the swarm's port, or 4789 in a new swarm.")
     private @Nullable Integer dataPathPort;
 
-    HostAddresses given() {
+    HostAddresses toAddresses() {
         if (dataPathPort != null && (dataPathPort < 1024 || dataPathPort > 49_151)) {
             throw new BadInput("invalid --data-path-port " + dataPathPort + ": expected 1024 to 49151");
         }

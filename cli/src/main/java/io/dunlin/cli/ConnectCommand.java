@@ -2,8 +2,8 @@ package io.dunlin.cli;
 
 import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.daemon.errors.ExitCode;
+import io.dunlin.daemon.forward.ForwardingNode;
 import io.dunlin.daemon.forward.ForwardingSpec;
-import io.dunlin.daemon.forward.LeadingNode;
 import io.dunlin.gossip.wire.PrintableText;
 import java.io.FileDescriptor;
 import java.io.FileInputStream;
@@ -33,12 +33,12 @@ import picocli.CommandLine.Spec;
         })
 final class ConnectCommand implements Callable<Integer> {
     /** How long to wait for an error message from the node after a connection has closed without data. */
-    private static final long PATIENCE_SECONDS = 1;
+    private static final long ERROR_TIMEOUT_SECONDS = 1;
 
-    private static final int MOST_NEWS = 8;
+    private static final int MAX_EVENTS = 8;
 
     @Mixin
-    private WayOptions forwarding = new WayOptions();
+    private ForwardingOptions forwarding = new ForwardingOptions();
 
     @Parameters(
             index = "0",
@@ -51,50 +51,51 @@ final class ConnectCommand implements Callable<Integer> {
     private CommandSpec spec;
 
     /** A message from the node: first the socket that it listens on for this command, then any errors. */
-    private sealed interface News {
-        record Listens(Path socket) implements News {}
+    private sealed interface Event {
+        record Listening(Path socket) implements Event {}
 
-        record Trouble(String line) implements News {}
+        record Failed(String line) implements Event {}
 
-        record Refusal(BadInput reason) implements News {}
+        record Rejected(BadInput reason) implements Event {}
     }
 
     @Override
     public Integer call() throws IOException, InterruptedException {
         var _ = ForwardingSpec.parse(null, target, false); // Validates the target before contacting or starting a node.
-        var news = new ArrayBlockingQueue<News>(MOST_NEWS);
-        try (LeadingNode node = forwarding.open(this::say)) {
-            Thread.ofVirtual().start(() -> listen(node, news));
-            Path socket = switch (news.take()) {
-                case News.Listens(Path path) -> path;
-                case News.Trouble(String line) -> throw new IOException(line);
-                case News.Refusal(BadInput reason) -> throw reason;
+        var events = new ArrayBlockingQueue<Event>(MAX_EVENTS);
+        try (ForwardingNode node = forwarding.open(this::printNotice)) {
+            Thread.ofVirtual().start(() -> listen(node, events));
+            Path socket = switch (events.take()) {
+                case Event.Listening(Path path) -> path;
+                case Event.Failed(String line) -> throw new IOException(line);
+                case Event.Rejected(BadInput reason) -> throw reason;
             };
             long received =
                     Pipe.join(socket, new FileInputStream(FileDescriptor.in), new FileOutputStream(FileDescriptor.out));
-            if (received == 0 && news.poll(PATIENCE_SECONDS, TimeUnit.SECONDS) instanceof News.Trouble(String line)) {
+            if (received == 0
+                    && events.poll(ERROR_TIMEOUT_SECONDS, TimeUnit.SECONDS) instanceof Event.Failed(String line)) {
                 throw new IOException(line);
             }
         }
         return ExitCode.OK;
     }
 
-    private void say(String line) {
+    private void printNotice(String line) {
         spec.commandLine().getErr().println(PrintableText.of(line));
     }
 
-    private void listen(LeadingNode node, BlockingQueue<News> news) {
+    private void listen(ForwardingNode node, BlockingQueue<Event> events) {
         try {
             node.forward(
                     null,
                     target,
                     false,
-                    (path, _) -> news.add(new News.Listens(Path.of(path))),
-                    line -> news.offer(new News.Trouble(line)));
+                    (path, _) -> events.add(new Event.Listening(Path.of(path))),
+                    line -> events.offer(new Event.Failed(line)));
         } catch (BadInput e) {
-            news.add(new News.Refusal(e));
+            events.add(new Event.Rejected(e));
         } catch (IOException e) {
-            news.offer(new News.Trouble(String.valueOf(e.getMessage())));
+            events.offer(new Event.Failed(String.valueOf(e.getMessage())));
         }
     }
 }

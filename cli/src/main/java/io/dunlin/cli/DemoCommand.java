@@ -1,7 +1,7 @@
 package io.dunlin.cli;
 
 import io.dunlin.cli.demo.Demo;
-import io.dunlin.cli.demo.DemoStart;
+import io.dunlin.cli.demo.DemoLauncher;
 import io.dunlin.daemon.errors.BadInput;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -30,7 +30,7 @@ import picocli.CommandLine.Spec;
             "  overlay-node demo --json results.json --megabytes 1000"
         })
 final class DemoCommand implements Callable<Integer> {
-    private static final int MOST_MEGABYTES = 10_000;
+    private static final int MAX_MEGABYTES = 10_000;
 
     @Option(names = "--json", paramLabel = "FILE", description = "Also write the results to FILE as JSON.")
     private @Nullable Path json;
@@ -44,7 +44,7 @@ final class DemoCommand implements Callable<Integer> {
             names = "--megabytes",
             paramLabel = "N",
             defaultValue = "200",
-            description = "Set the size of the bulk transfer in megabytes, 1 to " + MOST_MEGABYTES
+            description = "Set the size of the bulk transfer in megabytes, 1 to " + MAX_MEGABYTES
                     + ". Default: ${DEFAULT-VALUE}.")
     private int megabytes;
 
@@ -54,8 +54,8 @@ final class DemoCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        if (megabytes < 1 || megabytes > MOST_MEGABYTES) {
-            throw new BadInput("invalid --megabytes " + megabytes + ": expected 1 to " + MOST_MEGABYTES);
+        if (megabytes < 1 || megabytes > MAX_MEGABYTES) {
+            throw new BadInput("invalid --megabytes " + megabytes + ": expected 1 to " + MAX_MEGABYTES);
         }
         if (json != null) {
             Path directory = json.toAbsolutePath().getParent();
@@ -66,7 +66,7 @@ final class DemoCommand implements Callable<Integer> {
             }
         }
         var options = new Demo.Options(Optional.ofNullable(json), keep, megabytes, Version.text());
-        return new DemoStart(
+        return new DemoLauncher(
                         options,
                         Main::run,
                         spec.commandLine().getOut(),

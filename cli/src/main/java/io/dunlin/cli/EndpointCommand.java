@@ -46,14 +46,14 @@ final class EndpointCommand extends CommandGroup {
                 "  overlay-node endpoint ls",
                 "  overlay-node endpoint ls --network backend --json | jq .endpoints[].addresses"
             })
-    static final class Ls extends ListQuestion {
+    static final class Ls extends ListCommand {
         @Option(names = "--network", paramLabel = "NAME", description = "List only the endpoints of this network.")
         private @Nullable String network;
 
         @Override
-        Answer ask(ControlClient node) throws IOException {
+        Output execute(ControlClient node) throws IOException {
             EndpointsReply endpoints = node.send(new ListEndpoints(network));
-            return answer(
+            return output(
                     endpoints, endpoints.endpoints(), EndpointsReply.Endpoint::name, NetworkText.endpoints(endpoints));
         }
     }
@@ -69,7 +69,7 @@ final class EndpointCommand extends CommandGroup {
                 "  overlay-node endpoint attach --network backend --name db --netns db --device eth0",
                 "  overlay-node endpoint attach --name web.2 --pid 4711 --ip 10.1.0.9 --service web"
             })
-    static final class Attach extends NetworkQuestion {
+    static final class Attach extends NetworkScopedCommand {
         private static final Path NAMESPACES = Path.of("/run/netns"); // ip-netns(8)
 
         @Option(
@@ -130,12 +130,12 @@ final class EndpointCommand extends CommandGroup {
         private int weight;
 
         @SuppressWarnings("NullAway.Init") // set during validation
-        private EndpointSpec asked;
+        private EndpointSpec endpointSpec;
 
         @Override
-        void check() {
+        void validate() {
             try {
-                asked = new EndpointSpec(
+                endpointSpec = new EndpointSpec(
                         name,
                         addresses.stream().map(IpAddress::parse).toList(),
                         device,
@@ -172,12 +172,12 @@ final class EndpointCommand extends CommandGroup {
         }
 
         @Override
-        Answer ask(ControlClient node) throws IOException {
+        Output execute(ControlClient node) throws IOException {
             EndpointsReply attached = node.sendAndWait(
-                    new AttachEndpoint(network(), EndpointJson.of(asked, hasGateway)),
-                    () -> say(
+                    new AttachEndpoint(network(), EndpointJson.of(endpointSpec, hasGateway)),
+                    () -> printNotice(
                             "waiting for the node to allocate an address (Ctrl-C stops waiting but does not cancel the request)"));
-            return new Answer(attached, NetworkText.endpoints(attached));
+            return new Output(attached, NetworkText.endpoints(attached));
         }
     }
 
@@ -192,15 +192,15 @@ final class EndpointCommand extends CommandGroup {
                 "  overlay-node endpoint detach --network backend db",
                 "  overlay-node endpoint detach web.2 --node host1 --json"
             })
-    static final class Detach extends NetworkQuestion {
+    static final class Detach extends NetworkScopedCommand {
         @Parameters(paramLabel = "ENDPOINT", description = "The endpoint name.")
         @SuppressWarnings("NullAway.Init") // set by picocli
         private String endpoint;
 
         @Override
-        Answer ask(ControlClient node) throws IOException {
+        Output execute(ControlClient node) throws IOException {
             EndpointsReply before = node.send(new DetachEndpoint(network(), endpoint));
-            return new Answer(before, List.of("detached: " + endpoint));
+            return new Output(before, List.of("detached: " + endpoint));
         }
     }
 }

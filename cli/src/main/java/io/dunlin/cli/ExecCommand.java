@@ -39,7 +39,7 @@ final class ExecCommand implements Callable<Integer> {
     private static final Path NAMESPACES = Path.of("/run/netns"); // ip-netns(8)
 
     @Mixin
-    private NodeChoice nodeOptions = new NodeChoice();
+    private ControlOptions nodeOptions = new ControlOptions();
 
     @Mixin
     private NetworkOption network = new NetworkOption();
@@ -61,64 +61,64 @@ final class ExecCommand implements Callable<Integer> {
         String name = "exec-" + ProcessHandle.current().pid();
         Path socket = nodeOptions.socket();
         ip("netns", "add", name);
-        var isEnded = new AtomicBoolean();
-        Runnable end = () -> {
-            if (isEnded.compareAndSet(false, true)) {
-                end(socket, name);
+        var isCleanedUp = new AtomicBoolean();
+        Runnable cleanUp = () -> {
+            if (isCleanedUp.compareAndSet(false, true)) {
+                cleanUp(socket, name);
             }
         };
-        Runtime.getRuntime().addShutdownHook(new Thread(end)); // Also cleans up after Ctrl-C.
+        Runtime.getRuntime().addShutdownHook(new Thread(cleanUp)); // Also cleans up after Ctrl-C.
         try {
             ip("-n", name, "link", "set", "lo", "up");
             try (var node = ControlClient.connect(socket)) {
                 EndpointSpec endpoint = EndpointSpec.named(name)
                         .namespace(NAMESPACES.resolve(name).toString());
                 EndpointsReply attached = node.sendAndWait(
-                        new AttachEndpoint(network.given(), EndpointJson.of(endpoint, hasGateway)),
-                        () -> say("waiting for an address"));
-                String waits = attached.endpoints().getFirst().waitsFor();
-                if (waits != null) {
-                    throw new BadInput("cannot attach the program to the network: " + waits);
+                        new AttachEndpoint(network.value(), EndpointJson.of(endpoint, hasGateway)),
+                        () -> printNotice("waiting for an address"));
+                String pendingReason = attached.endpoints().getFirst().waitsFor();
+                if (pendingReason != null) {
+                    throw new BadInput("cannot attach the program to the network: " + pendingReason);
                 }
             }
-            var whole = new ArrayList<>(List.of("ip", "netns", "exec", name));
-            whole.addAll(command);
-            return new ProcessBuilder(whole).inheritIO().start().waitFor();
+            var commandLine = new ArrayList<>(List.of("ip", "netns", "exec", name));
+            commandLine.addAll(command);
+            return new ProcessBuilder(commandLine).inheritIO().start().waitFor();
         } finally {
-            end.run();
+            cleanUp.run();
         }
     }
 
-    private void say(String line) {
+    private void printNotice(String line) {
         spec.commandLine().getErr().println(PrintableText.of(line));
     }
 
-    private void end(Path socket, String name) {
+    private void cleanUp(Path socket, String name) {
         try (var node = ControlClient.connect(socket)) {
-            var _ = node.send(new DetachEndpoint(network.given(), name));
+            var _ = node.send(new DetachEndpoint(network.value(), name));
         } catch (BadInput | IOException e) {
             // Nothing to detach: the endpoint was never attached, or the node has stopped.
         }
         try {
             ip("netns", "del", name);
         } catch (BadInput | IOException e) {
-            say("cannot delete namespace " + name + ": " + OneLine.of(e));
+            printNotice("cannot delete namespace " + name + ": " + OneLine.of(e));
         }
     }
 
     private static void ip(String... arguments) throws IOException {
-        var whole = new ArrayList<>(List.of("ip"));
-        whole.addAll(List.of(arguments));
+        var commandLine = new ArrayList<>(List.of("ip"));
+        commandLine.addAll(List.of(arguments));
         Process program;
         try {
-            program = new ProcessBuilder(whole).redirectErrorStream(true).start();
+            program = new ProcessBuilder(commandLine).redirectErrorStream(true).start();
         } catch (IOException e) {
             throw new BadInput("cannot run \"ip\": install iproute2", e);
         }
-        String said = new String(program.getInputStream().readAllBytes(), Charset.defaultCharset()).strip();
+        String output = new String(program.getInputStream().readAllBytes(), Charset.defaultCharset()).strip();
         try {
             if (program.waitFor() != 0) {
-                throw new BadInput(String.join(" ", whole) + ": " + said);
+                throw new BadInput(String.join(" ", commandLine) + ": " + output);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

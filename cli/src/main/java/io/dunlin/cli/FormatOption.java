@@ -25,7 +25,7 @@ final class FormatOption {
 
     /** Returns the format, or null if the option is absent. */
     @Nullable
-    Format given() {
+    Format value() {
         return format;
     }
 }

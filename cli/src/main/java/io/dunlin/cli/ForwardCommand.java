@@ -20,7 +20,7 @@ import picocli.CommandLine.Parameters;
             "  overlay-node forward --udp 5353 dns:53",
             "  overlay-node forward --join 192.0.2.10 --network backend 8080 web:80"
         })
-final class ForwardCommand extends WayCommand implements Callable<Integer> {
+final class ForwardCommand extends ForwardingCommand implements Callable<Integer> {
     @Option(names = "--udp", description = "Forward UDP instead of TCP.")
     private boolean isUdp;
 
@@ -38,7 +38,7 @@ final class ForwardCommand extends WayCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        lead(
+        forward(
                 listen,
                 target,
                 isUdp,

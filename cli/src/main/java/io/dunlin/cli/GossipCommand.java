@@ -125,7 +125,7 @@ final class GossipCommand implements Callable<Integer> {
         Thread.ofPlatform()
                 .daemon()
                 .name("gossip-commands")
-                .start(() -> agent.obey(new InputStreamReader(System.in, charsetOfInput())));
+                .start(() -> agent.execute(new InputStreamReader(System.in, charsetOfInput())));
         agent.run();
         return ExitCode.OK;
     }

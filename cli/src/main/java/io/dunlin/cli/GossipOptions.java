@@ -42,17 +42,17 @@ final class GossipOptions {
     }
 
     /** Returns whether any of these options is present. */
-    boolean areGiven() {
+    boolean isPresent() {
         return keyFile != null || profile != null || label != null;
     }
 
     /**
      * Returns the configuration with these options applied.
      *
-     * @param notes receives a warning if the key file may belong to another user
+     * @param warnings receives a warning if the key file may belong to another user
      * @throws io.dunlin.daemon.errors.BadInput if the key file is unreadable or invalid
      */
-    GossipConfig applyTo(GossipConfig config, Consumer<String> notes) {
+    GossipConfig applyTo(GossipConfig config, Consumer<String> warnings) {
         GossipConfig configured = config.label(label == null ? "" : label)
                 .profile(
                         switch (profile) {
@@ -65,7 +65,7 @@ final class GossipOptions {
             return configured;
         }
         KeyRing keys = KeyFile.read(keyFile);
-        SecretFile.warning(keyFile).ifPresent(notes);
+        SecretFile.warning(keyFile).ifPresent(warnings);
         return configured.encrypted(keys);
     }
 }

@@ -10,8 +10,8 @@ import java.security.SecureRandom;
 
 /** Derives node names from the host name. */
 final class HostName {
-    private static final int LONGEST = 63;
-    private static final int ENDING = 6;
+    private static final int MAX_LENGTH = 63;
+    private static final int SUFFIX_LENGTH = 6;
 
     private HostName() {}
 
@@ -26,12 +26,13 @@ final class HostName {
     }
 
     /** Converts a host name to a valid node name. */
-    static String legal(String host) {
+    static String toNodeName(String host) {
         String name = host.replaceAll("[^A-Za-z0-9_.-]", "-")
                 .replaceAll("\\.{2,}", ".")
                 .replaceAll("^[^A-Za-z0-9]+|\\.$", "");
-        String cut = name.substring(0, Math.min(name.length(), LONGEST)).replaceAll("\\.$", "");
-        return LegalName.isLegal(cut) ? cut : "node";
+        String truncated =
+                name.substring(0, Math.min(name.length(), MAX_LENGTH)).replaceAll("\\.$", "");
+        return LegalName.isLegal(truncated) ? truncated : "node";
     }
 
     /**
@@ -40,11 +41,11 @@ final class HostName {
      */
     static String temporary() {
         var random = new SecureRandom();
-        var ending = new StringBuilder("-");
-        for (int i = 0; i < ENDING; i++) {
-            ending.append(Character.forDigit(random.nextInt(Character.MAX_RADIX), Character.MAX_RADIX));
+        var suffix = new StringBuilder("-");
+        for (int i = 0; i < SUFFIX_LENGTH; i++) {
+            suffix.append(Character.forDigit(random.nextInt(Character.MAX_RADIX), Character.MAX_RADIX));
         }
-        String host = legal(ofThisHost());
-        return legal(host.substring(0, Math.min(host.length(), LONGEST - ending.length())) + ending);
+        String host = toNodeName(ofThisHost());
+        return toNodeName(host.substring(0, Math.min(host.length(), MAX_LENGTH - suffix.length())) + suffix);
     }
 }

@@ -55,7 +55,7 @@ final class InfoCommand implements Callable<Integer> {
     public Integer call() throws IOException {
         PrintWriter out = spec.commandLine().getOut();
         HostInfo info = info();
-        if (format.given() == FormatOption.Format.JSON) {
+        if (format.value() == FormatOption.Format.JSON) {
             out.println(JsonText.line(info));
         } else {
             info.lines().forEach(out::println);

@@ -30,11 +30,11 @@ final class IpamCommand extends CommandGroup {
                         + " counted by the node that owns it."
             },
             footer = {"  overlay-node ipam ls", "  overlay-node ipam ls --node host1 --json | jq .networks"})
-    static final class Ls extends Question {
+    static final class Ls extends ClientCommand {
         @Override
-        Answer ask(ControlClient node) throws IOException {
+        Output execute(ControlClient node) throws IOException {
             PoolsReply pools = node.send(new GetPools());
-            return new Answer(pools, NetworkText.pools(pools));
+            return new Output(pools, NetworkText.pools(pools));
         }
     }
 
@@ -46,15 +46,15 @@ final class IpamCommand extends CommandGroup {
                         + " live node are never released."
             },
             footer = {"  overlay-node ipam reclaim host3", "  overlay-node ipam reclaim host3 --node host1 --json"})
-    static final class Reclaim extends Question {
+    static final class Reclaim extends ClientCommand {
         @Parameters(paramLabel = "GONE", description = "The name of the failed node.")
         @SuppressWarnings("NullAway.Init") // set by picocli
         private String gone;
 
         @Override
-        Answer ask(ControlClient node) throws IOException {
+        Output execute(ControlClient node) throws IOException {
             PoolsReply.Reclaimed reclaimed = node.send(new ReclaimAddresses(gone));
-            return new Answer(
+            return new Output(
                     reclaimed,
                     List.of("released the addresses of " + reclaimed.endpoints() + " endpoints of node " + gone));
         }

@@ -107,9 +107,9 @@ final class IpamPlanCommand implements Callable<Integer> {
         var rows = new ArrayList<Row>();
         Refusal exhausted = null;
         for (Family family : Family.values()) {
-            boolean isAsked =
+            boolean hasPool =
                     config.pools().stream().anyMatch(pool -> pool.range().family() == family);
-            for (int i = 0; isAsked && i < take && exhausted == null; i++) {
+            for (int i = 0; hasPool && i < take && exhausted == null; i++) {
                 switch (state.apply(new RequestSubnet(Requester.ANONYMOUS, family, 0))) {
                     case Granted<Subnet>(Subnet subnet) -> rows.add(Row.of(state, subnet));
                     case Refused<Subnet>(Refusal why) -> exhausted = why;

@@ -40,8 +40,8 @@ final class JoinOptions {
      *
      * @throws BadInput if an option that requires {@code --join} is present without it
      */
-    boolean areGiven() {
-        if (members.isEmpty() && (dataPath != null || gossip.areGiven())) {
+    boolean isPresent() {
+        if (members.isEmpty() && (dataPath != null || gossip.isPresent())) {
             throw new BadInput("--data-path-addr, --key-file, --label and --profile require --join");
         }
         return !members.isEmpty();
@@ -51,25 +51,25 @@ final class JoinOptions {
      * Returns the gossip configuration of the temporary node.
      *
      * @param node the node name
-     * @param notes receives warnings, as in {@link GossipOptions#applyTo}
+     * @param warnings receives warnings, as in {@link GossipOptions#applyTo}
      */
-    GossipConfig config(String node, Consumer<String> notes) {
+    GossipConfig config(String node, Consumer<String> warnings) {
         try {
             GossipConfig joining = GossipConfig.named(node)
                     .seeds(members.stream()
                             .map(member -> TypedAddress.parse(member, GossipConfig.DEFAULT_PORT))
                             .toList());
-            IpAddress own = own(joining.seeds().getFirst());
-            String listen = new HostPort(own.toString(), GossipConfig.DEFAULT_PORT).toString();
-            return gossip.applyTo(joining.listen(listen), notes);
+            IpAddress localAddress = localAddress(joining.seeds().getFirst());
+            String listen = new HostPort(localAddress.toString(), GossipConfig.DEFAULT_PORT).toString();
+            return gossip.applyTo(joining.listen(listen), warnings);
         } catch (IllegalArgumentException e) {
             throw new BadInput("--join " + e.getMessage(), e);
         }
     }
 
-    private IpAddress own(HostPort member) {
+    private IpAddress localAddress(HostPort member) {
         if (dataPath == null) {
-            return towards(member);
+            return sourceAddress(member);
         }
         if (InterfaceAddress.isName(dataPath)) {
             return InterfaceAddress.find(dataPath)
@@ -84,7 +84,7 @@ final class JoinOptions {
     }
 
     /** Returns the source address of the route to the member. No packet is sent. */
-    private static IpAddress towards(HostPort member) {
+    private static IpAddress sourceAddress(HostPort member) {
         var address = new InetSocketAddress(member.host(), member.port());
         if (address.isUnresolved()) {
             throw new BadInput("--join " + member + ": cannot resolve " + member.host());

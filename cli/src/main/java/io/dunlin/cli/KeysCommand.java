@@ -29,11 +29,11 @@ final class KeysCommand extends CommandGroup {
                 "Shows the key epoch, when the next rotation is due, and which nodes a rotation is waiting for."
             },
             footer = {"  overlay-node keys ls", "  overlay-node keys ls --node host1 --json | jq .waitingFor"})
-    static final class Ls extends Question {
+    static final class Ls extends ClientCommand {
         @Override
-        Answer ask(ControlClient node) throws IOException {
+        Output execute(ControlClient node) throws IOException {
             KeysReply keys = node.send(new GetKeys());
-            return new Answer(keys, List.of(NetworkText.keys(keys)));
+            return new Output(keys, List.of(NetworkText.keys(keys)));
         }
     }
 
@@ -45,11 +45,11 @@ final class KeysCommand extends CommandGroup {
                         + " and is not waiting for any node."
             },
             footer = {"  overlay-node keys rotate", "  overlay-node keys rotate --node host1 --json | jq .epoch"})
-    static final class Rotate extends Question {
+    static final class Rotate extends ClientCommand {
         @Override
-        Answer ask(ControlClient node) throws IOException {
+        Output execute(ControlClient node) throws IOException {
             KeysReply before = node.send(new RotateKeys());
-            return new Answer(before, List.of("key rotation requested; previous status: " + NetworkText.keys(before)));
+            return new Output(before, List.of("key rotation requested; previous status: " + NetworkText.keys(before)));
         }
     }
 
@@ -68,11 +68,11 @@ final class KeysCommand extends CommandGroup {
                 "Wireshark recognizes UDP-encapsulated ESP on port 4500, so set dataPath.port",
                 "to 4500 on the nodes that you capture."
             })
-    static final class Wireshark extends Question {
+    static final class Wireshark extends ClientCommand {
         @Override
-        Answer ask(ControlClient node) throws IOException {
+        Output execute(ControlClient node) throws IOException {
             KeysReply.Revealed keys = node.send(new RevealKeys());
-            return new Answer(keys, keys.lines());
+            return new Output(keys, keys.lines());
         }
     }
 }

@@ -34,7 +34,7 @@ final class LogOptions {
     }
 
     /** Returns a consumer that prints progress messages in the selected log format. */
-    Consumer<String> steps(PrintWriter out, InstantSource clock) {
+    Consumer<String> progressPrinter(PrintWriter out, InstantSource clock) {
         return format == LogFormat.TEXT
                 ? line -> out.println(PrintableText.of(line))
                 : line -> out.println(format.line(clock.instant(), LogLevel.INFO, line, null));

@@ -34,7 +34,7 @@ public final class Main {
                 .setUsageHelpAutoWidth(true)
                 .setCaseInsensitiveEnumValuesAllowed(true)
                 .setParameterExceptionHandler((mistake, given) -> {
-                    err.println(UsageMistake.message(mistake));
+                    err.println(UsageError.message(mistake));
                     return ExitCode.BAD_INPUT;
                 })
                 .setExecutionExceptionHandler((failure, command, parsed) -> {
@@ -44,7 +44,7 @@ public final class Main {
                     err.println(OneLine.of(failure));
                     return failure instanceof BadInput ? ExitCode.BAD_INPUT : ExitCode.FAILED;
                 })
-                .execute(literally(arguments));
+                .execute(escapeAtFiles(arguments));
     }
 
     /** Renders the examples without picocli's line wrapping, which would break commands and YAML that users paste. */
@@ -60,7 +60,7 @@ public final class Main {
      * Escapes {@code @FILE} arguments after {@code --}. picocli expands them to the file's contents, but there they
      * belong to another program, as in {@code curl -d @FILE}. picocli removes the added {@code @}.
      */
-    private static String[] literally(String... arguments) {
+    private static String[] escapeAtFiles(String... arguments) {
         int end = List.of(arguments).indexOf("--");
         String[] words = arguments.clone();
         for (int i = end + 1; end >= 0 && i < words.length; i++) {

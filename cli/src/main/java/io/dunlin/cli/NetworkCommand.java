@@ -51,11 +51,11 @@ final class NetworkCommand extends CommandGroup {
             name = "ls",
             description = "List networks.",
             footer = {"  overlay-node network ls", "  overlay-node network ls --json | jq .networks[].subnets"})
-    static final class Ls extends ListQuestion {
+    static final class Ls extends ListCommand {
         @Override
-        Answer ask(ControlClient node) throws IOException {
+        Output execute(ControlClient node) throws IOException {
             NetworksReply networks = node.send(new ListNetworks(null));
-            return answer(networks, networks.networks(), NetworksReply.Network::name, NetworkText.table(networks));
+            return output(networks, networks.networks(), NetworksReply.Network::name, NetworkText.table(networks));
         }
     }
 
@@ -71,7 +71,7 @@ final class NetworkCommand extends CommandGroup {
                 "  overlay-node network create --subnet 10.1.0.0/24 --opt encrypted --internal backend",
                 "  overlay-node network create --attachable --label team=a backend    # in a swarm"
             })
-    static final class Create extends Question {
+    static final class Create extends ClientCommand {
         private static final String ENCRYPTED = "encrypted";
         private static final String GATEWAY = "gateway";
         private static final String UNDERLAY_MTU = "com.docker.network.driver.mtu=";
@@ -151,15 +151,15 @@ final class NetworkCommand extends CommandGroup {
         private String driver;
 
         @SuppressWarnings("NullAway.Init") // set during validation
-        private NetworkSpec asked;
+        private NetworkSpec networkSpec;
 
         @Override
-        void check() {
+        void validate() {
             if (!driver.equals(OVERLAY)) {
                 throw new BadInput("invalid --driver " + driver + ": expected " + OVERLAY);
             }
             try {
-                asked = new NetworkSpec(
+                networkSpec = new NetworkSpec(
                         network,
                         vni == null ? null : new Vni(vni),
                         subnets.stream().map(Cidr::parse).toList(),
@@ -183,7 +183,7 @@ final class NetworkCommand extends CommandGroup {
 
         private CreateNetwork request() {
             var swarm = new NetworkJson.SwarmOptions(gateways, ranges, isIngress, labels, underlayMtu());
-            return new CreateNetwork(NetworkJson.of(asked, options.contains(GATEWAY), isAttachable, swarm));
+            return new CreateNetwork(NetworkJson.of(networkSpec, options.contains(GATEWAY), isAttachable, swarm));
         }
 
         /** Returns the last MTU given with {@code --opt}, or 0 if there is none. */
@@ -202,22 +202,22 @@ final class NetworkCommand extends CommandGroup {
         }
 
         @Override
-        Answer ask(ControlClient node) throws IOException {
-            NetworksReply made = node.sendAndWait(
+        Output execute(ControlClient node) throws IOException {
+            NetworksReply created = node.sendAndWait(
                     request(),
-                    () -> say(
+                    () -> printNotice(
                             "waiting for the node to look up the network in the cluster (Ctrl-C stops waiting but does not cancel the request)"));
-            warn(node, made);
-            return new Answer(made, NetworkText.table(made));
+            warn(node, created);
+            return new Output(created, NetworkText.table(created));
         }
 
-        private void warn(ControlClient node, NetworksReply made) {
+        private void warn(ControlClient node, NetworksReply created) {
             try {
                 UnderlayWarnings underlay = UnderlayWarnings.of(node.send(new GetStatus()));
-                made.networks().forEach(each -> underlay.about(each).forEach(this::say));
+                created.networks().forEach(each -> underlay.check(each).forEach(this::printNotice));
                 // The network has been created, so this is only a warning.
             } catch (IOException | BadInput | IllegalArgumentException e) {
-                say("warning: cannot compare the network with the underlay: " + OneLine.of(e));
+                printNotice("warning: cannot compare the network with the underlay: " + OneLine.of(e));
             }
         }
     }
@@ -229,7 +229,7 @@ final class NetworkCommand extends CommandGroup {
                 "In a swarm, also lists the network's endpoints on all nodes, with their addresses."
             },
             footer = {"  overlay-node network inspect backend", "  overlay-node network inspect backend --json"})
-    static final class Inspect extends Question {
+    static final class Inspect extends ClientCommand {
         @Mixin
         private FormatOption format = new FormatOption();
 
@@ -243,14 +243,14 @@ final class NetworkCommand extends CommandGroup {
         }
 
         @Override
-        Answer ask(ControlClient node) throws IOException {
+        Output execute(ControlClient node) throws IOException {
             NetworksReply.Network found = node.send(new ListNetworks(null)).networks().stream()
                     .filter(each -> each.isCalled(network))
                     .findFirst()
                     .orElseThrow(() -> new BadInput(
                             "network " + network + " not found: run \"overlay-node network ls\" to list the networks"));
-            var alone = new NetworksReply(List.of(found));
-            return new Answer(alone, alone.networks(), NetworkText.details(found));
+            var reply = new NetworksReply(List.of(found));
+            return new Output(reply, reply.networks(), NetworkText.details(found));
         }
     }
 
@@ -262,7 +262,7 @@ final class NetworkCommand extends CommandGroup {
                         + " file is created again at the next reload or restart."
             },
             footer = {"  overlay-node network rm backend", "  overlay-node network rm backend --node host1 --json"})
-    static final class Rm extends Question {
+    static final class Rm extends ClientCommand {
         @Parameters(paramLabel = "NETWORK", description = "The network name.")
         @SuppressWarnings("NullAway.Init") // set by picocli
         private String network;
@@ -273,9 +273,9 @@ final class NetworkCommand extends CommandGroup {
         private boolean isForced;
 
         @Override
-        Answer ask(ControlClient node) throws IOException {
+        Output execute(ControlClient node) throws IOException {
             NetworksReply before = node.send(new RemoveNetwork(network, isForced));
-            return new Answer(before, List.of("removed: " + network));
+            return new Output(before, List.of("removed: " + network));
         }
     }
 }

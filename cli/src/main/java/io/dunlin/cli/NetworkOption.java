@@ -13,7 +13,7 @@ final class NetworkOption {
 
     /** Returns the network name, or null if the option is absent. */
     @Nullable
-    String given() {
+    String value() {
         return network;
     }
 }

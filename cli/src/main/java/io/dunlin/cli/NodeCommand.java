@@ -47,20 +47,20 @@ final class NodeCommand extends CommandGroup {
                 "  overlay-node node ls --json | jq .nodes[].name",
                 "  overlay-node node ls --format json | jq .name"
             })
-    static final class Ls extends ListQuestion {
+    static final class Ls extends ListCommand {
         @Override
-        Answer ask(ControlClient node) throws IOException {
+        Output execute(ControlClient node) throws IOException {
             NodesReply nodes = node.sendAndWait(new ListNodes(null));
-            return answer(nodes, nodes.nodes(), NodesReply.Node::id, SwarmText.nodes(nodes), SwarmText.warnings(nodes));
+            return output(nodes, nodes.nodes(), NodesReply.Node::id, SwarmText.nodes(nodes), SwarmText.warnings(nodes));
         }
     }
 
     /** The base class of commands that take one or more nodes and send a request for each in turn. */
-    abstract static class OfNodes extends Question {
+    abstract static class PerNodeCommand extends ClientCommand {
         @Parameters(paramLabel = "NODE", arity = "1..*", description = "Node names or IDs, or \"self\".")
         private List<String> nodes = new ArrayList<>();
 
-        abstract Request<NodesReply> about(String node);
+        abstract Request<NodesReply> request(String node);
 
         /** Returns the lines to print for a node after its request has succeeded. */
         abstract List<String> lines(NodesReply.Node node);
@@ -71,18 +71,19 @@ final class NodeCommand extends CommandGroup {
         }
 
         @Override
-        final Answer ask(ControlClient control) throws IOException {
+        final Output execute(ControlClient control) throws IOException {
             var all = new ArrayList<NodesReply.Node>();
             for (String each : nodes) {
-                for (NodesReply.Node node : control.sendAndWait(about(each)).nodes()) {
+                for (NodesReply.Node node : control.sendAndWait(request(each)).nodes()) {
                     all.add(node);
                     if (endsManagerRole(node)) {
-                        say(node.name() + " may still have the swarm's root CA key. To lock it out as a manager, run"
+                        printNotice(node.name()
+                                + " may still have the swarm's root CA key. To lock it out as a manager, run"
                                 + " \"overlay-node swarm ca --rotate\" on a remaining manager.");
                     }
                 }
             }
-            return new Answer(
+            return new Output(
                     new NodesReply(all),
                     all,
                     all.stream().flatMap(node -> lines(node).stream()).toList());
@@ -93,7 +94,7 @@ final class NodeCommand extends CommandGroup {
             name = "inspect",
             description = "Show details of one or more nodes.",
             footer = {"  overlay-node node inspect self", "  overlay-node node inspect host2 --json"})
-    static final class Inspect extends OfNodes {
+    static final class Inspect extends PerNodeCommand {
         @Mixin
         private FormatOption format = new FormatOption();
 
@@ -103,7 +104,7 @@ final class NodeCommand extends CommandGroup {
         }
 
         @Override
-        Request<NodesReply> about(String node) {
+        Request<NodesReply> request(String node) {
             return new ListNodes(node);
         }
 
@@ -120,14 +121,14 @@ final class NodeCommand extends CommandGroup {
                 "Use an odd number of managers: with two, the swarm loses its quorum if either one fails."
             },
             footer = {"  overlay-node node promote host2 host3"})
-    static final class Promote extends OfNodes {
+    static final class Promote extends PerNodeCommand {
         @Option(
                 names = {"-f", "--force"},
                 description = "Change the role even if the swarm would lose its quorum.")
         private boolean isForced;
 
         @Override
-        Request<NodesReply> about(String node) {
+        Request<NodesReply> request(String node) {
             return UpdateNode.ofRole(node, "manager", isForced);
         }
 
@@ -144,14 +145,14 @@ final class NodeCommand extends CommandGroup {
                 "A former manager knows the root CA's key: run \"swarm ca --rotate\" afterwards to lock it out."
             },
             footer = {"  overlay-node node demote host2"})
-    static final class Demote extends OfNodes {
+    static final class Demote extends PerNodeCommand {
         @Option(
                 names = {"-f", "--force"},
                 description = "Change the role even if the swarm would lose its quorum.")
         private boolean isForced;
 
         @Override
-        Request<NodesReply> about(String node) {
+        Request<NodesReply> request(String node) {
             return UpdateNode.ofRole(node, "worker", isForced);
         }
 
@@ -173,7 +174,7 @@ final class NodeCommand extends CommandGroup {
                 "  overlay-node node update --availability drain host2",
                 "  overlay-node node update --label-add rack=7 --label-rm old host2"
             })
-    static final class Update extends OfNodes {
+    static final class Update extends PerNodeCommand {
         @Option(
                 names = {"-f", "--force"},
                 description = "Change the role even if the swarm would lose its quorum.")
@@ -196,7 +197,7 @@ final class NodeCommand extends CommandGroup {
         private List<String> without = new ArrayList<>();
 
         @Override
-        Request<NodesReply> about(String node) {
+        Request<NodesReply> request(String node) {
             return new UpdateNode(node, role, availability, labels, without, isForced);
         }
 
@@ -222,7 +223,7 @@ final class NodeCommand extends CommandGroup {
                 "  overlay-node node rm host3",
                 "  overlay-node node rm --force host3    # even if it is up or is a manager"
             })
-    static final class Rm extends OfNodes {
+    static final class Rm extends PerNodeCommand {
         @Option(
                 names = {"-f", "--force"},
                 description =
@@ -230,7 +231,7 @@ final class NodeCommand extends CommandGroup {
         private boolean isForced;
 
         @Override
-        Request<NodesReply> about(String node) {
+        Request<NodesReply> request(String node) {
             return new RemoveNode(node, isForced);
         }
 

@@ -25,7 +25,7 @@ final class PoolOptions {
     private @Nullable Integer maskLength;
 
     /** Returns whether any of these options is present. */
-    boolean areGiven() {
+    boolean isPresent() {
         return pools != null || maskLength != null;
     }
 

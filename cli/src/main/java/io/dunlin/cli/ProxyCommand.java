@@ -17,7 +17,7 @@ import picocli.CommandLine.Option;
             "  overlay-node proxy --socks 1080",
             "  curl --proxy socks5h://localhost:1080 http://web/    # in another terminal"
         })
-final class ProxyCommand extends WayCommand implements Callable<Integer> {
+final class ProxyCommand extends ForwardingCommand implements Callable<Integer> {
     @Option(
             names = "--socks",
             paramLabel = "[ADDRESS:]PORT",
@@ -28,7 +28,7 @@ final class ProxyCommand extends WayCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        lead(listen, null, false, (address, network) -> "socks5h://" + address + " forwards to network " + network);
+        forward(listen, null, false, (address, network) -> "socks5h://" + address + " forwards to network " + network);
         return ExitCode.OK;
     }
 }

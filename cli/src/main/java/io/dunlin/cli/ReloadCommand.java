@@ -23,20 +23,20 @@ import picocli.CommandLine.Option;
             "  overlay-node reload",
             "  overlay-node reload --json | jq .waiting"
         })
-final class ReloadCommand extends Question {
+final class ReloadCommand extends ClientCommand {
     @Option(names = "--check", description = "Show what would change without applying it.")
     private boolean check;
 
     @Override
-    Answer ask(ControlClient node) throws IOException {
+    Output execute(ControlClient node) throws IOException {
         ReloadReply reply = node.sendAndWait(
                 new Reload(check),
-                () -> say(
+                () -> printNotice(
                         "waiting for the node to finish reloading (Ctrl-C stops waiting but does not cancel the request)"));
         var lines = new ArrayList<>(reply.lines());
         if (check) {
             lines.addFirst("dry run of \"overlay-node reload\":");
         }
-        return new Answer(reply, List.copyOf(lines));
+        return new Output(reply, List.copyOf(lines));
     }
 }

@@ -1,13 +1,13 @@
 package io.dunlin.cli;
 
 import io.dunlin.daemon.api.ControlPath;
-import io.dunlin.daemon.config.DeadEnds;
 import io.dunlin.daemon.config.ListenAddress;
 import io.dunlin.daemon.config.ListenerCheck;
 import io.dunlin.daemon.config.NamesReader;
 import io.dunlin.daemon.config.NodeFile;
 import io.dunlin.daemon.config.NodePlan;
 import io.dunlin.daemon.config.StatePaths;
+import io.dunlin.daemon.config.UnsatisfiableSettings;
 import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.daemon.errors.ExitCode;
 import io.dunlin.daemon.errors.OneLine;
@@ -82,14 +82,14 @@ final class RunCommand implements Callable<Integer> {
      * A documentation address (RFC 5737) that replaces an interface's address under {@code --check}, which may run on
      * another host.
      */
-    private static final IpAddress SOME_ADDRESS = IpAddress.parse("192.0.2.1");
+    private static final IpAddress PLACEHOLDER_ADDRESS = IpAddress.parse("192.0.2.1");
 
     /**
      * The maximum time before readiness is reported to the service manager. An endpoint may wait for its address
      * indefinitely, but the service manager delays dependent units until the node is ready, and kills a service that
      * starts too slowly.
      */
-    private static final Duration LONGEST_START = Duration.ofSeconds(30);
+    private static final Duration READY_TIMEOUT = Duration.ofSeconds(30);
 
     @Option(
             names = {"-c", "--config"},
@@ -169,8 +169,8 @@ final class RunCommand implements Callable<Integer> {
     @SuppressWarnings("NullAway.Init") // set by picocli
     private CommandSpec spec;
 
-    private void note(String note) {
-        spec.commandLine().getErr().println(PrintableText.of(note));
+    private void printNotice(String printNotice) {
+        spec.commandLine().getErr().println(PrintableText.of(printNotice));
     }
 
     @Override
@@ -185,22 +185,23 @@ final class RunCommand implements Callable<Integer> {
             return ExitCode.OK;
         }
         log.apply();
-        var supervisor = Supervisor.of(System.getenv(), this::note);
-        Consumer<String> steps = log.steps(out, InstantSource.system()).andThen(supervisor::status);
-        Optional<NodePlan> plan = file(steps).map(Supplier::get);
-        plan.ifPresent(each -> each.notes().forEach(this::note));
-        plan.ifPresent(each -> DeadEnds.ofFile(each).forEach(line -> note("warning: " + line)));
+        var notifier = SystemdNotifier.of(System.getenv(), this::printNotice);
+        Consumer<String> progress =
+                log.progressPrinter(out, InstantSource.system()).andThen(notifier::status);
+        Optional<NodePlan> plan = file(progress).map(Supplier::get);
+        plan.ifPresent(each -> each.notes().forEach(this::printNotice));
+        plan.ifPresent(each -> UnsatisfiableSettings.ofFile(each).forEach(line -> printNotice("warning: " + line)));
         checkOptions(plan);
-        NodeHost host = host(plan, steps);
+        NodeHost host = host(plan, progress);
         WatchPorts ports = watchPorts(plan);
         FileWatch changes = watch && config != null ? new FileWatch(config) : null;
         var stopped = new CountDownLatch(1);
         // The hook runs on a signal, even during startup; the JVM then exits with 128 plus the signal number.
         var onSignal = new Thread(() -> {
-            supervisor.stopping();
+            notifier.stopping();
             try {
                 host.close();
-                steps.accept("node " + host.name() + " stopped");
+                progress.accept("node " + host.name() + " stopped");
             } catch (IOException e) {
                 spec.commandLine().getErr().println(OneLine.of(e));
             }
@@ -210,7 +211,7 @@ final class RunCommand implements Callable<Integer> {
         try {
             host.open(ports);
             Optional<NodeSupervisor> node = host.start(plan);
-            if (!HangUp.takeFor(() -> supervisor.reload(() -> host.reload("SIGHUP")))) {
+            if (!SighupHandler.install(() -> notifier.reload(() -> host.reload("SIGHUP")))) {
                 out.println(
                         "cannot handle SIGHUP, so it stops the node: use \"overlay-node reload\" to reload the configuration");
             }
@@ -218,12 +219,12 @@ final class RunCommand implements Callable<Integer> {
                 changes.start(() -> host.reload(config + " has changed"));
             }
             if (node.isPresent()) {
-                node.get().awaitReady(LONGEST_START);
-                supervisor.ready();
+                node.get().awaitReady(READY_TIMEOUT);
+                notifier.ready();
                 node.get().awaitReady();
                 host.warmUp(node.get());
             } else {
-                supervisor.ready(); // The node is ready for "swarm init" or "swarm join".
+                notifier.ready(); // The node is ready for "swarm init" or "swarm join".
             }
         } catch (Exception e) {
             abandon(host, onSignal, changes);
@@ -246,7 +247,7 @@ final class RunCommand implements Callable<Integer> {
             }
             host.close();
         } catch (IOException | RuntimeException e) {
-            note("cannot clean up after the failed start: " + OneLine.of(e));
+            printNotice("cannot clean up after the failed start: " + OneLine.of(e));
         }
     }
 
@@ -255,16 +256,16 @@ final class RunCommand implements Callable<Integer> {
      * namespaces need not exist yet.
      */
     private String check() {
-        Optional<NodePlan> plan = file(_ -> {}).map(_ -> plan(_ -> SOME_ADDRESS));
+        Optional<NodePlan> plan = file(_ -> {}).map(_ -> plan(_ -> PLACEHOLDER_ADDRESS));
         checkOptions(plan);
         Path control = ControlPath.checked(
                 plan.map(RunCommand::control).orElseGet(() -> ControlPath.of(name(), System.getenv())));
         plan.ifPresent(each -> {
             StatePaths.check(each, control);
-            DeadEnds.ofFile(each).stream().findFirst().ifPresent(line -> {
+            UnsatisfiableSettings.ofFile(each).stream().findFirst().ifPresent(line -> {
                 throw new BadInput(line);
             });
-            each.notes().forEach(this::note);
+            each.notes().forEach(this::printNotice);
         });
         return plan.map(each -> "the configuration of node " + each.node().name() + " is valid")
                 .orElse("the file has only comments, so the node waits for a swarm");
@@ -304,37 +305,37 @@ final class RunCommand implements Callable<Integer> {
         }
     }
 
-    private boolean isCommentAlone() {
-        return NodeFile.isCommentAlone(Objects.requireNonNull(config));
+    private boolean hasOnlyComments() {
+        return NodeFile.hasOnlyComments(Objects.requireNonNull(config));
     }
 
     /**
      * Returns a supplier that reads the configuration file on each call, or empty if there is no file or it has only
      * comments.
      */
-    private Optional<Supplier<NodePlan>> file(Consumer<String> steps) {
-        if (config != null && !isCommentAlone()) {
-            return Optional.of(() -> plan(device -> HostAddress.ofInterface(device, Thread::sleep, steps)));
+    private Optional<Supplier<NodePlan>> file(Consumer<String> progress) {
+        if (config != null && !hasOnlyComments()) {
+            return Optional.of(() -> plan(device -> HostAddress.ofInterface(device, Thread::sleep, progress)));
         }
-        if (pools.areGiven()) {
+        if (pools.isPresent()) {
             throw new BadInput(
                     "--default-addr-pool requires --config with a file that defines a node: for a swarm, set the pools with \"swarm init\"");
         }
         return Optional.empty();
     }
 
-    private NodeHost host(Optional<NodePlan> plan, Consumer<String> steps) {
+    private NodeHost host(Optional<NodePlan> plan, Consumer<String> progress) {
         String node = plan.map(each -> each.node().name()).orElseGet(this::name);
         Path directory = state != null ? state : StateDirectory.ofThisUser(node);
         return new NodeHost(
                 node,
-                file(steps),
-                this::withGiven,
+                file(progress),
+                this::withOverrides,
                 directory,
                 ControlPath.checked(
                         plan.map(RunCommand::control).orElseGet(() -> ControlPath.of(node, System.getenv()))),
                 unsafeShowKeys,
-                steps);
+                progress);
     }
 
     /** Returns the name of a node without a configuration file: the value of {@code --name}, or else the host name. */
@@ -347,7 +348,7 @@ final class RunCommand implements Callable<Integer> {
             }
             return name;
         }
-        return HostName.legal(HostName.ofThisHost());
+        return HostName.toNodeName(HostName.ofThisHost());
     }
 
     private static Path control(NodePlan plan) {
@@ -356,16 +357,16 @@ final class RunCommand implements Callable<Integer> {
 
     /** Reads the configuration file and applies the command-line overrides. */
     NodePlan plan() {
-        return withGiven(withPools(NodeFile.read(Objects.requireNonNull(config))));
+        return withOverrides(withPools(NodeFile.read(Objects.requireNonNull(config))));
     }
 
     /** Like {@link #plan()}, but resolves interface names to addresses with the given function. */
     private NodePlan plan(Function<String, IpAddress> interfaces) {
-        return withGiven(withPools(NodeFile.read(Objects.requireNonNull(config), interfaces)));
+        return withOverrides(withPools(NodeFile.read(Objects.requireNonNull(config), interfaces)));
     }
 
     /** Applies the overrides that also affect a node without a configuration file. */
-    private NodePlan withGiven(NodePlan plan) {
+    private NodePlan withOverrides(NodePlan plan) {
         NodePlan served = withServers(plan);
         return docker == null ? served : served.docker(docker.toAbsolutePath());
     }
@@ -387,7 +388,7 @@ final class RunCommand implements Callable<Integer> {
 
     /** Replaces the configured address pools with those of the command line, if any. */
     private NodePlan withPools(NodePlan plan) {
-        if (!pools.areGiven()) {
+        if (!pools.isPresent()) {
             return plan;
         }
         PoolsConfig inFile = plan.node().pools();

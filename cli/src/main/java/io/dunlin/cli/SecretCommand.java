@@ -51,7 +51,7 @@ final class SecretCommand extends CommandGroup {
                 "  overlay-node secret create site.key /etc/ssl/private/site.key",
                 "  overlay-node secret create db-password - < password.txt"
             })
-    static final class Create extends Question {
+    static final class Create extends ClientCommand {
         @Parameters(
                 index = "0",
                 paramLabel = "SECRET",
@@ -67,7 +67,7 @@ final class SecretCommand extends CommandGroup {
         private byte[] content = {};
 
         @Override
-        void check() {
+        void validate() {
             boolean isPiped = file.equals("-");
             String source = isPiped ? "standard input" : file;
             try (InputStream in = isPiped ? System.in : Files.newInputStream(Path.of(file))) {
@@ -82,10 +82,10 @@ final class SecretCommand extends CommandGroup {
         }
 
         @Override
-        Answer ask(ControlClient node) throws IOException {
-            SecretsReply made =
+        Output execute(ControlClient node) throws IOException {
+            SecretsReply created =
                     node.sendAndWait(new CreateSecret(name, Base64.getEncoder().encodeToString(content)));
-            return new Answer(made, List.of(made.secrets().getFirst().id()));
+            return new Output(created, List.of(created.secrets().getFirst().id()));
         }
     }
 
@@ -93,20 +93,20 @@ final class SecretCommand extends CommandGroup {
             name = "ls",
             description = "List secrets.",
             footer = {"  overlay-node secret ls", "  overlay-node secret ls --quiet"})
-    static final class Ls extends ListQuestion {
+    static final class Ls extends ListCommand {
         @Override
-        Answer ask(ControlClient node) throws IOException {
+        Output execute(ControlClient node) throws IOException {
             SecretsReply all = node.sendAndWait(new ListSecrets(null));
-            return answer(all, all.secrets(), SecretsReply.Secret::id, SwarmText.secrets(all));
+            return output(all, all.secrets(), SecretsReply.Secret::id, SwarmText.secrets(all));
         }
     }
 
     /** The base class of commands that take one or more secrets. */
-    abstract static class OfSecrets extends Question {
+    abstract static class PerSecretCommand extends ClientCommand {
         @Parameters(paramLabel = "SECRET", arity = "1..*", description = "Secret names or IDs.")
         private List<String> secrets = new ArrayList<>();
 
-        final SecretsReply askEach(ControlClient node, Function<String, Request<SecretsReply>> request)
+        final SecretsReply sendEach(ControlClient node, Function<String, Request<SecretsReply>> request)
                 throws IOException {
             var all = new ArrayList<SecretsReply.Secret>();
             for (String secret : secrets) {
@@ -120,7 +120,7 @@ final class SecretCommand extends CommandGroup {
             name = "inspect",
             description = {"Show details of one or more secrets.", "The content is never shown."},
             footer = {"  overlay-node secret inspect db-password --json"})
-    static final class Inspect extends OfSecrets {
+    static final class Inspect extends PerSecretCommand {
         @Mixin
         private FormatOption format = new FormatOption();
 
@@ -130,9 +130,9 @@ final class SecretCommand extends CommandGroup {
         }
 
         @Override
-        Answer ask(ControlClient node) throws IOException {
-            SecretsReply found = askEach(node, ListSecrets::new);
-            return new Answer(found, found.secrets(), SwarmText.secrets(found));
+        Output execute(ControlClient node) throws IOException {
+            SecretsReply found = sendEach(node, ListSecrets::new);
+            return new Output(found, found.secrets(), SwarmText.secrets(found));
         }
     }
 
@@ -140,12 +140,12 @@ final class SecretCommand extends CommandGroup {
             name = "rm",
             description = {"Remove one or more secrets.", "A secret that a service uses cannot be removed."},
             footer = {"  overlay-node secret rm db-password"})
-    static final class Rm extends OfSecrets {
+    static final class Rm extends PerSecretCommand {
         @Override
-        Answer ask(ControlClient node) throws IOException {
-            var _ = askEach(node, ListSecrets::new); // Looks up all names first, so that a typo removes nothing.
-            SecretsReply removed = askEach(node, RemoveSecret::new);
-            return new Answer(
+        Output execute(ControlClient node) throws IOException {
+            var _ = sendEach(node, ListSecrets::new); // Looks up all names first, so that a typo removes nothing.
+            SecretsReply removed = sendEach(node, RemoveSecret::new);
+            return new Output(
                     removed,
                     removed.secrets().stream().map(SecretsReply.Secret::name).toList());
         }

@@ -65,7 +65,7 @@ import picocli.CommandLine.Spec;
         })
 final class ServiceCommand extends CommandGroup {
     /** The base class of commands that act on one existing service. */
-    abstract static class OfService extends NetworkQuestion {
+    abstract static class SingleServiceCommand extends NetworkScopedCommand {
         @Parameters(index = "0", paramLabel = "SERVICE", description = "The service name.")
         @SuppressWarnings("NullAway.Init") // set by picocli
         private String service;
@@ -91,7 +91,7 @@ final class ServiceCommand extends CommandGroup {
                 "  overlay-node service create api --health tcp:8080 --health-interval 1s --health-timeout 0.2s",
                 "  overlay-node service create peers --mode dnsrr --network backend --json"
             })
-    static final class Create extends NetworkQuestion {
+    static final class Create extends NetworkScopedCommand {
         @Parameters(
                 arity = "0..*",
                 paramLabel = "SERVICE | IMAGE [ARGUMENT...]",
@@ -218,18 +218,18 @@ final class ServiceCommand extends CommandGroup {
         private @Nullable Integer retries;
 
         @SuppressWarnings("NullAway.Init") // set during validation
-        private ServiceSpec asked;
+        private ServiceSpec serviceSpec;
 
         /** The tasks to run, or null if the service runs none. */
         private @Nullable TaskChange running;
 
         @Override
-        void check() {
+        void validate() {
             var command = TaskCommand.of(spec.commandLine().getParseResult().originalArgs(), words, name);
             boolean isGlobal = "global".equalsIgnoreCase(mode);
-            boolean isOfTasks = isGlobal || "replicated".equalsIgnoreCase(mode);
-            running = command.checked(taskChange(command, isGlobal), isOfTasks);
-            String endpoints = Stream.of(endpointMode, isOfTasks ? null : mode)
+            boolean hasTaskMode = isGlobal || "replicated".equalsIgnoreCase(mode);
+            running = command.checked(taskChange(command, isGlobal), hasTaskMode);
+            String endpoints = Stream.of(endpointMode, hasTaskMode ? null : mode)
                     .filter(Objects::nonNull)
                     .findFirst()
                     .orElse("vip");
@@ -248,8 +248,8 @@ final class ServiceCommand extends CommandGroup {
                         interval == null ? null : time("--health-interval", interval),
                         timeout == null ? null : time("--health-timeout", timeout),
                         retries);
-                asked = parts.of(spec);
-                PublishedPort.check(asked, PublishedChange.parse(published));
+                serviceSpec = parts.of(spec);
+                PublishedPort.check(serviceSpec, PublishedChange.parse(published));
             } catch (IllegalArgumentException e) {
                 throw new BadInput(String.valueOf(e.getMessage()), e);
             }
@@ -265,11 +265,11 @@ final class ServiceCommand extends CommandGroup {
         }
 
         @Override
-        Answer ask(ControlClient node) throws IOException {
+        Output execute(ControlClient node) throws IOException {
             return answer(
                     node.sendAndWait(
-                            CreateService.of(network(), asked, PublishedChange.parse(published), running),
-                            () -> say(
+                            CreateService.of(network(), serviceSpec, PublishedChange.parse(published), running),
+                            () -> printNotice(
                                     "waiting for the node that owns the network, for up to pools.patience (Ctrl-C stops waiting but does not cancel the request)")));
         }
     }
@@ -279,11 +279,11 @@ final class ServiceCommand extends CommandGroup {
             description = "List services in all networks.",
             footer = {"  overlay-node service ls", "  overlay-node service ls --node host1 --json | jq .services[].vips"
             })
-    static final class Ls extends ListQuestion {
+    static final class Ls extends ListCommand {
         @Override
-        Answer ask(ControlClient node) throws IOException {
+        Output execute(ControlClient node) throws IOException {
             ServicesReply services = node.send(new ListServices());
-            return answer(
+            return output(
                     services,
                     services.services(),
                     ServicesReply.Service::name,
@@ -298,7 +298,7 @@ final class ServiceCommand extends CommandGroup {
                 "Shows the nodes that announce the service, and each backend with its state and its number of connections from this node."
             },
             footer = {"  overlay-node service inspect web", "  overlay-node service inspect web --json"})
-    static final class Inspect extends OfService {
+    static final class Inspect extends SingleServiceCommand {
         @Mixin
         private FormatOption format = new FormatOption();
 
@@ -308,7 +308,7 @@ final class ServiceCommand extends CommandGroup {
         }
 
         @Override
-        Answer ask(ControlClient node) throws IOException {
+        Output execute(ControlClient node) throws IOException {
             return answer(node.send(new InspectService(network(), service())));
         }
     }
@@ -321,11 +321,11 @@ final class ServiceCommand extends CommandGroup {
                         + " are closed."
             },
             footer = {"  overlay-node service rm web", "  overlay-node service rm web --network backend --json"})
-    static final class Rm extends OfService {
+    static final class Rm extends SingleServiceCommand {
         @Override
-        Answer ask(ControlClient node) throws IOException {
+        Output execute(ControlClient node) throws IOException {
             ServicesReply before = node.send(new RemoveService(network(), service()));
-            return new Answer(
+            return new Output(
                     before,
                     List.of("removed: " + ServiceText.summary(before.services().getFirst())));
         }
@@ -342,8 +342,8 @@ final class ServiceCommand extends CommandGroup {
                 "  overlay-node service drain web web.2 --within 5m",
                 "  overlay-node service drain web web.2 --resume    # stop draining"
             })
-    static final class Drain extends OfService {
-        private static final Duration MOST = Duration.ofHours(24);
+    static final class Drain extends SingleServiceCommand {
+        private static final Duration MAX_TIMEOUT = Duration.ofHours(24);
 
         @Parameters(
                 index = "1",
@@ -365,7 +365,7 @@ final class ServiceCommand extends CommandGroup {
         private Duration time = Duration.ofMinutes(10);
 
         @Override
-        void check() {
+        void validate() {
             if (within == null) {
                 return;
             }
@@ -373,13 +373,13 @@ final class ServiceCommand extends CommandGroup {
                 throw new BadInput("--within " + within + " and --resume cannot be combined: use only one");
             }
             time = time("--within", within);
-            if (time.isNegative() || time.compareTo(MOST) > 0) {
+            if (time.isNegative() || time.compareTo(MAX_TIMEOUT) > 0) {
                 throw new BadInput("invalid --within " + within + ": expected 0s to 24h");
             }
         }
 
         @Override
-        Answer ask(ControlClient node) throws IOException {
+        Output execute(ControlClient node) throws IOException {
             return answer(node.send(
                     new DrainBackend(network(), service(), backend, resume ? null : time.toMillis(), resume)));
         }
@@ -393,8 +393,8 @@ final class ServiceCommand extends CommandGroup {
         }
     }
 
-    static Question.Answer answer(ServicesReply one) {
-        return new Question.Answer(
+    static ClientCommand.Output answer(ServicesReply one) {
+        return new ClientCommand.Output(
                 one, one.services(), ServiceText.details(one.services().getFirst()));
     }
 }

@@ -21,9 +21,9 @@ import picocli.CommandLine.Option;
         name = "logs",
         description = "Show the logs of a service's tasks on all nodes.",
         footer = {"  overlay-node service logs web", "  overlay-node service logs --tail 20 --follow web"})
-final class ServiceLogsCommand extends ServiceCommand.OfService {
-    private static final Duration PAUSE = Duration.ofSeconds(1);
-    private static final int MOST = 10_000;
+final class ServiceLogsCommand extends ServiceCommand.SingleServiceCommand {
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
+    private static final int MAX_LINES = 10_000;
 
     @Option(
             names = {"--tail", "-n"},
@@ -41,14 +41,14 @@ final class ServiceLogsCommand extends ServiceCommand.OfService {
     private boolean isIncomplete;
 
     @Override
-    void check() {
-        if (lines != null && (lines < 0 || lines > MOST)) {
-            throw new BadInput("invalid --tail " + lines + ": expected 0 to " + MOST);
+    void validate() {
+        if (lines != null && (lines < 0 || lines > MAX_LINES)) {
+            throw new BadInput("invalid --tail " + lines + ": expected 0 to " + MAX_LINES);
         }
     }
 
     @Override
-    Answer ask(ControlClient node) throws IOException {
+    Output execute(ControlClient node) throws IOException {
         OutputReply output = node.send(new GetTaskOutput(network(), service(), lines, positions));
         var text = new ArrayList<String>();
         for (OutputReply.Output task : output.tasks()) {
@@ -60,7 +60,7 @@ final class ServiceLogsCommand extends ServiceCommand.OfService {
                 isIncomplete = true; // Output always has a position, so this text is an error message.
             }
         }
-        return new Answer(output, output.tasks(), text);
+        return new Output(output, output.tasks(), text);
     }
 
     @Override
@@ -69,8 +69,8 @@ final class ServiceLogsCommand extends ServiceCommand.OfService {
     }
 
     @Override
-    boolean repeats(PrintWriter out) {
+    boolean shouldRepeat(PrintWriter out) {
         out.flush();
-        return follows && pause(PAUSE);
+        return follows && pause(POLL_INTERVAL);
     }
 }

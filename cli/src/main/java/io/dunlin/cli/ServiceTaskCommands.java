@@ -29,7 +29,7 @@ final class ServiceTaskCommands {
             aliases = "tasks",
             description = "List the tasks of a service, with their nodes and states.",
             footer = {"  overlay-node service ps web", "  overlay-node service tasks web --json"})
-    static final class Ps extends ServiceCommand.OfService {
+    static final class Ps extends ServiceCommand.SingleServiceCommand {
         @Mixin
         private FormatOption format = new FormatOption();
 
@@ -39,9 +39,9 @@ final class ServiceTaskCommands {
         }
 
         @Override
-        Answer ask(ControlClient node) throws IOException {
+        Output execute(ControlClient node) throws IOException {
             TasksReply tasks = node.send(new ListTasks(network(), service()));
-            return new Answer(
+            return new Output(
                     tasks,
                     tasks.tasks(),
                     ServiceText.tasks(tasks, InstantSource.system().millis()));
@@ -52,7 +52,7 @@ final class ServiceTaskCommands {
             name = "scale",
             description = "Scale one or more replicated services.",
             footer = {"  overlay-node service scale web=5", "  overlay-node service scale web=5 api=2"})
-    static final class Scale extends NetworkQuestion {
+    static final class Scale extends NetworkScopedCommand {
         private static final Pattern FORM = Pattern.compile("([^=]+)=(\\d{1,9})");
 
         @Parameters(
@@ -64,7 +64,7 @@ final class ServiceTaskCommands {
         private final Map<String, Integer> counts = new LinkedHashMap<>();
 
         @Override
-        void check() {
+        void validate() {
             for (String each : given) {
                 var parts = FORM.matcher(each);
                 if (!parts.matches()) {
@@ -75,14 +75,14 @@ final class ServiceTaskCommands {
         }
 
         @Override
-        Answer ask(ControlClient node) throws IOException {
+        Output execute(ControlClient node) throws IOException {
             var all = new ArrayList<ServicesReply.Service>();
             for (Map.Entry<String, Integer> each : counts.entrySet()) {
                 var request = UpdateService.of(
                         network(), each.getKey(), PublishedChange.NONE, TaskChange.scale(each.getValue()));
                 all.addAll(node.send(request).services());
             }
-            return new Answer(
+            return new Output(
                     new ServicesReply(all),
                     all,
                     all.stream().map(ServiceText::summary).toList());
@@ -93,9 +93,9 @@ final class ServiceTaskCommands {
             name = "rollback",
             description = "Roll back a service to its previous configuration.",
             footer = {"  overlay-node service rollback web"})
-    static final class Rollback extends ServiceCommand.OfService {
+    static final class Rollback extends ServiceCommand.SingleServiceCommand {
         @Override
-        Answer ask(ControlClient node) throws IOException {
+        Output execute(ControlClient node) throws IOException {
             return ServiceCommand.answer(node.send(UpdateService.rollBack(network(), service())));
         }
     }

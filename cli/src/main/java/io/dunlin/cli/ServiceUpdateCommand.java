@@ -34,7 +34,7 @@ import picocli.CommandLine.ParameterException;
             "  overlay-node service update --publish-add 8080:80 web",
             "  overlay-node service update --publish-rm 80 web    # unpublish service port 80"
         })
-final class ServiceUpdateCommand extends ServiceCommand.OfService {
+final class ServiceUpdateCommand extends ServiceCommand.SingleServiceCommand {
     @Option(
             names = {"--publish-add", "--publish"},
             paramLabel = "PORT",
@@ -55,7 +55,7 @@ final class ServiceUpdateCommand extends ServiceCommand.OfService {
     private @Nullable String image;
 
     /** Consumes the next word verbatim, even if it looks like an option. */
-    static final class AsTyped implements IParameterConsumer {
+    static final class VerbatimConsumer implements IParameterConsumer {
         @Override
         public void consumeParameters(Stack<String> words, ArgSpec option, CommandSpec command) {
             if (words.isEmpty()) {
@@ -67,7 +67,7 @@ final class ServiceUpdateCommand extends ServiceCommand.OfService {
 
     @Option(
             names = "--args",
-            parameterConsumer = AsTyped.class,
+            parameterConsumer = VerbatimConsumer.class,
             paramLabel = "ARGUMENTS",
             description = "Replace the arguments of the program or image with this space-separated list.")
     private @Nullable String arguments;
@@ -109,7 +109,7 @@ final class ServiceUpdateCommand extends ServiceCommand.OfService {
     private PublishedChange portChange = PublishedChange.NONE;
 
     @Override
-    void check() {
+    void validate() {
         taskChange = new TaskChange(
                 new TaskWorkload(null, image, arguments == null ? null : ShellWords.split(arguments), isForced),
                 new TaskInputs(
@@ -129,7 +129,7 @@ final class ServiceUpdateCommand extends ServiceCommand.OfService {
     }
 
     @Override
-    Answer ask(ControlClient node) throws IOException {
+    Output execute(ControlClient node) throws IOException {
         TaskChange changed = taskChange.equals(TaskChange.NONE) ? null : taskChange;
         return ServiceCommand.answer(node.send(UpdateService.of(network(), service(), portChange, changed)));
     }

@@ -23,11 +23,11 @@ import picocli.CommandLine.Command;
             "  overlay-node stats --node host1 --json | jq .drops",
             "  watch -d overlay-node stats --control /run/dunlin/host1.sock"
         })
-final class StatsCommand extends Question {
+final class StatsCommand extends ClientCommand {
     @Override
-    Answer ask(ControlClient node) throws IOException {
+    Output execute(ControlClient node) throws IOException {
         StatsReply stats = node.send(new GetStats());
-        return new Answer(stats, lines(stats));
+        return new Output(stats, lines(stats));
     }
 
     private static List<String> lines(StatsReply stats) {

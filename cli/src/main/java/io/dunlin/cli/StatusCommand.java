@@ -33,11 +33,11 @@ import picocli.CommandLine.Option;
             "  overlay-node status --check    # exit with 1 if there is a problem",
             "  overlay-node status --json | jq .problems"
         })
-final class StatusCommand extends Question {
+final class StatusCommand extends ClientCommand {
     /** The maximum number of endpoints shown per network. The JSON output includes all of them. */
-    private static final int MOST_ENDPOINTS = 20;
+    private static final int MAX_ENDPOINTS = 20;
 
-    private static final Duration PAUSE = Duration.ofSeconds(1);
+    private static final Duration REFRESH_INTERVAL = Duration.ofSeconds(1);
 
     /** The ECMA-48 sequence that moves the cursor home and clears the screen. */
     private static final String CLEAR = "\u001b[H\u001b[2J";
@@ -51,17 +51,17 @@ final class StatusCommand extends Question {
     private boolean hasProblems;
 
     @Override
-    void check() {
+    void validate() {
         if (watch && isCheck) {
             throw new BadInput("--check and --watch cannot be combined: use only one");
         }
     }
 
     @Override
-    Answer ask(ControlClient node) throws IOException {
+    Output execute(ControlClient node) throws IOException {
         StatusReply status = node.send(new GetStatus());
         hasProblems = !status.problems().isEmpty();
-        return new Answer(status, isCheck ? health(status) : lines(status));
+        return new Output(status, isCheck ? health(status) : lines(status));
     }
 
     @Override
@@ -70,8 +70,8 @@ final class StatusCommand extends Question {
     }
 
     @Override
-    boolean repeats(PrintWriter out) {
-        if (!watch || !pause(PAUSE)) {
+    boolean shouldRepeat(PrintWriter out) {
+        if (!watch || !pause(REFRESH_INTERVAL)) {
             return false;
         }
         boolean isTerminal = Objects.requireNonNull(System.console()).isTerminal();
@@ -133,11 +133,11 @@ final class StatusCommand extends Question {
         }
         var table = new Table("ENDPOINT", "ADDRESSES", "NODE", "WHERE");
         network.endpoints().stream()
-                .limit(MOST_ENDPOINTS)
+                .limit(MAX_ENDPOINTS)
                 .forEach(
                         each -> table.row(each.name(), String.join(", ", each.addresses()), each.node(), each.where()));
         lines.addAll(table.lines("  "));
-        int more = network.endpoints().size() - MOST_ENDPOINTS;
+        int more = network.endpoints().size() - MAX_ENDPOINTS;
         if (more > 0) {
             lines.add("  and " + more + " more (use --json to list all)");
         }

@@ -47,7 +47,7 @@ import picocli.CommandLine.Parameters;
         })
 final class SwarmCommand extends CommandGroup {
     /** Returns the instructions for joining the swarm in the given role. */
-    private static List<String> toAdd(String role, SwarmReply swarm) {
+    private static List<String> joinInstructions(String role, SwarmReply swarm) {
         return List.of(
                 "To add a " + role + " to this swarm, run the following command:",
                 "",
@@ -56,9 +56,9 @@ final class SwarmCommand extends CommandGroup {
     }
 
     /** Returns the given first line, followed by the instructions for joining as a worker. */
-    private static List<String> begun(String first, SwarmReply swarm) {
+    private static List<String> withJoinInstructions(String first, SwarmReply swarm) {
         var lines = new ArrayList<>(List.of(first, ""));
-        lines.addAll(toAdd("worker", swarm));
+        lines.addAll(joinInstructions("worker", swarm));
         return lines;
     }
 
@@ -73,7 +73,7 @@ final class SwarmCommand extends CommandGroup {
                 "  overlay-node swarm init --advertise-addr 192.168.99.100 --default-addr-pool 10.20.0.0/16",
                 "  overlay-node swarm init --force-new-cluster    # recover from a lost quorum"
             })
-    static final class Init extends Question {
+    static final class Init extends ClientCommand {
         @Mixin
         private AddressOptions addresses = new AddressOptions();
 
@@ -97,15 +97,15 @@ final class SwarmCommand extends CommandGroup {
         private boolean isForced;
 
         @Override
-        Answer ask(ControlClient node) throws IOException {
-            SwarmReply swarm = node.sendAndWait(new InitSwarm(addresses.given(), pools, maskLength, isForced));
-            List<String> lines =
-                    begun("Swarm initialized: current node (" + swarm.node() + ") is now a manager.", swarm);
+        Output execute(ControlClient node) throws IOException {
+            SwarmReply swarm = node.sendAndWait(new InitSwarm(addresses.toAddresses(), pools, maskLength, isForced));
+            List<String> lines = withJoinInstructions(
+                    "Swarm initialized: current node (" + swarm.node() + ") is now a manager.", swarm);
             lines.addAll(
                     List.of(
                             "",
                             "To add a manager to this swarm, run 'overlay-node swarm join-token manager' and follow the instructions."));
-            return new Answer(swarm, lines);
+            return new Output(swarm, lines);
         }
     }
 
@@ -122,7 +122,7 @@ final class SwarmCommand extends CommandGroup {
                 "  overlay-node swarm join 10.1.0.100    # the managers have new addresses",
                 "  ssh manager1 overlay-node swarm join-token -q worker | overlay-node swarm join --token-file - manager1"
             })
-    static final class Join extends Question {
+    static final class Join extends ClientCommand {
         @Option(
                 names = "--token",
                 paramLabel = "TOKEN",
@@ -148,7 +148,7 @@ final class SwarmCommand extends CommandGroup {
         private @Nullable String text;
 
         @Override
-        void check() {
+        void validate() {
             if (token != null && tokenFile != null) {
                 throw new BadInput("--token and --token-file cannot be combined: use only one");
             }
@@ -156,12 +156,13 @@ final class SwarmCommand extends CommandGroup {
         }
 
         @Override
-        Answer ask(ControlClient node) throws IOException {
+        Output execute(ControlClient node) throws IOException {
             SwarmReply swarm = node.sendAndWait(
-                    new JoinSwarm(text, managers, addresses.given()),
-                    () -> say("waiting for the node to join (Ctrl-C stops waiting but does not cancel the request)"));
+                    new JoinSwarm(text, managers, addresses.toAddresses()),
+                    () -> printNotice(
+                            "waiting for the node to join (Ctrl-C stops waiting but does not cancel the request)"));
             String done = text == null ? "This node reconnected to its swarm as a " : "This node joined a swarm as a ";
-            return new Answer(swarm, List.of(done + swarm.role() + "."));
+            return new Output(swarm, List.of(done + swarm.role() + "."));
         }
     }
 
@@ -173,7 +174,7 @@ final class SwarmCommand extends CommandGroup {
                 "  overlay-node swarm join-token --quiet manager > token",
                 "  overlay-node swarm join-token --rotate worker    # invalidate earlier tokens"
             })
-    static final class JoinToken extends Question {
+    static final class JoinToken extends ClientCommand {
         @Parameters(paramLabel = "worker|manager", description = "The role that the token grants.")
         @SuppressWarnings("NullAway.Init") // set by picocli
         private String role;
@@ -190,18 +191,18 @@ final class SwarmCommand extends CommandGroup {
         private boolean isQuiet;
 
         @Override
-        Answer ask(ControlClient node) throws IOException {
+        Output execute(ControlClient node) throws IOException {
             SwarmReply swarm = node.sendAndWait(new GetJoinToken(role, isNew));
             String token = Objects.requireNonNull(swarm.token());
             if (isQuiet) {
-                return new Answer(swarm, List.of(token));
+                return new Output(swarm, List.of(token));
             }
             var lines = new ArrayList<String>();
             if (isNew) {
                 lines.addAll(List.of("Successfully rotated " + role + " join token.", ""));
             }
-            lines.addAll(toAdd(role, swarm));
-            return new Answer(swarm, lines);
+            lines.addAll(joinInstructions(role, swarm));
+            return new Output(swarm, lines);
         }
     }
 
@@ -213,16 +214,16 @@ final class SwarmCommand extends CommandGroup {
                         + " so anyone who has the file can admit nodes to the swarm."
             },
             footer = {"  overlay-node swarm backup /var/backups/swarm.backup"})
-    static final class Backup extends Question {
+    static final class Backup extends ClientCommand {
         @Parameters(paramLabel = "FILE", description = "The file to create, with mode 0600. It must not exist yet.")
         @SuppressWarnings("NullAway.Init") // set by picocli
         private Path file;
 
         @Override
-        Answer ask(ControlClient node) throws IOException {
+        Output execute(ControlClient node) throws IOException {
             String path = file.toAbsolutePath().toString();
             SwarmReply swarm = node.sendAndWait(new BackUpSwarm(path));
-            return new Answer(swarm, List.of("Swarm " + swarm.swarm() + " backed up to " + path + "."));
+            return new Output(swarm, List.of("Swarm " + swarm.swarm() + " backed up to " + path + "."));
         }
     }
 
@@ -234,7 +235,7 @@ final class SwarmCommand extends CommandGroup {
                         + " \"swarm join\" with the new address on each of them."
             },
             footer = {"  overlay-node swarm restore --advertise-addr eth0 /var/backups/swarm.backup"})
-    static final class Restore extends Question {
+    static final class Restore extends ClientCommand {
         @Mixin
         private AddressOptions addresses = new AddressOptions();
 
@@ -243,11 +244,13 @@ final class SwarmCommand extends CommandGroup {
         private Path file;
 
         @Override
-        Answer ask(ControlClient node) throws IOException {
+        Output execute(ControlClient node) throws IOException {
             SwarmReply swarm =
-                    node.sendAndWait(new RestoreSwarm(file.toAbsolutePath().toString(), addresses.given()));
-            return new Answer(
-                    swarm, begun("Swarm restored: current node (" + swarm.node() + ") is now its manager.", swarm));
+                    node.sendAndWait(new RestoreSwarm(file.toAbsolutePath().toString(), addresses.toAddresses()));
+            return new Output(
+                    swarm,
+                    withJoinInstructions(
+                            "Swarm restored: current node (" + swarm.node() + ") is now its manager.", swarm));
         }
     }
 
@@ -258,7 +261,7 @@ final class SwarmCommand extends CommandGroup {
                 "The addresses of the node's endpoints are released. If the last manager leaves, the swarm is deleted."
             },
             footer = {"  overlay-node swarm leave", "  overlay-node swarm leave --force    # on a manager"})
-    static final class Leave extends Question {
+    static final class Leave extends ClientCommand {
         @Option(
                 names = {"-f", "--force"},
                 description =
@@ -266,9 +269,10 @@ final class SwarmCommand extends CommandGroup {
         private boolean isForced;
 
         @Override
-        Answer ask(ControlClient node) throws IOException {
-            SwarmReply before = node.sendAndWait(new LeaveSwarm(isForced), () -> say("waiting for the node to leave"));
-            return new Answer(before, List.of("Node left the swarm."));
+        Output execute(ControlClient node) throws IOException {
+            SwarmReply before =
+                    node.sendAndWait(new LeaveSwarm(isForced), () -> printNotice("waiting for the node to leave"));
+            return new Output(before, List.of("Node left the swarm."));
         }
     }
 }

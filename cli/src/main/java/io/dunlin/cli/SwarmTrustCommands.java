@@ -31,8 +31,8 @@ final class SwarmTrustCommands {
                 "  overlay-node swarm ca --rotate             # wait for all nodes",
                 "  overlay-node swarm ca --rotate --detach    # return immediately"
             })
-    static final class Ca extends Question {
-        private static final Duration LOOK = Duration.ofMillis(500);
+    static final class Ca extends ClientCommand {
+        private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
         @Option(names = "--rotate", description = "Rotate the root CA.")
         private boolean isRotated;
@@ -48,20 +48,20 @@ final class SwarmTrustCommands {
         private boolean isQuiet;
 
         @Override
-        Answer ask(ControlClient node) throws IOException {
+        Output execute(ControlClient node) throws IOException {
             TrustReply trust = node.sendAndWait(new ConfigureCa(isRotated, null));
-            List<String> said = List.of();
+            List<String> reported = List.of();
             while (isRotated && !trust.waitsFor().isEmpty()) {
-                if (!isQuiet && !trust.waitsFor().equals(said)) {
-                    said = trust.waitsFor();
-                    say("waiting for these nodes to get new certificates: " + String.join(", ", said));
+                if (!isQuiet && !trust.waitsFor().equals(reported)) {
+                    reported = trust.waitsFor();
+                    printNotice("waiting for these nodes to get new certificates: " + String.join(", ", reported));
                 }
-                if (isDetached || !pause(LOOK)) {
+                if (isDetached || !pause(POLL_INTERVAL)) {
                     break;
                 }
                 trust = node.sendAndWait(new ConfigureCa(false, null));
             }
-            return new Answer(trust, trust.certificates().getLast().lines().toList());
+            return new Output(trust, trust.certificates().getLast().lines().toList());
         }
     }
 
@@ -69,7 +69,7 @@ final class SwarmTrustCommands {
             name = "update",
             description = {"Update the swarm's settings.", "Run this command on a manager."},
             footer = {"  overlay-node swarm update --cert-expiry 720h"})
-    static final class Update extends Question {
+    static final class Update extends ClientCommand {
         @Option(
                 names = "--cert-expiry",
                 paramLabel = "TIME",
@@ -78,14 +78,14 @@ final class SwarmTrustCommands {
         private @Nullable String expiry;
 
         @Override
-        void check() {
+        void validate() {
             if (expiry == null) {
                 throw new BadInput("nothing to update: specify --cert-expiry");
             }
         }
 
         @Override
-        Answer ask(ControlClient node) throws IOException {
+        Output execute(ControlClient node) throws IOException {
             long seconds;
             try {
                 seconds = NodeFile.duration(String.valueOf(expiry)).toSeconds();
@@ -96,7 +96,7 @@ final class SwarmTrustCommands {
                 throw new BadInput("--cert-expiry " + expiry + " is out of range: expected at most 68 years");
             }
             TrustReply trust = node.sendAndWait(new ConfigureCa(false, (int) seconds));
-            return new Answer(trust, List.of("Swarm updated."));
+            return new Output(trust, List.of("Swarm updated."));
         }
     }
 }

@@ -20,18 +20,18 @@ record TaskCommand(String service, List<String> image, List<String> program) {
     /**
      * Parses the positional arguments.
      *
-     * @param given the complete command line
+     * @param arguments the complete command line
      * @param words the positional arguments, without the {@code --} separator
      * @param name the value of {@code --name}, or null if the first argument is the service name
      * @throws BadInput if the arguments match none of the forms
      */
-    static TaskCommand of(List<String> given, List<String> words, @Nullable String name) {
-        int end = given.indexOf("--");
-        int behind = end < 0 ? 0 : given.size() - end - 1;
-        List<String> first = words.subList(0, words.size() - behind);
-        List<String> last = words.subList(words.size() - behind, words.size());
+    static TaskCommand of(List<String> arguments, List<String> words, @Nullable String name) {
+        int end = arguments.indexOf("--");
+        int trailingCount = end < 0 ? 0 : arguments.size() - end - 1;
+        List<String> first = words.subList(0, words.size() - trailingCount);
+        List<String> last = words.subList(words.size() - trailingCount, words.size());
         if (name != null) {
-            requireOptionsFirst(given.subList(0, end < 0 ? given.size() : end), first);
+            requireOptionsFirst(arguments.subList(0, end < 0 ? arguments.size() : end), first);
             return new TaskCommand(name, first.isEmpty() ? first : words, first.isEmpty() ? last : List.of());
         }
         if (first.size() == 1) {
@@ -49,12 +49,12 @@ record TaskCommand(String service, List<String> image, List<String> program) {
      * Rejects options after the image. Docker passes them to the image, whereas picocli would parse them as options of
      * this command.
      */
-    private static void requireOptionsFirst(List<String> given, List<String> words) {
-        int image = words.isEmpty() ? -1 : given.lastIndexOf(words.getFirst());
+    private static void requireOptionsFirst(List<String> arguments, List<String> words) {
+        int image = words.isEmpty() ? -1 : arguments.lastIndexOf(words.getFirst());
         if (image < 0) {
             return; // There is no image, or it comes from an @FILE.
         }
-        given.subList(image, given.size()).stream()
+        arguments.subList(image, arguments.size()).stream()
                 .filter(word -> word.startsWith("-"))
                 .findFirst()
                 .ifPresent(option -> {
@@ -95,12 +95,13 @@ record TaskCommand(String service, List<String> image, List<String> program) {
         if (tasks.equals(TaskChange.NONE) && !hasTaskMode) {
             return null;
         }
-        List<String> given = RequestCodec.encodeFields(tasks)
+        List<String> arguments = RequestCodec.encodeFields(tasks)
                 .propertyStream()
                 .map(Map.Entry::getKey)
                 .toList();
         throw new BadInput("service \"" + service + "\" has no image or program, but task options are set"
-                + (given.isEmpty() ? "" : " (" + String.join(", ", given) + ")") + ": specify an image after --name "
+                + (arguments.isEmpty() ? "" : " (" + String.join(", ", arguments) + ")")
+                + ": specify an image after --name "
                 + service + ", or a program after --");
     }
 }

@@ -22,16 +22,16 @@ import picocli.CommandLine.Spec;
         },
         footer = {"  overlay-node trace", "  overlay-node trace --node host1 --packets 100"})
 final class TraceCommand implements Callable<Integer> {
-    private static final int MOST_PACKETS = 10_000;
+    private static final int MAX_PACKETS = 10_000;
 
     @Mixin
-    private NodeChoice nodeOptions = new NodeChoice();
+    private ControlOptions nodeOptions = new ControlOptions();
 
     @Option(
             names = "--packets",
             paramLabel = "N",
             defaultValue = "10",
-            description = "Set the number of packets to trace, 1 to " + MOST_PACKETS + ". Default: ${DEFAULT-VALUE}.")
+            description = "Set the number of packets to trace, 1 to " + MAX_PACKETS + ". Default: ${DEFAULT-VALUE}.")
     private int packets;
 
     @Spec
@@ -40,8 +40,8 @@ final class TraceCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        if (packets < 1 || packets > MOST_PACKETS) {
-            throw new BadInput("invalid --packets " + packets + ": expected 1 to " + MOST_PACKETS);
+        if (packets < 1 || packets > MAX_PACKETS) {
+            throw new BadInput("invalid --packets " + packets + ": expected 1 to " + MAX_PACKETS);
         }
         PrintWriter out = spec.commandLine().getOut();
         try (var client = ControlClient.connect(nodeOptions.socket())) {

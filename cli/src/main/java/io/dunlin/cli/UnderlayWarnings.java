@@ -33,7 +33,7 @@ record UnderlayWarnings(Map<String, IpAddress> nodes, int mtu) {
         return IpAddress.parse(dataPath.split(" ", 2)[0]);
     }
 
-    List<String> about(NetworksReply.Network network) {
+    List<String> check(NetworksReply.Network network) {
         var warnings = new ArrayList<String>();
         for (String subnet : network.subnets()) {
             nodes.entrySet().stream()

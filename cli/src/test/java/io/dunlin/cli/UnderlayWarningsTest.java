@@ -13,7 +13,7 @@ class UnderlayWarningsTest {
 
     private List<String> about(String subnet, int underlayMtu) {
         var ofSwarm = new NetworksReply.OfSwarm("id", true, false, Map.of(), List.of());
-        return underlay.about(
+        return underlay.check(
                 new NetworksReply.Network("n", 4096, List.of(subnet), underlayMtu, false, false, 0, "swarm", ofSwarm));
     }
 

@@ -2,10 +2,10 @@ package io.dunlin.daemon;
 
 import com.fasterxml.jackson.core.JacksonException;
 import io.dunlin.daemon.api.ControlPath;
-import io.dunlin.daemon.config.DeadEnds;
 import io.dunlin.daemon.config.ListenerCheck;
 import io.dunlin.daemon.config.NodeFile;
 import io.dunlin.daemon.config.NodePlan;
+import io.dunlin.daemon.config.UnsatisfiableSettings;
 import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.daemon.lifecycle.HostAddress;
 import io.dunlin.daemon.lifecycle.NodeHost;
@@ -90,7 +90,7 @@ public final class Daemon implements AutoCloseable {
         try {
             NodePlan plan = file.get();
             plan.notes().forEach(log);
-            DeadEnds.ofFile(plan).forEach(line -> log.accept("warning: " + line));
+            UnsatisfiableSettings.ofFile(plan).forEach(line -> log.accept("warning: " + line));
             ListenerCheck.check(plan.metrics(), plan.ui(), Optional.of(plan));
             String name = plan.node().name();
             Path control = ControlPath.checked(plan.control().orElseGet(() -> ControlPath.of(name, System.getenv())));

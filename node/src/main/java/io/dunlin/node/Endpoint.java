@@ -54,7 +54,7 @@ public final class Endpoint implements AutoCloseable {
         this.spec = spec;
         this.device = device;
         this.health = new EndpointHealth(
-                network.node().platform(), spec, () -> network.services().found(this));
+                network.node().platform(), spec, () -> network.services().onHealthChanged(this));
         this.routes = spec.routes().isEmpty() || device instanceof MemoryDevice
                 ? Optional.empty()
                 : Optional.of(KeptRoutes.start(
@@ -165,7 +165,7 @@ public final class Endpoint implements AutoCloseable {
     public void speakForClients() {
         NodeContext node = network.node();
         node.change(() -> node.clients()
-                .enterBy(
+                .setIngress(
                         network.vni(),
                         new Route.Local(
                                 device,
@@ -199,7 +199,7 @@ public final class Endpoint implements AutoCloseable {
     }
 
     /** Replaces the announced record. The caller must hold the node's lock. */
-    void become(EndpointRecord changed) {
+    void setRecord(EndpointRecord changed) {
         record = changed;
     }
 

@@ -21,7 +21,7 @@ record EndpointNames(OverlayNetwork network) implements Names {
         if (!service.isEmpty()) {
             return service;
         }
-        return own(host)
+        return findLocal(host)
                 .or(() -> network.peers().all().stream()
                         .filter(peer -> peer.name().equalsIgnoreCase(host))
                         .map(PeerEndpoint::addresses)
@@ -30,10 +30,10 @@ record EndpointNames(OverlayNetwork network) implements Names {
                         .filter(remote -> remote.spec().name().equalsIgnoreCase(host))
                         .map(remote -> remote.spec().addresses())
                         .findFirst())
-                .orElseGet(() -> ofHost(host));
+                .orElseGet(() -> resolveOnHost(host));
     }
 
-    private Optional<List<IpAddress>> own(String host) {
+    private Optional<List<IpAddress>> findLocal(String host) {
         return network.endpoints().stream()
                 .filter(endpoint -> endpoint.spec().name().equalsIgnoreCase(host))
                 .map(endpoint -> endpoint.spec().addresses())
@@ -50,7 +50,7 @@ record EndpointNames(OverlayNetwork network) implements Names {
                         .toList();
     }
 
-    private static List<IpAddress> ofHost(String host) {
+    private static List<IpAddress> resolveOnHost(String host) {
         try {
             return Arrays.stream(InetAddress.getAllByName(host))
                     .map(IpAddress::of)

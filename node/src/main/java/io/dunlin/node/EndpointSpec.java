@@ -96,8 +96,8 @@ public record EndpointSpec(
         return new EndpointSpec(name, all, device, place, routes, service, weight);
     }
 
-    EndpointSpec addresses(List<IpAddress> granted) {
-        return new EndpointSpec(name, granted, device, place, routes, service, weight);
+    EndpointSpec addresses(List<IpAddress> allocated) {
+        return new EndpointSpec(name, allocated, device, place, routes, service, weight);
     }
 
     /** Sets the name of the interface in the workload's namespace. */

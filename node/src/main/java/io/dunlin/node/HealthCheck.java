@@ -35,10 +35,10 @@ public record HealthCheck(Kind kind, int port, Duration interval, Duration timeo
 
     private static final int MAX_PORT = 65_535;
     private static final int MAX_RETRIES = 100;
-    private static final Duration LEAST_INTERVAL = Duration.ofMillis(100);
-    private static final Duration MOST_INTERVAL = Duration.ofHours(1);
-    private static final Duration LEAST_TIMEOUT = Duration.ofMillis(10);
-    private static final Duration MOST_TIMEOUT = Duration.ofMinutes(1);
+    private static final Duration MIN_INTERVAL = Duration.ofMillis(100);
+    private static final Duration MAX_INTERVAL = Duration.ofHours(1);
+    private static final Duration MIN_TIMEOUT = Duration.ofMillis(10);
+    private static final Duration MAX_TIMEOUT = Duration.ofMinutes(1);
 
     /** The type of probe. */
     public enum Kind {
@@ -61,8 +61,8 @@ public record HealthCheck(Kind kind, int port, Duration interval, Duration timeo
             throw new IllegalArgumentException(
                     "invalid health check retries " + retries + ": expected 1 to " + MAX_RETRIES);
         }
-        check("interval", interval, LEAST_INTERVAL, MOST_INTERVAL);
-        check("timeout", timeout, LEAST_TIMEOUT, MOST_TIMEOUT);
+        check("interval", interval, MIN_INTERVAL, MAX_INTERVAL);
+        check("timeout", timeout, MIN_TIMEOUT, MAX_TIMEOUT);
         if (timeout.compareTo(interval) > 0) {
             throw new IllegalArgumentException("health check timeout " + timeout + " exceeds the interval " + interval
                     + ": use a shorter timeout or a longer interval");
@@ -71,10 +71,10 @@ public record HealthCheck(Kind kind, int port, Duration interval, Duration timeo
         timeout = Duration.ofMillis(timeout.toMillis());
     }
 
-    private static void check(String what, Duration given, Duration least, Duration most) {
-        if (given.compareTo(least) < 0 || given.compareTo(most) > 0) {
+    private static void check(String what, Duration value, Duration min, Duration max) {
+        if (value.compareTo(min) < 0 || value.compareTo(max) > 0) {
             throw new IllegalArgumentException(
-                    "invalid health check " + what + " " + given + ": expected " + least + " to " + most);
+                    "invalid health check " + what + " " + value + ": expected " + min + " to " + max);
         }
     }
 

@@ -4,7 +4,7 @@ import io.dunlin.vxlan.InnerMtu;
 
 /** Computes the MTU of a network, which is the size of its largest inner IP packet. */
 final class NetworkMtu {
-    private static final int LEAST_IPV6 = 1280;
+    private static final int MIN_IPV6_MTU = 1280;
 
     private NetworkMtu() {}
 
@@ -14,17 +14,17 @@ final class NetworkMtu {
      * @throws IllegalArgumentException if the underlay MTU is too small
      */
     static int of(NetworkSpec network, int underlayMtu, boolean isUnderlayIpv4) {
-        int largest = InnerMtu.of(underlayMtu, isUnderlayIpv4, network.isEncrypted());
-        int overhead = underlayMtu - largest;
-        int least = network.subnets().stream().allMatch(subnet -> subnet.base().isIpv4()) ? InnerMtu.LEAST : LEAST_IPV6;
-        if (largest < least) {
-            throw new IllegalArgumentException("network \"" + network.name() + "\" needs an MTU of at least " + least
-                    + ", but the underlay's " + underlayMtu + " − " + overhead + " leaves " + largest);
+        int max = InnerMtu.of(underlayMtu, isUnderlayIpv4, network.isEncrypted());
+        int overhead = underlayMtu - max;
+        int min = network.subnets().stream().allMatch(subnet -> subnet.base().isIpv4()) ? InnerMtu.LEAST : MIN_IPV6_MTU;
+        if (max < min) {
+            throw new IllegalArgumentException("network \"" + network.name() + "\" needs an MTU of at least " + min
+                    + ", but the underlay's " + underlayMtu + " − " + overhead + " leaves " + max);
         }
-        if (network.mtu() > largest) {
+        if (network.mtu() > max) {
             throw new IllegalArgumentException("network \"" + network.name() + "\": MTU " + network.mtu()
-                    + " does not fit: the underlay's " + underlayMtu + " − " + overhead + " leaves " + largest);
+                    + " does not fit: the underlay's " + underlayMtu + " − " + overhead + " leaves " + max);
         }
-        return network.mtu() != 0 ? network.mtu() : largest;
+        return network.mtu() != 0 ? network.mtu() : max;
     }
 }

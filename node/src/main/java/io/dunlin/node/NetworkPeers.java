@@ -25,9 +25,9 @@ public final class NetworkPeers {
         return all(_ -> true);
     }
 
-    private List<PeerEndpoint> all(Predicate<String> isMeant) {
+    private List<PeerEndpoint> all(Predicate<String> nameFilter) {
         synchronized (node.lock()) {
-            return node.peers().endpoints(network.vni(), claim -> isMeant.test(RowKey.name(claim.key()))).stream()
+            return node.peers().endpoints(network.vni(), claim -> nameFilter.test(RowKey.name(claim.key()))).stream()
                     .map(NetworkPeers::endpoint)
                     .toList();
         }

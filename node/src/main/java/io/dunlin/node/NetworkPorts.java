@@ -1,7 +1,7 @@
 package io.dunlin.node;
 
 import io.dunlin.node.host.HostSockets;
-import io.dunlin.node.mesh.Entrance;
+import io.dunlin.node.mesh.IngressEndpoint;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  */
 public final class NetworkPorts {
-    private static final int LONGEST_NAME = 63;
+    private static final int MAX_NAME_LENGTH = 63;
 
     private final NodeContext node;
     private final OverlayNetwork network;
@@ -26,7 +26,7 @@ public final class NetworkPorts {
     private final List<OpenPort> open = new CopyOnWriteArrayList<>();
 
     // Guarded by this.
-    private @Nullable Endpoint entrance;
+    private @Nullable Endpoint ingress;
     private int users;
 
     NetworkPorts(NodeContext node, OverlayNetwork network) {
@@ -45,31 +45,31 @@ public final class NetworkPorts {
      */
     public OpenPort open(String service, PublishedPort port) throws IOException {
         IpAddress address = port.address();
-        if (address != null && !isOfHost(address)) {
-            return new Elsewhere(this, service, port, address);
+        if (address != null && !isHostAddress(address)) {
+            return new ForeignPort(this, service, port, address);
         }
         HostSockets sockets = node.hostSockets();
-        Endpoint from = enter();
+        Endpoint from = acquireIngress();
         var opened = new ServedPort(
                 service,
                 node.name(),
                 sockets,
-                new Entrance(from.socketHost(), network.spec().subnets()),
+                new IngressEndpoint(from.socketHost(), network.spec().subnets()),
                 port,
-                () -> silenced(from),
-                this::leave);
+                () -> ingressError(from),
+                this::releaseIngress);
         open.add(opened);
         try {
             opened.open();
             String folded = service.toLowerCase(Locale.ROOT);
             node.change(
                     () -> { // One atomic change: otherwise the initial status could overwrite a newer update.
-                        opened.follow(network.services().watch((name, now) -> {
+                        opened.setWatch(network.services().watch((name, now) -> {
                             if (name.equals(folded)) {
-                                opened.become(now);
+                                opened.update(now);
                             }
                         }));
-                        opened.become(network.services().status(service));
+                        opened.update(network.services().status(service));
                     });
             return opened;
         } catch (IOException | RuntimeException e) {
@@ -78,18 +78,18 @@ public final class NetworkPorts {
         }
     }
 
-    private boolean isOfHost(IpAddress address) {
-        InetAddress asked = address.toInetAddress();
+    private boolean isHostAddress(IpAddress address) {
+        InetAddress candidate = address.toInetAddress();
         try {
-            return asked.isLoopbackAddress()
-                    || node.dataPaths().inside(() -> NetworkInterface.getByInetAddress(asked) != null);
+            return candidate.isLoopbackAddress()
+                    || node.dataPaths().callInNamespace(() -> NetworkInterface.getByInetAddress(candidate) != null);
         } catch (IOException e) {
             return false; // the check is repeated later
         }
     }
 
     /** A port that is restricted to an address of another host. */
-    private record Elsewhere(NetworkPorts ports, String service, PublishedPort port, IpAddress address)
+    private record ForeignPort(NetworkPorts ports, String service, PublishedPort port, IpAddress address)
             implements OpenPort {
         @Override
         public List<Integer> numbers() {
@@ -98,7 +98,7 @@ public final class NetworkPorts {
 
         @Override
         public Optional<String> trouble() {
-            return ports.isOfHost(address)
+            return ports.isHostAddress(address)
                     ? Optional.of("address " + address + " has been added to this host")
                     : Optional.empty();
         }
@@ -108,26 +108,26 @@ public final class NetworkPorts {
     }
 
     /** Returns the reason why the given ingress endpoint is unusable, or empty if it is usable. */
-    private synchronized Optional<String> silenced(Endpoint from) {
-        return from.equals(entrance)
+    private synchronized Optional<String> ingressError(Endpoint from) {
+        return from.equals(ingress)
                 ? from.refusal()
                 : Optional.of("the node's ingress address in the network has changed");
     }
 
-    private synchronized Endpoint enter() throws IOException {
-        Endpoint before = entrance;
+    private synchronized Endpoint acquireIngress() throws IOException {
+        Endpoint before = ingress;
         if (before != null && before.refusal().isPresent()) {
-            entrance = null;
+            ingress = null;
             before.close();
         }
-        if (entrance == null) {
+        if (ingress == null) {
             String name = "ingress-" + node.name();
-            entrance = network.attach(EndpointSpec.named(name.substring(0, Math.min(name.length(), LONGEST_NAME)))
+            ingress = network.attach(EndpointSpec.named(name.substring(0, Math.min(name.length(), MAX_NAME_LENGTH)))
                     .sockets());
-            entrance.speakForClients();
+            ingress.speakForClients();
         }
         users++;
-        return entrance;
+        return ingress;
     }
 
     /** Returns the ports that are currently open. */
@@ -135,12 +135,12 @@ public final class NetworkPorts {
         return List.copyOf(open);
     }
 
-    private synchronized void leave(OpenPort closed) throws IOException {
+    private synchronized void releaseIngress(OpenPort closed) throws IOException {
         open.remove(closed);
         users--;
-        Endpoint last = entrance;
+        Endpoint last = ingress;
         if (users == 0 && last != null) {
-            entrance = null;
+            ingress = null;
             last.close();
         }
     }

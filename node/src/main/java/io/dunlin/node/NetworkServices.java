@@ -5,9 +5,9 @@ import static io.dunlin.node.background.NodeLog.LOG;
 import io.dunlin.lb.LegalName;
 import io.dunlin.lb.Service;
 import io.dunlin.lb.dns.Zone;
-import io.dunlin.node.addresses.Holders;
+import io.dunlin.node.addresses.HolderNames;
+import io.dunlin.node.background.LogOnce;
 import io.dunlin.node.background.RareEvents;
-import io.dunlin.node.background.SaidOnce;
 import io.dunlin.node.peers.ClusterMember;
 import io.dunlin.node.records.EndpointRecord;
 import io.dunlin.node.records.ServiceRecord;
@@ -41,8 +41,8 @@ public final class NetworkServices {
 
     // Guarded by the node's lock.
     private final Map<NameInNetwork, OverlayService> services = new LinkedHashMap<>();
-    private final Set<NameInNetwork> making = new HashSet<>();
-    private final SaidOnce said = new SaidOnce();
+    private final Set<NameInNetwork> creating = new HashSet<>();
+    private final LogOnce warned = new LogOnce();
 
     NetworkServices(NodeContext node, OverlayNetwork network) {
         this.node = node;
@@ -54,51 +54,52 @@ public final class NetworkServices {
     }
 
     /** See {@link OverlayNetwork#service}. */
-    OverlayService add(ServiceSpec asked) throws IOException {
-        NameInNetwork name = nameOf(asked);
+    OverlayService add(ServiceSpec requested) throws IOException {
+        NameInNetwork name = nameOf(requested);
         synchronized (lock()) {
             network.requireOpen();
-            if (!making.add(name)) {
-                throw new IllegalStateException(
-                        "network \"" + networkName() + "\": service \"" + asked.name() + "\" is already being created");
+            if (!creating.add(name)) {
+                throw new IllegalStateException("network \"" + networkName() + "\": service \"" + requested.name()
+                        + "\" is already being created");
             }
         }
         try {
-            OverlayService joined = joinIfThere(asked, name);
-            return joined == null ? make(asked, name) : joined;
+            OverlayService joined = joinIfExists(requested, name);
+            return joined == null ? create(requested, name) : joined;
         } finally {
             synchronized (lock()) {
-                making.remove(name);
+                creating.remove(name);
             }
         }
     }
 
     /** Joins the existing service with the given name. Returns null if no node announces one. */
-    private @Nullable OverlayService joinIfThere(ServiceSpec asked, NameInNetwork name) {
+    private @Nullable OverlayService joinIfExists(ServiceSpec requested, NameInNetwork name) {
         return node.<@Nullable OverlayService, RuntimeException>change(() -> {
-            requireFree(asked, name);
-            ServiceRecord there = definitions().eldest(name);
-            return there == null ? null : join(asked, name, there);
+            requireFree(requested, name);
+            ServiceRecord existing = definitions().oldest(name);
+            return existing == null ? null : join(requested, name, existing);
         });
     }
 
-    private OverlayService make(ServiceSpec asked, NameInNetwork name) throws IOException {
-        boolean isVip = asked.mode() == Service.Mode.VIP;
-        String holder = Holders.ofVips(asked.name());
+    private OverlayService create(ServiceSpec requested, NameInNetwork name) throws IOException {
+        boolean isVip = requested.mode() == Service.Mode.VIP;
+        String holder = HolderNames.ofVips(requested.name());
         List<IpAddress> vips =
-                isVip ? node.addresses().attach(networkName(), holder, asked.vips()) : List.of(); // may block
+                isVip ? node.addresses().attach(networkName(), holder, requested.vips()) : List.of(); // may block
         try {
             return node.change(() -> {
-                OverlayService joined = joinIfThere(asked, name); // another node may have announced it in the meantime
+                OverlayService joined =
+                        joinIfExists(requested, name); // another node may have announced it in the meantime
                 if (joined != null) {
                     return joined;
                 }
-                var made = new ServiceRecord(
+                var created = new ServiceRecord(
                         network.vni(),
-                        asked.vips(vips),
+                        requested.vips(vips),
                         node.name(),
                         node.wallClock().getAsLong());
-                return enter(name, made);
+                return register(name, created);
             });
         } catch (RuntimeException e) {
             node.addresses().detach(networkName(), holder);
@@ -106,25 +107,25 @@ public final class NetworkServices {
         }
     }
 
-    private OverlayService join(ServiceSpec asked, NameInNetwork name, ServiceRecord there) {
-        if (!asked.isLike(there.spec())) {
+    private OverlayService join(ServiceSpec requested, NameInNetwork name, ServiceRecord existing) {
+        if (!requested.matches(existing.spec())) {
             throw new IllegalStateException("network \"" + networkName() + "\" already has a different service \""
-                    + asked.name() + "\", created by node \"" + there.maker() + "\": existing: "
-                    + there.spec().text() + "; requested: " + asked.text());
+                    + requested.name() + "\", created by node \"" + existing.creator() + "\": existing: "
+                    + existing.spec().text() + "; requested: " + requested.text());
         }
-        claimVips(there);
-        return enter(name, there);
+        claimVips(existing);
+        return register(name, existing);
     }
 
-    private OverlayService enter(NameInNetwork name, ServiceRecord record) {
+    private OverlayService register(NameInNetwork name, ServiceRecord record) {
         var service = new OverlayService(this, record);
         services.put(name, service);
-        tell(record);
+        announce(record);
         return service;
     }
 
-    private void tell(ServiceRecord record) {
-        node.services().tell(record.key(), record);
+    private void announce(ServiceRecord record) {
+        node.services().announce(record.key(), record);
         ClusterMember member = node.member();
         if (member != null) {
             member.announce(record);
@@ -138,7 +139,9 @@ public final class NetworkServices {
     private void claimVips(ServiceRecord record) {
         if (!record.vips().isEmpty()) {
             node.addresses()
-                    .know(networkName(), Map.of(Holders.ofVips(record.spec().name()), record.vips()));
+                    .claimStatic(
+                            networkName(),
+                            Map.of(HolderNames.ofVips(record.spec().name()), record.vips()));
         }
     }
 
@@ -146,26 +149,26 @@ public final class NetworkServices {
      * Adopts the definition of any older service with the same name as a local one. The caller must hold the node's
      * lock.
      */
-    void revise() {
+    void adoptOlderDefinitions() {
         services.forEach((name, service) -> {
             ServiceRecord own = service.record();
-            ServiceRecord eldest = definitions().eldest(name);
-            if (eldest == null || !eldest.isElderThan(own)) {
+            ServiceRecord oldest = definitions().oldest(name);
+            if (oldest == null || !oldest.isOlderThan(own)) {
                 return;
             }
-            if (own.spec().vips(List.of()).isLike(eldest.spec())) {
-                service.become(eldest);
-                tell(eldest);
-                claimVips(eldest);
-            } else if (said.isNew(name.folded() + " of " + eldest.maker())) {
+            if (own.spec().vips(List.of()).matches(oldest.spec())) {
+                service.setRecord(oldest);
+                announce(oldest);
+                claimVips(oldest);
+            } else if (warned.isNew(name.folded() + " of " + oldest.creator())) {
                 LOG.warn(
                         "node {}: there are two services {} in network {}: the local one ({}) is newer, and is ignored while that of node {} exists ({})",
                         node.name(),
                         own.spec().name(),
                         networkName(),
                         own.spec().text(),
-                        eldest.maker(),
-                        eldest.spec().text());
+                        oldest.creator(),
+                        oldest.spec().text());
             }
         });
     }
@@ -176,14 +179,14 @@ public final class NetworkServices {
             if (!services.remove(nameOf(record.spec()), service)) {
                 return;
             }
-            node.services().tell(record.key(), null);
+            node.services().announce(record.key(), null);
             ClusterMember member = node.member();
             if (member != null) {
                 member.withdrawService(record.key());
             }
             if (!record.vips().isEmpty()) {
                 node.addresses()
-                        .detach(networkName(), Holders.ofVips(record.spec().name()));
+                        .detach(networkName(), HolderNames.ofVips(record.spec().name()));
             }
         });
     }
@@ -251,13 +254,14 @@ public final class NetworkServices {
             Endpoint assigned = require(endpoint);
             services.forEach(service -> LegalName.check("service", service));
             if (services.isEmpty()) {
-                retell(assigned, assigned.record().behind(null, List.of()));
+                reannounce(assigned, assigned.record().withServices(null, List.of()));
             } else {
                 ServiceRole role =
                         ServiceRole.of(services.getFirst(), assigned.spec().weight());
-                retell(
+                reannounce(
                         assigned,
-                        assigned.record().behind(assigned.health().of(role), services.subList(1, services.size())));
+                        assigned.record()
+                                .withServices(assigned.health().of(role), services.subList(1, services.size())));
             }
             node.clients()
                     .serve(
@@ -283,7 +287,7 @@ public final class NetworkServices {
             ServiceRole role = requireRole(drained);
             var _ = role.draining(time); // validates the timeout
             drained.health().drain(time);
-            retell(drained);
+            reannounce(drained);
             record(role, endpoint, "drained");
         });
     }
@@ -298,7 +302,7 @@ public final class NetworkServices {
             Endpoint resumed = require(endpoint);
             ServiceRole role = requireRole(resumed);
             resumed.health().resume();
-            retell(resumed);
+            reannounce(resumed);
             record(role, endpoint, "resumed");
         });
     }
@@ -311,7 +315,7 @@ public final class NetworkServices {
         Endpoint endpoint = network.endpoint(name);
         if (endpoint == null) {
             throw new IllegalStateException("network \"" + networkName() + "\" has no endpoint \"" + name
-                    + "\" on node \"" + node.name() + "\"" + whereInstead(name));
+                    + "\" on node \"" + node.name() + "\"" + locationHint(name));
         }
         return endpoint;
     }
@@ -326,27 +330,27 @@ public final class NetworkServices {
     }
 
     /** Handles a change in the result of an endpoint's health check. */
-    void found(Endpoint endpoint) {
-        node.change(() -> retell(endpoint));
+    void onHealthChanged(Endpoint endpoint) {
+        node.change(() -> reannounce(endpoint));
     }
 
     /** Announces the endpoint's backend state if it has changed. */
-    private void retell(Endpoint endpoint) {
+    private void reannounce(Endpoint endpoint) {
         EndpointRecord before = endpoint.record();
         ServiceRole role = before.role();
         if (role == null) {
             return;
         }
-        retell(endpoint, before.behind(endpoint.health().of(role), before.further()));
+        reannounce(endpoint, before.withServices(endpoint.health().of(role), before.additionalServices()));
     }
 
-    private void retell(Endpoint endpoint, EndpointRecord after) {
+    private void reannounce(Endpoint endpoint, EndpointRecord after) {
         EndpointRecord before = endpoint.record();
         if (after.equals(before)) {
             return;
         }
         String name = endpoint.spec().name();
-        endpoint.become(after);
+        endpoint.setRecord(after);
         ClusterMember member = node.member();
         if (member != null) {
             member.announce(name, after);
@@ -359,16 +363,16 @@ public final class NetworkServices {
      * Collects the health checks to run on local endpoints, after endpoints or services have changed. The caller must
      * hold the node's lock.
      *
-     * @param asked the map to which the checks are added. In-memory endpoints are not checked
+     * @param requested the map to which the checks are added. In-memory endpoints are not checked
      */
-    void reviseHealth(Map<EndpointHealth, HealthCheck> asked) {
+    void collectHealthChecks(Map<EndpointHealth, HealthCheck> requested) {
         for (Endpoint endpoint : network.endpoints()) {
-            HealthCheck how = healthCheckOf(endpoint);
-            if (how == null) {
-                endpoint.health().forget();
-                retell(endpoint);
+            HealthCheck check = healthCheckOf(endpoint);
+            if (check == null) {
+                endpoint.health().reset();
+                reannounce(endpoint);
             } else {
-                asked.put(endpoint.health(), how);
+                requested.put(endpoint.health(), check);
             }
         }
     }
@@ -382,7 +386,7 @@ public final class NetworkServices {
         return service == null ? null : service.spec().health();
     }
 
-    private String whereInstead(String endpoint) {
+    private String locationHint(String endpoint) {
         return node.services().all(network.vni()).stream()
                 .flatMap(service -> service.backends().stream())
                 .filter(backend -> backend.name().equals(endpoint))
@@ -391,21 +395,21 @@ public final class NetworkServices {
                 .orElse("");
     }
 
-    private void requireFree(ServiceSpec asked, NameInNetwork name) {
+    private void requireFree(ServiceSpec requested, NameInNetwork name) {
         network.requireOpen();
         if (services.containsKey(name)) {
             throw new IllegalStateException(
-                    "network \"" + networkName() + "\" already has a service \"" + asked.name() + "\"");
+                    "network \"" + networkName() + "\" already has a service \"" + requested.name() + "\"");
         }
-        for (IpAddress vip : asked.vips()) {
-            network.plan().require("service \"" + asked.name() + "\"", vip);
+        for (IpAddress vip : requested.vips()) {
+            network.plan().require("service \"" + requested.name() + "\"", vip);
             NameInNetwork other = definitions().ownerOf(network.vni(), vip);
             if (other != null && !other.equals(name)) {
-                throw new IllegalStateException("service \"" + asked.name() + "\": address " + vip
+                throw new IllegalStateException("service \"" + requested.name() + "\": address " + vip
                         + " is the VIP of service \"" + other.folded() + "\": choose another address");
             }
             if (network.isTaken(vip)) {
-                throw new IllegalStateException("service \"" + asked.name() + "\": address " + vip
+                throw new IllegalStateException("service \"" + requested.name() + "\": address " + vip
                         + " is in use by an endpoint: choose another address");
             }
         }

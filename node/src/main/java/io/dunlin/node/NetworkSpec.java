@@ -34,7 +34,7 @@ public record NetworkSpec(
      * The host bits that a subnet needs for a gateway and one endpoint, in addition to its network address and IPv4
      * broadcast address.
      */
-    static final int LEAST_HOST_BITS = 2;
+    static final int MIN_HOST_BITS = 2;
 
     /**
      * Validates the components.
@@ -49,10 +49,10 @@ public record NetworkSpec(
                     + ": expected 576 to 65535 (at least 1280 with IPv6), or 0 to derive it from the underlay");
         }
         for (Cidr subnet : subnets) {
-            int widest = subnet.base().bits() - LEAST_HOST_BITS;
-            if (subnet.prefix() > widest) {
+            int maxPrefix = subnet.base().bits() - MIN_HOST_BITS;
+            if (subnet.prefix() > maxPrefix) {
                 throw new IllegalArgumentException("network \"" + name + "\": subnet " + subnet
-                        + " is too small for a gateway and an endpoint: expected a prefix of at most /" + widest);
+                        + " is too small for a gateway and an endpoint: expected a prefix of at most /" + maxPrefix);
             }
             if (!subnet.base().isIpv4() && mtu != 0 && mtu < 1280) {
                 throw new IllegalArgumentException(

@@ -30,10 +30,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class NodeCluster {
     private final NodeContext context;
-    private final Endings endings;
+    private final ShutdownSequence shutdown;
     private final @Nullable Managers managers;
     private final SecureRandom entropy;
-    private final KeyedNode.DataPathKeys dataPathKeys;
+    private final NodeKeyAdapter.DataPathKeys dataPathKeys;
 
     /** The address allocator. Written once; the gossip thread may read it before then. */
     private volatile @Nullable GossipedAddresses addresses;
@@ -47,19 +47,19 @@ final class NodeCluster {
     /** @param managers the swarm's managers, or null if the nodes coordinate only through gossip */
     NodeCluster(
             NodeContext context,
-            Endings endings,
+            ShutdownSequence shutdown,
             @Nullable Managers managers,
             SecureRandom entropy,
-            KeyedNode.DataPathKeys dataPathKeys) {
+            NodeKeyAdapter.DataPathKeys dataPathKeys) {
         this.context = context;
-        this.endings = endings;
+        this.shutdown = shutdown;
         this.managers = managers;
         this.entropy = entropy;
         this.dataPathKeys = dataPathKeys;
     }
 
     /** @param learn receives updates from other nodes, on the gossip thread */
-    void start(Consumer<List<ClusterMember.News>> learn) throws IOException {
+    void start(Consumer<List<ClusterMember.Update>> learn) throws IOException {
         NodeConfig config = context.config();
         context.prober()
                 .watch(
@@ -68,38 +68,39 @@ final class NodeCluster {
                         context.underlayMtu());
         GossipConfig gossip = config.gossip();
         if (gossip == null) {
-            startAddresses(config, AddressCluster.ALONE);
+            startAddresses(config, AddressCluster.STANDALONE);
             return;
         }
         var self = new NodeRecord(
                 config.port(), List.of(context.reachedAt()), context.prober().discriminator());
         GossipConfig reachable = reachable(gossip);
         ClusterMember member =
-                ClusterMember.start(context.platform()::startGossip, reachable, self, checked(learn), this::hear);
-        endings.add(Endings.Part.GOSSIP, member::close);
+                ClusterMember.start(context.platform()::startGossip, reachable, self, checked(learn), this::onMessage);
+        shutdown.add(ShutdownSequence.Component.GOSSIP, member::close);
         context.join(member);
         OpenGossip.risk(reachable).ifPresent(risk -> LOG.warn("node {}: {}", config.name(), risk));
         startAddresses(config, new MemberAddresses(member));
         if (member.isEncrypted()) {
             startKeys(config, member);
         }
-        context.prober().start(new ProbedNode(context, member), gossip.profile().probeInterval());
+        context.prober()
+                .start(new NodeProbeAdapter(context, member), gossip.profile().probeInterval());
     }
 
     /** In a swarm, the node learns only those rows that agree with the managers' allocations. */
-    private Consumer<List<ClusterMember.News>> checked(Consumer<List<ClusterMember.News>> learn) {
+    private Consumer<List<ClusterMember.Update>> checked(Consumer<List<ClusterMember.Update>> learn) {
         if (managers == null) {
             return learn;
         }
         CheckedGossip checked = CheckedGossip.start(
                 context.name(), managers, learn, this::refuse, context.nanoClock(), context.errors());
-        endings.add(Endings.Part.ALLOCATION_CHECK, checked::stop);
+        shutdown.add(ShutdownSequence.Component.ALLOCATION_CHECK, checked::stop);
         return checked::learn;
     }
 
-    private void refuse(String owner, String why) {
+    private void refuse(String owner, String reason) {
         synchronized (context.lock()) {
-            context.peers().refuseUnallocated(owner, why);
+            context.peers().refuseUnallocated(owner, reason);
         }
     }
 
@@ -107,22 +108,22 @@ final class NodeCluster {
     private GossipConfig reachable(GossipConfig gossip) {
         HostPort listen = gossip.listen();
         InetAddress address = listen.address().getAddress(); // null for a host name
-        boolean isOnAll = address != null && address.isAnyLocalAddress();
-        return isOnAll && gossip.advertise() == null
+        boolean isWildcard = address != null && address.isAnyLocalAddress();
+        return isWildcard && gossip.advertise() == null
                 ? gossip.listen(new HostPort(context.dataPath().toString(), listen.port()).toString())
                 : gossip;
     }
 
     private void startAddresses(NodeConfig config, AddressCluster others) throws IOException {
         if (managers != null) {
-            endings.add(Endings.Part.ADDRESSES, managers::stop);
-            context.addressesFrom(managers.addresses(context.dataPath(), others, context.nanoClock()));
+            shutdown.add(ShutdownSequence.Component.ADDRESSES, managers::stop);
+            context.setAddressAuthority(managers.addresses(context.dataPath(), others, context.nanoClock()));
             return;
         }
         GossipedAddresses started = GossipedAddresses.start(
                 config, context.dataPath(), others, context.nanoClock(), context.wallClock(), context.errors());
-        endings.add(Endings.Part.ADDRESSES, started::stop);
-        context.addressesFrom(started);
+        shutdown.add(ShutdownSequence.Component.ADDRESSES, started::stop);
+        context.setAddressAuthority(started);
         addresses = started;
     }
 
@@ -130,29 +131,29 @@ final class NodeCluster {
         var started = new ClusterKeys(
                 config.name(),
                 config.keys(),
-                new KeyedNode(context, member, managers, dataPathKeys),
+                new NodeKeyAdapter(context, member, managers, dataPathKeys),
                 context.nanoClock(),
                 context.wallClock(),
                 entropy,
                 context.errors(),
                 ClusterKeys.thread(config.name()));
-        endings.add(Endings.Part.KEY_TURNS, started::stop);
-        endings.add(Endings.Part.KEYS, started::wipe);
+        shutdown.add(ShutdownSequence.Component.KEY_TURNS, started::stop);
+        shutdown.add(ShutdownSequence.Component.KEYS, started::wipe);
         started.start();
         keys = started;
         if (managers != null) {
-            managers.turnKeysBy(started::rotate);
+            managers.onKeyRotationRequested(started::rotate);
         }
     }
 
-    private void hear(Bytes message) {
-        ClusterKeys listening = keys;
-        if (listening != null) {
-            listening.heard(message);
+    private void onMessage(Bytes message) {
+        ClusterKeys currentKeys = keys;
+        if (currentKeys != null) {
+            currentKeys.onMessage(message);
         }
-        GossipedAddresses granting = addresses;
-        if (granting != null) {
-            granting.heard(message);
+        GossipedAddresses allocator = addresses;
+        if (allocator != null) {
+            allocator.onMessage(message);
         }
     }
 
@@ -169,9 +170,9 @@ final class NodeCluster {
         if (mayHaveOthers && !context.addresses().knowsCluster()) {
             awaited.add("the state of the other nodes");
         }
-        ClusterKeys turning = keys;
-        if (turning != null && isEncrypting.getAsBoolean()) {
-            turning.missing().ifPresent(awaited::add);
+        ClusterKeys currentKeys = keys;
+        if (currentKeys != null && isEncrypting.getAsBoolean()) {
+            currentKeys.missing().ifPresent(awaited::add);
         }
         return List.copyOf(awaited);
     }
@@ -179,13 +180,13 @@ final class NodeCluster {
     /** Stops the threads that may be waiting for the node's lock, so the caller must not hold that lock. Idempotent. */
     void stop() {
         context.prober().stop();
-        ClusterKeys turning = keys;
-        if (turning != null) {
-            turning.stop();
+        ClusterKeys currentKeys = keys;
+        if (currentKeys != null) {
+            currentKeys.stop();
         }
-        GossipedAddresses granting = addresses;
-        if (granting != null) {
-            granting.stop();
+        GossipedAddresses allocator = addresses;
+        if (allocator != null) {
+            allocator.stop();
         }
         if (managers != null) {
             managers.stop();

@@ -6,8 +6,8 @@ import io.dunlin.node.background.ErrorLog;
 import io.dunlin.node.background.Refusals;
 import io.dunlin.node.gateway.NodeGateway;
 import io.dunlin.node.host.HostSockets;
-import io.dunlin.node.names.NodeNames;
-import io.dunlin.node.path.OutsideClients;
+import io.dunlin.node.names.NodeDns;
+import io.dunlin.node.path.ExternalClients;
 import io.dunlin.node.path.ServiceFlows;
 import io.dunlin.node.peers.ClusterMember;
 import io.dunlin.node.peers.GossipedPeers;
@@ -37,14 +37,14 @@ import org.jspecify.annotations.Nullable;
  * The components of a node that its networks, endpoints and services share, and the lock that guards them. Every
  * modification goes through {@link #change}.
  *
- * <p>The components are created in dependency order; {@link Endings} defines the shutdown order.
+ * <p>The components are created in dependency order; {@link ShutdownSequence} defines the shutdown order.
  */
 final class NodeContext {
     /**
      * The longest wait between two polls, in milliseconds. Polling is needed because a member's gossip state can change
      * without a change of the node.
      */
-    private static final long LONGEST_WAIT = 100;
+    private static final long POLL_INTERVAL_MILLIS = 100;
 
     private final Object lock = new Object();
     private final NodeConfig config;
@@ -59,14 +59,14 @@ final class NodeContext {
 
     private final KnownServices services;
     private final GossipedPeers peers;
-    private final NodeNames names;
+    private final NodeDns names;
     private final NodeGateway gateway;
     private final BufferBudget bufferBudget;
     private final PathProber prober;
     private final DataPaths dataPaths;
     private final Devices devices;
 
-    private final OutsideClients clients;
+    private final ExternalClients clients;
 
     /** The gossip member, or null without a cluster. Written once, before the node has a network. */
     private volatile @Nullable ClusterMember member;
@@ -91,7 +91,7 @@ final class NodeContext {
      *
      * @param gatewayRules the egress rules, including all blocked ports
      * @param entropy a secure random source, which protects upstream DNS queries against spoofing
-     * @param whenServicesChange runs under the lock when services or their backends may have changed; it may modify
+     * @param onServicesChanged runs under the lock when services or their backends may have changed; it may modify
      *     them again
      */
     NodeContext(
@@ -105,8 +105,8 @@ final class NodeContext {
             LongSupplier nanoClock,
             LongSupplier wallClock,
             SecureRandom entropy,
-            Runnable whenServicesChange,
-            Endings endings)
+            Runnable onServicesChanged,
+            ShutdownSequence shutdown)
             throws IOException {
         this.config = config;
         this.dataPath = dataPath;
@@ -120,31 +120,31 @@ final class NodeContext {
         this.errors = new ErrorLog(config.name(), nanoClock);
         var refusals = new Refusals(config.name());
         this.services =
-                new KnownServices(config.name(), nanoClock, refusals, errors, this::sweepFlows, whenServicesChange);
+                new KnownServices(config.name(), nanoClock, refusals, errors, this::sweepFlows, onServicesChanged);
         this.peers = new GossipedPeers(config.name(), dataPath, reachedAt, config.port(), refusals, services);
-        this.names = new NodeNames(config, services.directory()::getAcquire, entropy, nanoClock, errors);
-        endings.add(Endings.Part.NAMES, names::close);
+        this.names = new NodeDns(config, services.directory()::getAcquire, entropy, nanoClock, errors);
+        shutdown.add(ShutdownSequence.Component.NAMES, names::close);
         var flows = new FlowTable(config.maxFlows(), entropy);
-        this.clients = new OutsideClients(entropy.nextLong());
+        this.clients = new ExternalClients(entropy.nextLong());
         var shared = new ServiceFlows(flows, services.table(), services.served(), clients);
         this.prober = new PathProber(config.name(), dataPath, config.port(), entropy, nanoClock, wallClock, errors);
-        endings.add(Endings.Part.PROBES, prober::stop);
+        shutdown.add(ShutdownSequence.Component.PROBES, prober::stop);
         this.dataPaths =
                 DataPaths.start(config, dataPath, reachedAt, platform, table, shared, names, prober, nanoClock, errors);
-        endings.add(Endings.Part.WORKERS, dataPaths::close);
+        shutdown.add(ShutdownSequence.Component.WORKERS, dataPaths::close);
         this.devices = new Devices(platform, dataPaths.all(), config.offloads());
         this.gateway = new NodeGateway(gatewayRules, platform::ping, nanoClock, entropy);
-        endings.add(Endings.Part.HOST_SOCKETS, this::closeHostSockets);
+        shutdown.add(ShutdownSequence.Component.HOST_SOCKETS, this::closeHostSockets);
     }
 
     /** A modification of the node that runs under its lock. */
     interface Change<T extends @Nullable Object, E extends Exception> {
-        T make() throws E;
+        T run() throws E;
     }
 
     /** A {@link Change} without a result. */
     interface Step<E extends Exception> {
-        void make() throws E;
+        void run() throws E;
     }
 
     /**
@@ -156,12 +156,12 @@ final class NodeContext {
         synchronized (lock) {
             changes++;
             try {
-                return change.make();
+                return change.run();
             } finally {
                 changes--;
                 if (changes == 0) {
                     publishRoutes();
-                    services.settle();
+                    services.publishAndNotify();
                     lock.notifyAll();
                 }
             }
@@ -171,7 +171,7 @@ final class NodeContext {
     /** Modifies the node under its lock, without returning a result. */
     <E extends Exception> void change(Step<E> step) throws E {
         this.<@Nullable Void, E>change(() -> {
-            step.make();
+            step.run();
             return null;
         });
     }
@@ -179,23 +179,23 @@ final class NodeContext {
     /**
      * Waits for a condition that a {@link #change} brings about.
      *
-     * @param look evaluated under the lock, immediately and after each change
+     * @param condition evaluated under the lock, immediately and after each change
      * @return the first value found, or empty if the timeout elapsed
      */
-    <T> Optional<T> await(Supplier<Optional<T>> look, Duration timeout) throws InterruptedException {
+    <T> Optional<T> await(Supplier<Optional<T>> condition, Duration timeout) throws InterruptedException {
         synchronized (lock) {
             if (changes > 0) {
                 throw new IllegalStateException(
                         "a watcher of node \"" + name() + "\" must not wait for changes of that node");
             }
-            long end = nanoClock.getAsLong() + TimeUnit.NANOSECONDS.convert(timeout);
+            long deadline = nanoClock.getAsLong() + TimeUnit.NANOSECONDS.convert(timeout);
             while (true) {
-                Optional<T> found = look.get();
-                long left = end - nanoClock.getAsLong();
+                Optional<T> found = condition.get();
+                long left = deadline - nanoClock.getAsLong();
                 if (found.isPresent() || left <= 0) {
                     return found;
                 }
-                lock.wait(Math.clamp(TimeUnit.NANOSECONDS.toMillis(left), 1, LONGEST_WAIT));
+                lock.wait(Math.clamp(TimeUnit.NANOSECONDS.toMillis(left), 1, POLL_INTERVAL_MILLIS));
             }
         }
     }
@@ -230,7 +230,7 @@ final class NodeContext {
         member = started;
     }
 
-    void addressesFrom(AddressAuthority authority) {
+    void setAddressAuthority(AddressAuthority authority) {
         addresses = authority;
     }
 
@@ -307,12 +307,12 @@ final class NodeContext {
     }
 
     /** Returns the registry of external clients. The caller must hold the lock. */
-    OutsideClients clients() {
+    ExternalClients clients() {
         return clients;
     }
 
     /** Returns the DNS server. The caller must hold the lock. */
-    NodeNames names() {
+    NodeDns names() {
         return names;
     }
 
@@ -333,7 +333,7 @@ final class NodeContext {
     HostSockets hostSockets() throws IOException {
         synchronized (lock) {
             if (hostSockets == null) {
-                hostSockets = HostSockets.start(config.name(), dataPaths::inside, nanoClock, errors);
+                hostSockets = HostSockets.start(config.name(), dataPaths::callInNamespace, nanoClock, errors);
             }
             return hostSockets;
         }
@@ -351,8 +351,8 @@ final class NodeContext {
 
     /** Returns an identifier of the node's network namespace, or an empty string on platforms without namespaces. */
     String namespace() throws IOException {
-        return dataPaths.inside(() ->
-                platform.surroundings(new EndpointSpec.Place.OwnNamespace()).namespace());
+        return dataPaths.callInNamespace(() ->
+                platform.namespaceInfo(new EndpointSpec.Place.OwnNamespace()).namespace());
     }
 
     /** Returns the gossip member, or null without a cluster. */

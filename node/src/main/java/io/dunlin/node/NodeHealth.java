@@ -27,7 +27,7 @@ public final class NodeHealth {
         var seen = new HashSet<List<String>>();
         // Later sources belong to higher layers, which know more about the same subject.
         for (Supplier<List<Problem>> source : List.copyOf(sources).reversed()) {
-            for (Problem problem : ask(source)) {
+            for (Problem problem : query(source)) {
                 if (seen.add(List.of(problem.kind(), problem.subject()))) {
                     problems.add(problem);
                 }
@@ -46,7 +46,7 @@ public final class NodeHealth {
         sources.add(source);
     }
 
-    private static List<Problem> ask(Supplier<List<Problem>> source) {
+    private static List<Problem> query(Supplier<List<Problem>> source) {
         try {
             return source.get();
         } catch (RuntimeException e) {

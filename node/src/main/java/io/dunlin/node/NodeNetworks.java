@@ -93,7 +93,7 @@ final class NodeNetworks {
     }
 
     /** Removes a network that has been closed. */
-    void forget(OverlayNetwork network) {
+    void remove(OverlayNetwork network) {
         networks.remove(network.spec().name(), network);
     }
 
@@ -101,18 +101,18 @@ final class NodeNetworks {
      * Adopts older definitions of local services that have been learned from other nodes. Must be called inside a
      * {@linkplain NodeContext#change change}.
      */
-    void reviseServices() {
-        networks.values().forEach(network -> network.services().revise());
+    void adoptOlderServices() {
+        networks.values().forEach(network -> network.services().adoptOlderDefinitions());
     }
 
     /**
      * Recomputes which local backends are health-checked. Must be called inside a {@linkplain NodeContext#change
      * change}.
      */
-    void reviseHealth(HealthChecks health) {
-        var asked = new HashMap<EndpointHealth, HealthCheck>();
-        networks.values().forEach(network -> network.services().reviseHealth(asked));
-        health.revise(asked);
+    void updateHealthChecks(HealthChecks health) {
+        var checks = new HashMap<EndpointHealth, HealthCheck>();
+        networks.values().forEach(network -> network.services().collectHealthChecks(checks));
+        health.update(checks);
     }
 
     /**

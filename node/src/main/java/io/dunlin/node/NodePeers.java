@@ -49,7 +49,7 @@ public final class NodePeers {
     public Optional<PeerStatus> await(String name, Duration timeout) throws InterruptedException {
         node.requireCluster();
         return node.await(
-                () -> isThere(name)
+                () -> isAlive(name)
                         ? find(name).filter(peer -> peer.state() == PeerStatus.State.ALIVE)
                         : Optional.empty(),
                 timeout);
@@ -59,9 +59,9 @@ public final class NodePeers {
      * Returns whether the node is alive. Much cheaper than {@link #find}, because a waiter calls it under the node's
      * lock after each change.
      */
-    private boolean isThere(String name) {
+    private boolean isAlive(String name) {
         ClusterMember member = node.member();
-        return member != null && member.isWell(name) && node.peers().vtepOf(name) != null;
+        return member != null && member.isAlive(name) && node.peers().vtepOf(name) != null;
     }
 
     private static PeerPath path(@Nullable PeerPath probed, IpAddress vtep) {

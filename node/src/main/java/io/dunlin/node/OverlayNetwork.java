@@ -45,7 +45,7 @@ public final class OverlayNetwork implements AutoCloseable {
     private final SubnetPlan plan;
     private final ZoneSpec zone;
     private final NetworkServices services;
-    private final NetworkOutside outside;
+    private final NetworkEgress egress;
     private final NetworkPorts ports;
 
     // Guarded by the node's lock.
@@ -55,7 +55,7 @@ public final class OverlayNetwork implements AutoCloseable {
     private final Set<String> attaching = new HashSet<>();
 
     /** The accumulated traffic of detached endpoints. */
-    private Traffic formerTraffic = Traffic.NONE;
+    private Traffic detachedTraffic = Traffic.NONE;
 
     private boolean closed;
 
@@ -72,7 +72,7 @@ public final class OverlayNetwork implements AutoCloseable {
         this.plan = new SubnetPlan(spec, mtu);
         this.zone = node.config().names().zone(spec);
         this.services = new NetworkServices(node, this);
-        this.outside = new NetworkOutside(node, this);
+        this.egress = new NetworkEgress(node, this);
         this.ports = new NetworkPorts(node, this);
     }
 
@@ -104,7 +104,7 @@ public final class OverlayNetwork implements AutoCloseable {
      */
     public Traffic traffic() {
         synchronized (node.lock()) {
-            return endpoints.values().stream().map(Endpoint::traffic).reduce(formerTraffic, Traffic::plus);
+            return endpoints.values().stream().map(Endpoint::traffic).reduce(detachedTraffic, Traffic::plus);
         }
     }
 
@@ -149,9 +149,9 @@ public final class OverlayNetwork implements AutoCloseable {
                 return attachWith(endpoint.addresses(reserveAddresses(reservation, endpoint.addresses())), options);
             }
             AddressAuthority addresses = node.addresses();
-            List<IpAddress> granted = addresses.attach(spec.name(), endpoint.name(), endpoint.addresses());
+            List<IpAddress> allocated = addresses.attach(spec.name(), endpoint.name(), endpoint.addresses());
             try {
-                return attachWith(endpoint.addresses(granted), options);
+                return attachWith(endpoint.addresses(allocated), options);
             } catch (IOException | RuntimeException e) {
                 addresses.detach(spec.name(), endpoint.name());
                 throw e;
@@ -176,7 +176,7 @@ public final class OverlayNetwork implements AutoCloseable {
             if (endpoint.addresses().isEmpty()) {
                 node.addresses().expect(spec.name(), endpoint.name());
             } else {
-                node.addresses().know(spec.name(), Map.of(endpoint.name(), endpoint.addresses()));
+                node.addresses().claimStatic(spec.name(), Map.of(endpoint.name(), endpoint.addresses()));
             }
         }
     }
@@ -223,11 +223,11 @@ public final class OverlayNetwork implements AutoCloseable {
     }
 
     private Endpoint attachWith(EndpointSpec endpoint, EndpointOptions options) throws IOException {
-        EndpointSpec routed = outside.admit(endpoint, options);
+        EndpointSpec routed = egress.admit(endpoint, options);
         try {
             return attachRouted(routed, options);
         } catch (IOException | RuntimeException e) {
-            outside.dismiss(routed);
+            egress.remove(routed);
             throw e;
         }
     }
@@ -246,16 +246,16 @@ public final class OverlayNetwork implements AutoCloseable {
     private Endpoint attachWith(EndpointSpec endpoint, EndpointOptions options, PacketDevice device) {
         return node.change(() -> {
             requireFree(endpoint.name(), endpoint.addresses());
-            var told = new EndpointRecord(
+            var record = new EndpointRecord(
                     vni,
                     0,
                     endpoint.addresses(),
                     ServiceRole.of(endpoint),
                     List.of(),
                     options.reservation().orElse(""));
-            var attached = new Endpoint(this, endpoint, options, device, told);
+            var attached = new Endpoint(this, endpoint, options, device, record);
             endpoints.put(endpoint.name(), attached);
-            take(
+            assign(
                     endpoint.name(),
                     endpoint.addresses(),
                     address -> new Route.Local(device, MacAddress.ofEndpoint(address.low())));
@@ -266,16 +266,16 @@ public final class OverlayNetwork implements AutoCloseable {
             node.names().attached(vni, spec, endpoint, options.isAnsweredAnywhere(), plan.gatewaysOf(endpoint));
             ClusterMember member = node.member();
             if (member != null) {
-                member.announce(endpoint.name(), told);
+                member.announce(endpoint.name(), record);
             }
-            node.services().attached(node.name(), endpoint.name(), told);
+            node.services().attached(node.name(), endpoint.name(), record);
             RareEvents.endpoint(node.name(), spec.name(), endpoint.name(), "attached");
             return attached;
         });
     }
 
     /** Assigns addresses to an endpoint. The assignment takes precedence over gossiped claims. */
-    private void take(String owner, List<IpAddress> addresses, Function<IpAddress, Route> route) {
+    private void assign(String owner, List<IpAddress> addresses, Function<IpAddress, Route> route) {
         for (IpAddress address : addresses) {
             owners.put(address, owner);
             node.route(table -> table.putRoute(vni, address, route.apply(address)));
@@ -305,19 +305,20 @@ public final class OverlayNetwork implements AutoCloseable {
         var known = new ArrayList<RemoteEndpoint>(specs.size());
         return node.change(() -> {
             try {
-                specs.forEach(each -> known.add(learn(each)));
+                specs.forEach(each -> known.add(addRemote(each)));
                 node.addresses()
-                        .know(spec.name(), specs.stream().collect(toMap(RemoteSpec::name, RemoteSpec::addresses)));
+                        .claimStatic(
+                                spec.name(), specs.stream().collect(toMap(RemoteSpec::name, RemoteSpec::addresses)));
                 return List.copyOf(known);
             } catch (RuntimeException e) {
-                known.forEach(this::forget);
+                known.forEach(this::removeRemote);
                 throw e;
             }
         });
     }
 
     /** Adds one static remote endpoint. Must be called inside a {@linkplain NodeContext#change change}. */
-    private RemoteEndpoint learn(RemoteSpec remote) {
+    private RemoteEndpoint addRemote(RemoteSpec remote) {
         IpAddress vtep = requireVtep(remote);
         if (remote.addresses().isEmpty()) {
             throw new IllegalArgumentException(
@@ -328,7 +329,7 @@ public final class OverlayNetwork implements AutoCloseable {
         remotes.put(remote.name(), known);
         MacAddress mac = remote.mac();
         var route = mac == null ? new Route.Remote(vtep) : new Route.Remote(vtep, mac.bits());
-        take(remote.name(), remote.addresses(), _ -> route);
+        assign(remote.name(), remote.addresses(), _ -> route);
         node.services().attached("", remote.name(), recordOf(remote));
         return known;
     }
@@ -387,12 +388,13 @@ public final class OverlayNetwork implements AutoCloseable {
             }
             node.names().detached(vni, endpoint.spec());
             node.services().detached(node.name(), name, endpoint.record());
-            node.services().renew(); // before the routes are removed, so that no new flow picks an unroutable backend
+            node.services()
+                    .publishPending(); // before the routes are removed, so that no new flow picks an unroutable backend
             release(endpoint.spec().addresses());
-            node.clients().left(vni, endpoint.device(), endpoint.spec().addresses());
+            node.clients().remove(vni, endpoint.device(), endpoint.spec().addresses());
             node.publishRoutes(); // before the device is released, because workers reach it through these routes
             try {
-                outside.dismiss(endpoint.spec());
+                egress.remove(endpoint.spec());
             } finally {
                 release(endpoint);
             }
@@ -403,7 +405,7 @@ public final class OverlayNetwork implements AutoCloseable {
         try {
             node.devices().release(endpoint.device());
         } finally {
-            formerTraffic = formerTraffic.plus(endpoint.traffic());
+            detachedTraffic = detachedTraffic.plus(endpoint.traffic());
             if (!(endpoint.spec().place() instanceof EndpointSpec.Place.InMemory)) {
                 node.platform().cleanUp(endpoint.spec());
             }
@@ -413,7 +415,7 @@ public final class OverlayNetwork implements AutoCloseable {
         }
     }
 
-    void forget(RemoteEndpoint remote) {
+    void removeRemote(RemoteEndpoint remote) {
         node.change(() -> {
             if (remotes.remove(remote.spec().name(), remote)) {
                 node.services().detached("", remote.spec().name(), recordOf(remote.spec()));
@@ -466,17 +468,17 @@ public final class OverlayNetwork implements AutoCloseable {
             throw new IllegalStateException("network \"" + spec.name() + "\" already has an endpoint \"" + name + "\"");
         }
         for (IpAddress address : addresses) {
-            String whose = "endpoint \"" + name + "\"";
-            plan.require(whose, address);
+            String subject = "endpoint \"" + name + "\"";
+            plan.require(subject, address);
             String owner = owners.get(address);
             if (owner != null) {
                 throw new IllegalStateException(
-                        whose + ": address " + address + " is taken by endpoint \"" + owner + "\"");
+                        subject + ": address " + address + " is taken by endpoint \"" + owner + "\"");
             }
             NameInNetwork service = node.services().definitions().ownerOf(vni, address);
             if (service != null) {
                 throw new IllegalStateException(
-                        whose + ": address " + address + " is the VIP of service \"" + service.folded() + "\"");
+                        subject + ": address " + address + " is the VIP of service \"" + service.folded() + "\"");
             }
         }
     }
@@ -548,7 +550,7 @@ public final class OverlayNetwork implements AutoCloseable {
             }
             closed = true;
             services.close();
-            List.copyOf(remotes.values()).forEach(this::forget);
+            List.copyOf(remotes.values()).forEach(this::removeRemote);
             IOException failure = null;
             for (Endpoint endpoint : new ArrayList<>(endpoints.values()).reversed()) {
                 try {
@@ -563,7 +565,7 @@ public final class OverlayNetwork implements AutoCloseable {
             node.publishRoutes(); // publish pending changes while the network is still known
             node.route(node.peers().closed(vni));
             node.route(plan::removeRoutes);
-            siblings.forget(this);
+            siblings.remove(this);
             node.addresses().close(spec.name());
             if (failure != null) {
                 throw failure;

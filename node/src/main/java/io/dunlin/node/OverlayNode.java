@@ -7,7 +7,7 @@ import io.dunlin.node.keys.ClusterKeys;
 import io.dunlin.node.managers.Managers;
 import io.dunlin.node.mesh.MeshWarmUp;
 import io.dunlin.node.peers.ClusterMember;
-import io.dunlin.node.peers.RowKeeper;
+import io.dunlin.node.peers.RowConsumer;
 import io.dunlin.node.platform.Platform;
 import io.dunlin.node.records.ServiceRecord;
 import io.dunlin.node.services.HealthChecks;
@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * port. {@link #close} stops everything that the node started, in reverse order.
  */
 public final class OverlayNode implements AutoCloseable {
-    private static final int LARGEST_PACKET = 65_535;
+    private static final int MAX_PACKET_SIZE = 65_535;
 
     /**
      * The packet count above which real traffic is assumed to warm up the data path. It exceeds background traffic such
@@ -51,7 +51,7 @@ public final class OverlayNode implements AutoCloseable {
     private static final Supplier<SecureRandom> ENTROPY = SecureRandom::new;
 
     private final NodeContext context;
-    private final Endings endings = new Endings();
+    private final ShutdownSequence shutdown = new ShutdownSequence();
     private final HealthChecks health;
     private final NodeHealth report = new NodeHealth();
 
@@ -120,7 +120,7 @@ public final class OverlayNode implements AutoCloseable {
         }
         int mtu = config.underlayMtu() != 0
                 ? config.underlayMtu()
-                : Math.min(platform.underlayMtu(dataPath), LARGEST_PACKET); // a loopback interface reports 65,536
+                : Math.min(platform.underlayMtu(dataPath), MAX_PACKET_SIZE); // a loopback interface reports 65,536
         return new OverlayNode(config, dataPath, reachedAt, options, mtu, managers, platform, nanoClock);
     }
 
@@ -146,13 +146,16 @@ public final class OverlayNode implements AutoCloseable {
                     nanoClock,
                     System::currentTimeMillis,
                     ENTROPY.get(),
-                    this::reviseHealth,
-                    endings);
+                    this::updateHealthChecks,
+                    shutdown);
             this.networks = new NodeNetworks(context, new NodeSockets(context, options.drainTimeout()));
             this.health = new HealthChecks(
-                    context.lock(), HealthChecks.time(config.name()), HealthChecks.questions(), context.errors());
-            endings.add(Endings.Part.HEALTH, health::stop);
-            this.cluster = new NodeCluster(context, endings, managers, ENTROPY.get(), this::derive);
+                    context.lock(),
+                    HealthChecks.scheduler(config.name()),
+                    HealthChecks.probeExecutor(),
+                    context.errors());
+            shutdown.add(ShutdownSequence.Component.HEALTH, health::stop);
+            this.cluster = new NodeCluster(context, shutdown, managers, ENTROPY.get(), this::derive);
             report.include(new NodeProblems(
                     this,
                     context.errors(),
@@ -161,7 +164,7 @@ public final class OverlayNode implements AutoCloseable {
                     System::currentTimeMillis));
             cluster.start(this::learn);
         } catch (IOException | RuntimeException e) {
-            endings.run();
+            shutdown.run();
             throw e;
         }
     }
@@ -195,7 +198,7 @@ public final class OverlayNode implements AutoCloseable {
      * @return whether the warm-up ran to completion
      */
     public boolean warmUpPorts() throws IOException {
-        return context.dataPaths().inside(() -> {
+        return context.dataPaths().callInNamespace(() -> {
             try (var warmUp = new MeshWarmUp(context.nanoClock(), context.entropy(), context.errors())) {
                 return warmUp.run(this::isBusy);
             }
@@ -260,19 +263,19 @@ public final class OverlayNode implements AutoCloseable {
             specs.forEach(networks::requireNew);
         }
         AddressAuthority authority = context.addresses();
-        List<NetworkSpec> whole = authority.open(specs); // outside the lock, because it may block
-        var made = new ArrayList<OverlayNetwork>();
+        List<NetworkSpec> resolved = authority.open(specs); // outside the lock, because it may block
+        var created = new ArrayList<OverlayNetwork>();
         try {
             return context.change(() -> {
                 requireOpen();
-                for (NetworkSpec spec : whole) {
+                for (NetworkSpec spec : resolved) {
                     networks.requireNew(spec);
-                    made.add(networks.add(spec));
+                    created.add(networks.add(spec));
                 }
-                return List.copyOf(made);
+                return List.copyOf(created);
             });
         } catch (RuntimeException e) {
-            made.reversed().forEach(OverlayNetwork::abandon);
+            created.reversed().forEach(OverlayNetwork::abandon);
             specs.forEach(spec -> authority.close(spec.name()));
             throw e;
         }
@@ -424,30 +427,30 @@ public final class OverlayNode implements AutoCloseable {
         return new NodePeers(context);
     }
 
-    private void reviseHealth() {
-        networks.reviseHealth(health);
+    private void updateHealthChecks() {
+        networks.updateHealthChecks(health);
     }
 
-    private void learn(List<ClusterMember.News> batch) {
+    private void learn(List<ClusterMember.Update> batch) {
         context.change(() -> {
             if (!closed) {
                 batch.forEach(this::learn);
-                networks.reviseServices();
-                context.peers().tellNews();
+                networks.adoptOlderServices();
+                context.peers().logMembershipChanges();
             }
         });
     }
 
-    private void learn(ClusterMember.News news) {
-        switch (news) {
-            case ClusterMember.News.Changed(var change) ->
-                keeperOf(change.row().table()).apply(change);
-            case ClusterMember.News.Forgot(var table, var owner) ->
-                keeperOf(table).forgot(table, owner);
+    private void learn(ClusterMember.Update update) {
+        switch (update) {
+            case ClusterMember.Update.Changed(var change) ->
+                consumerOf(change.row().table()).apply(change);
+            case ClusterMember.Update.Forgotten(var table, var owner) ->
+                consumerOf(table).discardRetained(table, owner);
         }
     }
 
-    private RowKeeper keeperOf(String table) {
+    private RowConsumer consumerOf(String table) {
         return table.equals(ServiceRecord.TABLE) ? context.services() : context.peers();
     }
 
@@ -492,7 +495,7 @@ public final class OverlayNode implements AutoCloseable {
             try {
                 networks.close();
             } finally {
-                endings.run();
+                shutdown.run();
             }
         }
     }

@@ -44,8 +44,8 @@ public final class OverlayService implements AutoCloseable {
     }
 
     /** Adopts an older definition. The caller must hold the node's lock. */
-    void become(ServiceRecord elder) {
-        record = elder;
+    void setRecord(ServiceRecord older) {
+        record = older;
     }
 
     /**

@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
  *     has been gone the longest
  */
 public record PoolsConfig(IpamConfig ranges, @Nullable Path stateFile, Duration patience, Duration reclaimAfter) {
-    private static final Duration LONGEST_PATIENCE = Duration.ofHours(1);
-    private static final Duration LONGEST_RECLAIM = Duration.ofDays(3650);
+    private static final Duration MAX_REQUEST_TIMEOUT = Duration.ofHours(1);
+    private static final Duration MAX_RECLAIM_DELAY = Duration.ofDays(3650);
 
     /**
      * The defaults: 10.0.0.0/8 divided into /24 subnets, no state file, a request timeout of 5 seconds, and reclamation
@@ -45,21 +45,20 @@ public record PoolsConfig(IpamConfig ranges, @Nullable Path stateFile, Duration 
             throw new IllegalArgumentException("address pools: " + why.message());
         }
         for (AddressPool pool : ranges.pools()) {
-            int longest = pool.range().family().bits() - NetworkSpec.LEAST_HOST_BITS;
-            if (pool.subnetPrefix() > longest) {
-                throw new IllegalArgumentException(
-                        "address pools: mask length " + pool.subnetPrefix() + " of pool " + pool.range()
-                                + " yields subnets that are too small for a network: expected at most " + longest);
+            int max = pool.range().family().bits() - NetworkSpec.MIN_HOST_BITS;
+            if (pool.subnetPrefix() > max) {
+                throw new IllegalArgumentException("address pools: mask length " + pool.subnetPrefix() + " of pool "
+                        + pool.range() + " yields subnets that are too small for a network: expected at most " + max);
             }
         }
-        check("patience", patience, LONGEST_PATIENCE);
-        check("reclaimAfter", reclaimAfter, LONGEST_RECLAIM);
+        check("patience", patience, MAX_REQUEST_TIMEOUT);
+        check("reclaimAfter", reclaimAfter, MAX_RECLAIM_DELAY);
     }
 
-    private static void check(String what, Duration given, Duration longest) {
-        if (given.isNegative() || given.isZero() || given.compareTo(longest) > 0) {
-            throw new IllegalArgumentException("address pools: invalid " + what + " " + given
-                    + ": expected a positive duration of at most " + longest);
+    private static void check(String what, Duration value, Duration max) {
+        if (value.isNegative() || value.isZero() || value.compareTo(max) > 0) {
+            throw new IllegalArgumentException("address pools: invalid " + what + " " + value
+                    + ": expected a positive duration of at most " + max);
         }
     }
 

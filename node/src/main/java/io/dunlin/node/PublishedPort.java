@@ -27,12 +27,12 @@ public record PublishedPort(
     /** The maximum number of published ports per service. It is limited because each port is a socket on every host. */
     public static final int MOST = 1000;
 
-    static final int MAX = 65_535;
+    static final int MAX_PORT = 65_535;
 
     /** The default ports of the managers, gossip and the data path, which cannot be published. */
-    private static final Set<Integer> OWN_TCP = Set.of(2377, 7946);
+    private static final Set<Integer> RESERVED_TCP = Set.of(2377, 7946);
 
-    private static final Set<Integer> OWN_UDP = Set.of(7946, NodeConfig.VXLAN_PORT);
+    private static final Set<Integer> RESERVED_UDP = Set.of(7946, NodeConfig.VXLAN_PORT);
 
     /**
      * Validates the components.
@@ -44,18 +44,18 @@ public record PublishedPort(
             throw new IllegalArgumentException("invalid protocol " + protocol + " for a published port: expected "
                     + IpProtocol.TCP + " (TCP), " + IpProtocol.UDP + " (UDP) or " + IpProtocol.SCTP + " (SCTP)");
         }
-        if (published < 0 || published > MAX) {
-            throw new IllegalArgumentException("invalid published port " + published + ": expected 1 to " + MAX);
+        if (published < 0 || published > MAX_PORT) {
+            throw new IllegalArgumentException("invalid published port " + published + ": expected 1 to " + MAX_PORT);
         }
-        if (target < 1 || target > MAX) {
-            throw new IllegalArgumentException("invalid target port " + target + ": expected 1 to " + MAX);
+        if (target < 1 || target > MAX_PORT) {
+            throw new IllegalArgumentException("invalid target port " + target + ": expected 1 to " + MAX_PORT);
         }
         if (protocol == IpProtocol.SCTP && isOnHost && published == 0) {
             throw new IllegalArgumentException(
                     "published port " + target
                             + "/sctp with mode=host: SCTP ports are not allocated automatically, so specify one with published=");
         }
-        if (own(protocol).contains(published)) {
+        if (reserved(protocol).contains(published)) {
             throw new IllegalArgumentException("published port " + published + "/" + name(protocol)
                     + " is reserved for traffic between nodes: choose another port");
         }
@@ -65,10 +65,10 @@ public record PublishedPort(
         }
     }
 
-    private static Set<Integer> own(int protocol) {
+    private static Set<Integer> reserved(int protocol) {
         return switch (protocol) {
-            case IpProtocol.TCP -> OWN_TCP;
-            case IpProtocol.UDP -> OWN_UDP;
+            case IpProtocol.TCP -> RESERVED_TCP;
+            case IpProtocol.UDP -> RESERVED_UDP;
             default -> Set.of();
         };
     }
@@ -103,27 +103,27 @@ public record PublishedPort(
      * @throws IllegalArgumentException if the service cannot publish these ports
      */
     public static void check(ServiceSpec service, List<PublishedPort> ports) {
-        String whose = "service \"" + service.name() + "\": ";
+        String subject = "service \"" + service.name() + "\": ";
         if (ports.size() > MOST) {
             throw new IllegalArgumentException(
-                    whose + "too many published ports (" + ports.size() + "): expected at most " + MOST);
+                    subject + "too many published ports (" + ports.size() + "): expected at most " + MOST);
         }
         var seen = new HashSet<List<Integer>>();
         for (PublishedPort port : ports) {
             if (service.mode() == Service.Mode.DNS_ROUND_ROBIN && !port.isOnHost) {
                 throw new IllegalArgumentException(
-                        whose + "port published with ingress mode can't be used with dnsrr mode");
+                        subject + "port published with ingress mode can't be used with dnsrr mode");
             }
             if (port.published != 0 && !seen.add(List.of(port.protocol, port.published))) {
                 throw new IllegalArgumentException(
-                        whose + "port " + port.published + "/" + name(port.protocol) + " is published twice");
+                        subject + "port " + port.published + "/" + name(port.protocol) + " is published twice");
             }
             boolean isOffered = service.ports().isEmpty()
                     || port.protocol == IpProtocol.SCTP
                     || service.ports().stream()
                             .anyMatch(each -> each.protocol() == port.protocol && each.port() == port.target);
             if (!isOffered) {
-                throw new IllegalArgumentException(whose + "cannot publish target port " + port.target + "/"
+                throw new IllegalArgumentException(subject + "cannot publish target port " + port.target + "/"
                         + name(port.protocol)
                         + ": the service offers only "
                         + service.ports().stream().map(ServicePort::toString).toList());

@@ -30,8 +30,8 @@ final class PublishedPortReader {
         this.text = text;
     }
 
-    private IllegalArgumentException wrong(String why) {
-        return new IllegalArgumentException("published port \"" + text + "\": " + why);
+    private IllegalArgumentException invalid(String reason) {
+        return new IllegalArgumentException("published port \"" + text + "\": " + reason);
     }
 
     List<PublishedPort> read() {
@@ -40,7 +40,7 @@ final class PublishedPortReader {
         }
         Matcher parts = SHORT.matcher(text);
         if (!parts.matches()) {
-            throw wrong(
+            throw invalid(
                     "expected a form such as 8080:80, 192.0.2.1:8080:80 or 8000-8009:8000-8009, optionally with /udp"
                             + " or /sctp, or published=8080,target=80,protocol=tcp,mode=ingress");
         }
@@ -54,11 +54,11 @@ final class PublishedPortReader {
             String[] pair = field.split("=", 2);
             boolean isOption = PortOptions.FIELDS.contains(pair[0]);
             if (pair.length < 2 || !isOption && !FIELDS.contains(pair[0])) {
-                throw wrong("invalid field \"" + field
+                throw invalid("invalid field \"" + field
                         + "\": expected published=, target=, protocol=, mode=, proxy=, snat= or balancer=");
             }
             if (fields.put(pair[0], pair[1]) != null && !pair[0].equals(PortOptions.BALANCER)) {
-                throw wrong("field " + pair[0] + " is given twice");
+                throw invalid("field " + pair[0] + " is given twice");
             }
             if (isOption) {
                 addOption(pair[0], pair[1]);
@@ -66,10 +66,10 @@ final class PublishedPortReader {
         }
         String target = fields.get("target");
         if (target == null) {
-            throw wrong("missing mandatory field \"target\"");
+            throw invalid("missing mandatory field \"target\"");
         }
         if (!target.matches(RANGE)) {
-            throw wrong("invalid target " + target + ": expected a port or a port range");
+            throw invalid("invalid target " + target + ": expected a port or a port range");
         }
         String published = fields.get("published");
         if (published == null) {
@@ -77,7 +77,7 @@ final class PublishedPortReader {
         }
         Matcher parts = PUBLISHED.matcher(published);
         if (!parts.matches()) {
-            throw wrong("invalid published value " + published
+            throw invalid("invalid published value " + published
                     + ": expected a form such as 8080, 8000-8009 or 192.0.2.1:8080");
         }
         return ports(
@@ -101,7 +101,7 @@ final class PublishedPortReader {
         int[] from = published == null ? null : range(published);
         int[] to = range(target);
         if (from != null && from.length != to.length) {
-            throw wrong(from.length + " published ports for " + to.length
+            throw invalid(from.length + " published ports for " + to.length
                     + " target ports: the ranges must have the same length");
         }
         IpAddress at = address == null ? null : address(address);
@@ -113,14 +113,14 @@ final class PublishedPortReader {
     }
 
     private int[] range(String ports) {
-        String[] ends = ports.split("-", -1);
-        int first = Integer.parseInt(ends[0]);
-        int last = Integer.parseInt(ends[ends.length - 1]);
-        if (first < 1 || last > PublishedPort.MAX || first > last) {
-            throw wrong("invalid port " + ports + ": expected 1 to " + PublishedPort.MAX);
+        String[] bounds = ports.split("-", -1);
+        int first = Integer.parseInt(bounds[0]);
+        int last = Integer.parseInt(bounds[bounds.length - 1]);
+        if (first < 1 || last > PublishedPort.MAX_PORT || first > last) {
+            throw invalid("invalid port " + ports + ": expected 1 to " + PublishedPort.MAX_PORT);
         }
         if (last - first >= PublishedPort.MOST) {
-            throw wrong((last - first + 1) + " ports are too many: expected at most " + PublishedPort.MOST);
+            throw invalid((last - first + 1) + " ports are too many: expected at most " + PublishedPort.MOST);
         }
         return IntStream.rangeClosed(first, last).toArray();
     }
@@ -139,7 +139,7 @@ final class PublishedPortReader {
             case "tcp" -> IpProtocol.TCP;
             case "udp" -> IpProtocol.UDP;
             case "sctp" -> IpProtocol.SCTP;
-            default -> throw wrong("invalid protocol " + name + ": expected tcp, udp or sctp");
+            default -> throw invalid("invalid protocol " + name + ": expected tcp, udp or sctp");
         };
     }
 
@@ -148,7 +148,7 @@ final class PublishedPortReader {
             case null -> false;
             case "ingress" -> false;
             case "host" -> true;
-            default -> throw wrong("invalid publish mode value " + mode + ": expected ingress or host");
+            default -> throw invalid("invalid publish mode value " + mode + ": expected ingress or host");
         };
     }
 }

@@ -18,6 +18,6 @@ public final class RemoteEndpoint implements AutoCloseable {
     /** Removes the entry from the node. Idempotent. */
     @Override
     public void close() {
-        network.forget(this);
+        network.removeRemote(this);
     }
 }

@@ -3,8 +3,8 @@ package io.dunlin.node;
 import io.dunlin.lb.Backend;
 import io.dunlin.lb.ServicePort;
 import io.dunlin.node.host.HostSockets;
-import io.dunlin.node.mesh.Entrance;
 import io.dunlin.node.mesh.HostPort;
+import io.dunlin.node.mesh.IngressEndpoint;
 import io.dunlin.node.mesh.SctpTargets;
 import io.dunlin.node.mesh.Target;
 import io.dunlin.vxlan.wire.IpAddress;
@@ -27,17 +27,17 @@ final class ServedPort implements OpenPort {
     private static final String ALL = "";
 
     /** Releases the resources that an open port holds. */
-    interface End {
+    interface CloseAction {
         void run(OpenPort closed) throws IOException;
     }
 
     private final String service;
     private final String node;
     private final HostSockets sockets;
-    private final Entrance entrance;
+    private final IngressEndpoint ingress;
     private final PublishedPort port;
-    private final Supplier<Optional<String>> silence;
-    private final End end;
+    private final Supplier<Optional<String>> ingressError;
+    private final CloseAction onClose;
 
     // Guarded by this.
     /** The sockets, by backend name. */
@@ -49,24 +49,24 @@ final class ServedPort implements OpenPort {
     /**
      * Creates a port that is not yet open.
      *
-     * @param silence supplies the reason why clients cannot be forwarded, or empty if they can
-     * @param end runs when the port is closed
+     * @param ingressError supplies the reason why clients cannot be forwarded, or empty if they can
+     * @param onClose runs when the port is closed
      */
     ServedPort(
             String service,
             String node,
             HostSockets sockets,
-            Entrance entrance,
+            IngressEndpoint ingress,
             PublishedPort port,
-            Supplier<Optional<String>> silence,
-            End end) {
+            Supplier<Optional<String>> ingressError,
+            CloseAction onClose) {
         this.service = service;
         this.node = node;
         this.sockets = sockets;
-        this.entrance = entrance;
+        this.ingress = ingress;
         this.port = port;
-        this.silence = silence;
-        this.end = end;
+        this.ingressError = ingressError;
+        this.onClose = onClose;
     }
 
     @Override
@@ -91,16 +91,16 @@ final class ServedPort implements OpenPort {
     }
 
     private synchronized HostPort portOf(String backend) {
-        return ports.computeIfAbsent(backend, _ -> HostPort.of(sockets, entrance, port));
+        return ports.computeIfAbsent(backend, _ -> HostPort.of(sockets, ingress, port));
     }
 
     /** Stores the service watch, which is closed together with the port. */
-    synchronized void follow(AutoCloseable watched) {
+    synchronized void setWatch(AutoCloseable watched) {
         watch = watched;
     }
 
     /** Updates the port's targets after the service has changed. */
-    synchronized void become(Optional<ServiceStatus> service) {
+    synchronized void update(Optional<ServiceStatus> service) {
         if (isClosed) {
             return;
         }
@@ -110,41 +110,41 @@ final class ServedPort implements OpenPort {
                 .toList();
         if (port.protocol() == IpProtocol.SCTP) {
             SctpTargets targets = sctpTargets(service);
-            portOf(ALL).become(targets.next(), targets.kept());
+            portOf(ALL).setTargets(targets.next(), targets.kept());
         } else if (!port.isOnHost()) {
             List<IpAddress> vips =
                     healthy.isEmpty() ? List.of() : service.orElseThrow().spec().vips();
-            portOf(ALL).become(targets(vips, port.target()));
+            portOf(ALL).setTargets(targets(vips, port.target()));
         } else if (port.published() != 0) {
             portOf(ALL)
-                    .become(healthy.stream()
-                            .filter(this::isHere)
+                    .setTargets(healthy.stream()
+                            .filter(this::isLocal)
                             .flatMap(backend -> targets(service, backend).stream())
                             .toList());
         } else {
-            becomeOnePerBackend(service, healthy);
+            updatePerBackend(service, healthy);
         }
     }
 
     private SctpTargets sctpTargets(Optional<ServiceStatus> service) {
         List<ServiceStatus.BackendStatus> backends = service.stream()
                 .flatMap(each -> each.backends().stream())
-                .filter(backend -> !port.isOnHost() || isHere(backend))
+                .filter(backend -> !port.isOnHost() || isLocal(backend))
                 .toList();
         boolean prefersLocal = service.isPresent() && service.get().spec().prefersLocal();
-        return SctpTargets.of(backends, prefersLocal, this::isHere, port.target());
+        return SctpTargets.of(backends, prefersLocal, this::isLocal, port.target());
     }
 
-    private boolean isHere(ServiceStatus.BackendStatus backend) {
+    private boolean isLocal(ServiceStatus.BackendStatus backend) {
         return backend.node().equals(node);
     }
 
-    private void becomeOnePerBackend(Optional<ServiceStatus> service, List<ServiceStatus.BackendStatus> healthy) {
+    private void updatePerBackend(Optional<ServiceStatus> service, List<ServiceStatus.BackendStatus> healthy) {
         var gone = new HashSet<>(ports.keySet());
         for (ServiceStatus.BackendStatus backend :
                 service.map(ServiceStatus::backends).orElse(List.of())) {
-            if (isHere(backend)) { // an unhealthy backend keeps its port number
-                portOf(backend.name()).become(healthy.contains(backend) ? targets(service, backend) : List.of());
+            if (isLocal(backend)) { // an unhealthy backend keeps its port number
+                portOf(backend.name()).setTargets(healthy.contains(backend) ? targets(service, backend) : List.of());
                 gone.remove(backend.name());
             }
         }
@@ -155,7 +155,7 @@ final class ServedPort implements OpenPort {
     }
 
     private List<Target> targets(Optional<ServiceStatus> service, ServiceStatus.BackendStatus backend) {
-        return targets(backend.addresses(), behind(service.orElseThrow().spec()));
+        return targets(backend.addresses(), backendPort(service.orElseThrow().spec()));
     }
 
     private static List<Target> targets(List<IpAddress> addresses, int port) {
@@ -163,7 +163,7 @@ final class ServedPort implements OpenPort {
     }
 
     /** Returns the backend port to which the service maps the target port. */
-    private int behind(ServiceSpec service) {
+    private int backendPort(ServiceSpec service) {
         return service.ports().stream()
                 .filter(each -> each.protocol() == port.protocol() && each.port() == port.target())
                 .mapToInt(ServicePort::target)
@@ -183,11 +183,9 @@ final class ServedPort implements OpenPort {
     public Optional<String> trouble() {
         Optional<String> own;
         synchronized (this) {
-            own = ports.values().stream()
-                    .flatMap(each -> each.trouble().stream())
-                    .findFirst();
+            own = ports.values().stream().flatMap(each -> each.error().stream()).findFirst();
         }
-        return own.or(silence);
+        return own.or(ingressError);
     }
 
     @Override
@@ -217,7 +215,7 @@ final class ServedPort implements OpenPort {
         } catch (Exception e) {
             throw new IOException(e);
         } finally {
-            end.run(this);
+            onClose.run(this);
         }
     }
 }

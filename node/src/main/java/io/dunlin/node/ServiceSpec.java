@@ -97,8 +97,8 @@ public record ServiceSpec(
         return vips(all);
     }
 
-    ServiceSpec vips(List<IpAddress> granted) {
-        return new ServiceSpec(name, mode, granted, ports, strategy, prefersLocal, timeouts, health);
+    ServiceSpec vips(List<IpAddress> allocated) {
+        return new ServiceSpec(name, mode, allocated, ports, strategy, prefersLocal, timeouts, health);
     }
 
     /**
@@ -149,11 +149,11 @@ public record ServiceSpec(
      * Returns whether the specifications are equal, ignoring the case of the name and, if this one has none, the
      * virtual IPs.
      */
-    boolean isLike(ServiceSpec other) {
-        return withoutSpelling().equals(other.withoutSpelling()) && (vips.isEmpty() || vips.equals(other.vips));
+    boolean matches(ServiceSpec other) {
+        return normalized().equals(other.normalized()) && (vips.isEmpty() || vips.equals(other.vips));
     }
 
-    private ServiceSpec withoutSpelling() {
+    private ServiceSpec normalized() {
         String folded = name.toLowerCase(Locale.ROOT);
         return new ServiceSpec(folded, mode, List.of(), ports, strategy, prefersLocal, timeouts, health);
     }

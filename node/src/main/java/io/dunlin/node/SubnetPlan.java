@@ -52,16 +52,16 @@ final class SubnetPlan {
     /**
      * Checks that the address can be assigned to an endpoint or service.
      *
-     * @param whose a description of the endpoint or service, for the error message
+     * @param subject a description of the endpoint or service, for the error message
      * @throws IllegalArgumentException if the address is reserved or outside the subnets
      */
-    void require(String whose, IpAddress address) {
+    void require(String subject, IpAddress address) {
         Cidr subnet = network.subnetOf(address)
-                .orElseThrow(() -> new IllegalArgumentException(whose + ": address " + address + " is not in network \""
-                        + network.name() + "\", whose subnets are " + network.subnets()));
+                .orElseThrow(() -> new IllegalArgumentException(subject + ": address " + address
+                        + " is not in network \"" + network.name() + "\", whose subnets are " + network.subnets()));
         String use = specialUse(address, subnet);
         if (use != null) {
-            throw new IllegalArgumentException(whose + ": address " + address + " is " + use + " (" + subnet + ")");
+            throw new IllegalArgumentException(subject + ": address " + address + " is " + use + " (" + subnet + ")");
         }
     }
 

@@ -57,7 +57,7 @@ class EndpointHealthTest {
         }
 
         @Override
-        public <T> T inside(EndpointSpec.Place place, Callable<T> code) throws IOException {
+        public <T> T callInNamespace(EndpointSpec.Place place, Callable<T> code) throws IOException {
             try {
                 return code.call();
             } catch (IOException e) {
@@ -142,7 +142,7 @@ class EndpointHealthTest {
 
     private static boolean isServing(OverlayNetwork network) {
         synchronized (network.node().lock()) {
-            return network.endpoints().getFirst().health().isServing();
+            return network.endpoints().getFirst().health().isHealthy();
         }
     }
 }

@@ -159,7 +159,7 @@ class GossipingNodesTest {
             var e2 = attach(b.network(BACKEND), "e2", "10.0.0.3");
             knows(a, 1);
             knows(b, 1);
-            memberOf(b).fallSilent();
+            memberOf(b).simulateCrash();
             awaitCluster(a, stats -> stats.members() == 1); // held for dead
             carries(e1, e2);
             carries(e2, e1);

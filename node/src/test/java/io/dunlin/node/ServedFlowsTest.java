@@ -128,7 +128,7 @@ class ServedFlowsTest {
             var here = attach(onOne, "web.1");
             client.packets().write(ByteBuffer.wrap(packet));
             await(() -> read(there) == 1);
-            Objects.requireNonNull(two.context().member()).fallSilent();
+            Objects.requireNonNull(two.context().member()).simulateCrash();
             hasBackends(onOne, "web.1");
             client.packets().write(ByteBuffer.wrap(packet));
             await(() -> read(here) == 1);

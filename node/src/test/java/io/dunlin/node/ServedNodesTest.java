@@ -117,7 +117,7 @@ class ServedNodesTest {
             attach(onOne, "web.1");
             attach(two.network(BACKEND), "web.2");
             hasBackends(onOne, "web.1", "web.2");
-            Objects.requireNonNull(two.context().member()).fallSilent();
+            Objects.requireNonNull(two.context().member()).simulateCrash();
             hasBackends(onOne, "web.1");
             Backend lost = Objects.requireNonNull(
                     Objects.requireNonNull(service(onOne, "web")).backend("web.2"));
@@ -227,7 +227,7 @@ class ServedNodesTest {
                 var two = nodes.start("127.0.12.2")) {
             one.network(BACKEND);
             var onTwo = two.network(BACKEND);
-            Objects.requireNonNull(one.context().member()).fallSilent(); // it would grant a VIP
+            Objects.requireNonNull(one.context().member()).simulateCrash(); // it would grant a VIP
             var outcome = new CompletableFuture<OverlayService>();
             var maker = Thread.ofPlatform().start(() -> {
                 try {
@@ -243,7 +243,7 @@ class ServedNodesTest {
                         .services()
                         .apply(new RowChange.Added(
                                 new Row(ServiceRecord.TABLE, heard.key(), heard.encode(), "n3", 1, 1)));
-                two.context().services().settle();
+                two.context().services().publishAndNotify();
             }
             assertThatThrownBy(() -> onTwo.service(ServiceSpec.named("web")))
                     .hasMessage("network \"backend\": service \"web\" is already being created");

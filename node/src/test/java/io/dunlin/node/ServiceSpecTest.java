@@ -25,20 +25,20 @@ class ServiceSpecTest {
 
     @Test
     void upperAndLowerCaseAreOneName() {
-        assertThat(ServiceSpec.named("Web").port(80).isLike(WEB.port(80))).isTrue();
-        assertThat(ServiceSpec.named("Web").port(80).isLike(WEB.port(81))).isFalse();
+        assertThat(ServiceSpec.named("Web").port(80).matches(WEB.port(80))).isTrue();
+        assertThat(ServiceSpec.named("Web").port(80).matches(WEB.port(81))).isFalse();
     }
 
     @Test
     void onlyWhoAsksMayLackVips() {
-        assertThat(WEB.isLike(WEB.vip("10.0.0.5"))).isTrue();
-        assertThat(WEB.vip("10.0.0.5").isLike(WEB)).isFalse();
+        assertThat(WEB.matches(WEB.vip("10.0.0.5"))).isTrue();
+        assertThat(WEB.vip("10.0.0.5").matches(WEB)).isFalse();
     }
 
     @Test
     void theTextShowsTimeoutsThatAreNotTheUsualOnes() {
         var slow = WEB.timeouts(FlowTimeouts.DEFAULT.udp(Duration.ofHours(1)));
-        assertThat(slow.isLike(WEB)).isFalse();
+        assertThat(slow.matches(WEB)).isFalse();
         assertThat(WEB.text()).isEqualTo("vip, all ports, round-robin");
         assertThat(slow.text())
                 .startsWith("vip, all ports, round-robin, FlowTimeouts[")

@@ -49,7 +49,7 @@ public final class Demo {
      * @throws BadInput if this machine does not meet a requirement
      */
     public boolean run() throws IOException, InterruptedException {
-        long began = System.nanoTime();
+        long start = System.nanoTime();
         int abandoned = Lab.removeAbandoned();
         if (abandoned > 0) {
             out.println("cleaned up after " + abandoned + " killed demo(s)");
@@ -60,16 +60,16 @@ public final class Demo {
         try (lab) {
             checkSpace(lab.files());
             var topology = new Topology(lab.namespaces());
-            var nodes = use(lab, topology);
+            var nodes = setUpAndCheck(lab, topology);
             report.table();
             out.println();
             out.println((report.held() ? "All checks passed" : "SOME CHECKS FAILED") + ", "
-                    + Duration.ofNanos(System.nanoTime() - began).toSeconds() + " s.");
+                    + Duration.ofNanos(System.nanoTime() - start).toSeconds() + " s.");
             if (options.json().isPresent()) {
                 report.write(options.json().get(), options.version());
             }
             if (options.keep()) {
-                new LookAround(lab, topology, nodes).print(out);
+                new ExampleCommands(lab, topology, nodes).print(out);
                 new CountDownLatch(1).await(); // block until a signal runs the shutdown hook
             }
         } catch (IOException e) {
@@ -93,7 +93,7 @@ public final class Demo {
     }
 
     /** Sets up the hosts and the swarm, and runs all checks. */
-    private HostNodes use(Lab lab, Topology topology) throws IOException {
+    private HostNodes setUpAndCheck(Lab lab, Topology topology) throws IOException {
         out.println(new NetworkMap(topology).text());
         report.heading(
                 "Creating hosts and links in namespaces " + lab.namespaces().named("*"));
@@ -109,13 +109,13 @@ public final class Demo {
         var console = new Console(program, nodes, report);
         var swarm = new SwarmSetup(lab, topology, nodes, console);
         report.heading("Forming a swarm");
-        long began = System.nanoTime();
-        swarm.gather();
-        report.step("three managers and two workers ready after " + seconds(began) + " s");
+        long start = System.nanoTime();
+        swarm.formSwarm();
+        report.step("three managers and two workers ready after " + seconds(start) + " s");
         report.heading("Creating an encrypted network and a service");
-        began = System.nanoTime();
+        start = System.nanoTime();
         var endpoints = swarm.connect();
-        report.step("every node has addresses and keys for all peers after " + seconds(began) + " s");
+        report.step("every node has addresses and keys for all peers after " + seconds(start) + " s");
 
         var traffic = new Traffic(lab, topology, endpoints, options.megabytes(), report);
         traffic.run();

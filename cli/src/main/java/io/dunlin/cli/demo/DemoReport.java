@@ -18,7 +18,7 @@ import java.util.function.Function;
  */
 final class DemoReport {
     private final PrintWriter out;
-    private final boolean ticks;
+    private final boolean useCheckMarks;
     private final List<Result> shown = new ArrayList<>();
     private final List<Result> results = new ArrayList<>();
 
@@ -44,7 +44,7 @@ final class DemoReport {
 
     DemoReport(PrintWriter out, Charset terminal) {
         this.out = out;
-        this.ticks = terminal.newEncoder().canEncode("✓✗");
+        this.useCheckMarks = terminal.newEncoder().canEncode("✓✗");
     }
 
     /** Prints a completed setup step. */
@@ -76,14 +76,14 @@ final class DemoReport {
     /**
      * Adds several results that are printed as one line.
      *
-     * @param together the summary for the terminal
+     * @param summary the summary for the terminal
      * @param each the individual results for the JSON report
      */
-    void add(Result together, List<Result> each) {
-        shown.add(together);
+    void add(Result summary, List<Result> each) {
+        shown.add(summary);
         results.addAll(each);
-        out.println("  " + mark(together.verdict()) + " " + together.from() + " -> " + together.to() + "  "
-                + together.check() + ": " + together.seen());
+        out.println("  " + mark(summary.verdict()) + " " + summary.from() + " -> " + summary.to() + "  "
+                + summary.check() + ": " + summary.seen());
     }
 
     boolean held() {
@@ -92,9 +92,9 @@ final class DemoReport {
 
     private String mark(Verdict verdict) {
         return switch (verdict) {
-            case HELD -> ticks ? "✓" : "ok  ";
-            case FAILED -> ticks ? "✗" : "FAIL";
-            case SKIPPED -> ticks ? "-" : "skip";
+            case HELD -> useCheckMarks ? "✓" : "ok  ";
+            case FAILED -> useCheckMarks ? "✗" : "FAIL";
+            case SKIPPED -> useCheckMarks ? "-" : "skip";
         };
     }
 

@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 final class FetchCheck {
     static final int HTTP_PORT = 8080;
 
-    private static final Duration LIMIT = Duration.ofSeconds(90);
+    private static final Duration TIMEOUT = Duration.ofSeconds(90);
     private static final Pattern BYTES_AND_SECONDS = Pattern.compile("(?m)^(\\d+) ([\\d.]+)$");
 
     private final Programs programs;
@@ -31,7 +31,7 @@ final class FetchCheck {
 
     /** Starts the JDK's web server for {@code directory} in a workload's namespace. */
     ServerProcess serve(Topology.Workload at, int port, Path directory, Path errors) throws IOException {
-        var command = Jvm.compilingLittle(
+        var command = Jvm.withC1Only(
                 Jvm.module("jdk.httpserver", "-b", "::", "-p", Integer.toString(port), "-d", directory.toString()));
         return ServerProcess.start(
                 programs,
@@ -55,9 +55,9 @@ final class FetchCheck {
     /**
      * Downloads a file and returns the result.
      *
-     * @param pace the rate limit in bytes per second, or 0 for unlimited
+     * @param rateLimit the rate limit in bytes per second, or 0 for unlimited
      */
-    Result fetch(String check, Topology.Workload from, Topology.Workload to, String address, Path file, int pace)
+    Result fetch(String check, Topology.Workload from, Topology.Workload to, String address, Path file, int rateLimit)
             throws IOException {
         String host = address.contains(":") ? "[" + address + "]" : address;
         String url = "http://" + host + ":" + HTTP_PORT + "/" + file.getFileName();
@@ -70,17 +70,17 @@ final class FetchCheck {
                         "--max-time",
                         "80",
                         "--limit-rate",
-                        Integer.toString(pace),
+                        Integer.toString(rateLimit),
                         "-w",
                         "%{stderr}%{size_download} %{time_total}\\n",
                         url)
-                : Jvm.program(JdkFetch.class, url, "10", Integer.toString(pace));
+                : Jvm.program(JdkFetch.class, url, "10", Integer.toString(rateLimit));
         var command = new java.util.ArrayList<>(List.of("sh", "-c", "\"$@\" | sha256sum", "sh"));
         command.addAll(fetch);
         String program = (curl ? "curl" : "JDK HTTP client") + ", jdk.httpserver";
-        var outcome = programs.run(LIMIT, namespaces.inside(from.namespace(), command));
-        String sent =
-                hash(programs.must(LIMIT, List.of("sha256sum", file.toString())).output());
+        var outcome = programs.run(TIMEOUT, namespaces.inside(from.namespace(), command));
+        String sent = hash(programs.runOrThrow(TIMEOUT, List.of("sha256sum", file.toString()))
+                .output());
         String arrived = hash(outcome.output());
         boolean equal = sent.equals(arrived);
         var figures = BYTES_AND_SECONDS.matcher(outcome.errors());
@@ -91,7 +91,7 @@ final class FetchCheck {
                                 : "")
                         + "SHA-256 equal " + sent.substring(0, 8)
                 : (measured ? "SHA-256 " + sent.substring(0, 8) + " sent, " + arrived + " received; " : "")
-                        + outcome.lastWords();
+                        + outcome.lastLine();
         return new Result(check, from.name(), to.name(), program, equal ? Verdict.HELD : Verdict.FAILED, seen);
     }
 

@@ -61,7 +61,7 @@ final class HostNodes {
         command.addAll(
                 Files.exists(file(host))
                         ? Jvm.overlayNode("run", "--config", file(host).toString())
-                        : Jvm.compilingLittle(Jvm.overlayNode("run", "--name", host)));
+                        : Jvm.withC1Only(Jvm.overlayNode("run", "--name", host)));
         var node = ServerProcess.start(
                 lab.programs(),
                 "node " + host,
@@ -85,7 +85,7 @@ final class HostNodes {
     void checkAlive() throws IOException {
         for (var node : running.values()) {
             if (!node.isAlive()) {
-                throw new IOException("a node exited unexpectedly: " + node.lastWords());
+                throw new IOException("a node exited unexpectedly: " + node.lastErrorLine());
             }
         }
     }

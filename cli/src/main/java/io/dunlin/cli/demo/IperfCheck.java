@@ -11,7 +11,7 @@ import java.util.Locale;
 
 /** Measures throughput with iperf3 for three seconds, if it is installed. */
 final class IperfCheck {
-    private static final Duration LIMIT = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
     private static final String CHECK = "throughput, one TCP stream";
 
     private final Programs programs;
@@ -37,7 +37,8 @@ final class IperfCheck {
                 errors);
         serving.awaitReady();
         var outcome = programs.run(
-                LIMIT, namespaces.inside(from.namespace(), List.of("iperf3", "-c", server.address(), "-t", "3", "-J")));
+                TIMEOUT,
+                namespaces.inside(from.namespace(), List.of("iperf3", "-c", server.address(), "-t", "3", "-J")));
         double bits = outcome.succeeded()
                 ? JsonMapper.builder()
                         .build()
@@ -51,6 +52,6 @@ final class IperfCheck {
                 to.name(),
                 "iperf3",
                 bits > 0 ? Verdict.HELD : Verdict.FAILED,
-                bits > 0 ? String.format(Locale.ROOT, "%.2f Gbit/s", bits / 1e9) : outcome.lastWords()));
+                bits > 0 ? String.format(Locale.ROOT, "%.2f Gbit/s", bits / 1e9) : outcome.lastLine()));
     }
 }

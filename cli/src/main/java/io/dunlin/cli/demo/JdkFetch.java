@@ -18,22 +18,23 @@ final class JdkFetch {
 
     public static void main(String[] arguments) throws IOException, InterruptedException {
         int millis = (int) Duration.ofSeconds(Long.parseLong(arguments[1])).toMillis();
-        int pace = arguments.length > 2 ? Integer.parseInt(arguments[2]) : 0;
-        long began = System.nanoTime();
+        int rateLimit = arguments.length > 2 ? Integer.parseInt(arguments[2]) : 0;
+        long start = System.nanoTime();
         var connection = URI.create(arguments[0]).toURL().openConnection();
         connection.setConnectTimeout(millis);
         connection.setReadTimeout(millis);
         long bytes;
         try (var in = connection.getInputStream()) {
-            bytes = pace == 0 ? in.transferTo(System.out) : transfer(in, System.out, pace);
+            bytes = rateLimit == 0 ? in.transferTo(System.out) : transfer(in, System.out, rateLimit);
         }
         System.out.flush();
-        System.err.printf(Locale.ROOT, "%d %.3f%n", bytes, (System.nanoTime() - began) / 1e9);
+        System.err.printf(Locale.ROOT, "%d %.3f%n", bytes, (System.nanoTime() - start) / 1e9);
     }
 
-    private static long transfer(InputStream in, OutputStream out, int pace) throws IOException, InterruptedException {
+    private static long transfer(InputStream in, OutputStream out, int rateLimit)
+            throws IOException, InterruptedException {
         long bytes = 0;
-        for (byte[] part = in.readNBytes(pace / 10); part.length > 0; part = in.readNBytes(pace / 10)) {
+        for (byte[] part = in.readNBytes(rateLimit / 10); part.length > 0; part = in.readNBytes(rateLimit / 10)) {
             out.write(part);
             bytes += part.length;
             Thread.sleep(100);

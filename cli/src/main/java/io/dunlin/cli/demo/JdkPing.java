@@ -11,23 +11,23 @@ import java.util.Locale;
  */
 final class JdkPing {
     private static final int REQUESTS = 3;
-    private static final int LIMIT_MILLIS = 2000;
+    private static final int TIMEOUT_MILLIS = 2000;
 
     private JdkPing() {}
 
     public static void main(String[] addresses) throws IOException {
         for (String text : addresses) {
             var address = InetAddress.getByName(text);
-            int answers = 0;
+            int replies = 0;
             long shortest = Long.MAX_VALUE;
             for (int i = 0; i < REQUESTS; i++) {
-                long began = System.nanoTime();
-                if (address.isReachable(LIMIT_MILLIS)) {
-                    answers++;
-                    shortest = Math.min(shortest, System.nanoTime() - began);
+                long start = System.nanoTime();
+                if (address.isReachable(TIMEOUT_MILLIS)) {
+                    replies++;
+                    shortest = Math.min(shortest, System.nanoTime() - start);
                 }
             }
-            System.out.printf(Locale.ROOT, "%s %d %.2f%n", text, answers, answers == 0 ? 0 : shortest / 1e6);
+            System.out.printf(Locale.ROOT, "%s %d %.2f%n", text, replies, replies == 0 ? 0 : shortest / 1e6);
         }
     }
 }

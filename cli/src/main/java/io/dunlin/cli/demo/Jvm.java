@@ -18,14 +18,15 @@ final class Jvm {
     /** Returns the command line that runs {@code overlay-node} with the given arguments. */
     static List<String> overlayNode(String... arguments) {
         return command(
-                isJar() ? List.of("-jar", ownCode()) : List.of("-cp", classPath(), "io.dunlin.cli.Main"), arguments);
+                isJar() ? List.of("-jar", codeLocation()) : List.of("-cp", classPath(), "io.dunlin.cli.Main"),
+                arguments);
     }
 
     /**
      * Restricts a lightly loaded JVM to the C1 compiler. Five nodes and their web servers start at once, and on a
      * machine with two processors C2 compilation would take half a minute.
      */
-    static List<String> compilingLittle(List<String> java) {
+    static List<String> withC1Only(List<String> java) {
         var command = new ArrayList<>(java);
         command.add(1, "-XX:TieredStopAtLevel=1");
         return command;
@@ -53,14 +54,16 @@ final class Jvm {
     }
 
     private static boolean isJar() {
-        return ownCode().endsWith(".jar");
+        return codeLocation().endsWith(".jar");
     }
 
     private static String classPath() {
-        return isJar() ? ownCode() : System.getProperty("java.class.path", "") + File.pathSeparator + ownCode();
+        return isJar()
+                ? codeLocation()
+                : System.getProperty("java.class.path", "") + File.pathSeparator + codeLocation();
     }
 
-    private static String ownCode() {
+    private static String codeLocation() {
         try {
             var source = Objects.requireNonNull(
                     Jvm.class.getProtectionDomain().getCodeSource(),

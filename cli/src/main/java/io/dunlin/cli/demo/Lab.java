@@ -13,13 +13,13 @@ final class Lab implements AutoCloseable {
     private static final String PREFIX = "dlnd-";
 
     private final Programs programs = new Programs();
-    private final HeldDirectory state;
-    private final HeldDirectory files;
+    private final LockedDirectory state;
+    private final LockedDirectory files;
     private final Namespaces namespaces;
     private volatile boolean closed;
     private volatile boolean stopped;
 
-    private Lab(HeldDirectory state, HeldDirectory files) {
+    private Lab(LockedDirectory state, LockedDirectory files) {
         this.state = state;
         this.files = files;
         this.namespaces = new Namespaces(programs, state.name());
@@ -27,9 +27,9 @@ final class Lab implements AutoCloseable {
 
     static Lab open() throws IOException {
         String name = PREFIX + ProcessHandle.current().pid();
-        var state = HeldDirectory.create(RUNNING, name);
+        var state = LockedDirectory.create(RUNNING, name);
         try {
-            return new Lab(state, HeldDirectory.create(FILES, name));
+            return new Lab(state, LockedDirectory.create(FILES, name));
         } catch (IOException e) {
             state.close();
             throw e;
@@ -44,14 +44,14 @@ final class Lab implements AutoCloseable {
     static int removeAbandoned() throws IOException {
         int count = 0;
         try (var programs = new Programs()) {
-            for (Path path : HeldDirectory.abandoned(RUNNING, PREFIX)) {
+            for (Path path : LockedDirectory.abandoned(RUNNING, PREFIX)) {
                 new Namespaces(programs, path.getFileName().toString()).removeAll();
-                HeldDirectory.delete(path);
+                LockedDirectory.delete(path);
                 count++;
             }
         }
-        for (Path path : HeldDirectory.abandoned(FILES, PREFIX)) {
-            HeldDirectory.delete(path);
+        for (Path path : LockedDirectory.abandoned(FILES, PREFIX)) {
+            LockedDirectory.delete(path);
         }
         return count;
     }

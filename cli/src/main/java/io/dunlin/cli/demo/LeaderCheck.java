@@ -19,8 +19,8 @@ import java.util.concurrent.Callable;
  * node rejoins.
  */
 final class LeaderCheck {
-    private static final Duration LIMIT = Duration.ofSeconds(30);
-    private static final Duration BETWEEN = Duration.ofMillis(100);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
     private static final String LEADER = "leader";
 
     private final Topology topology;
@@ -52,7 +52,7 @@ final class LeaderCheck {
 
         var transferring = Task.start(transfer);
         var changing = new ArrayList<Task<Duration>>();
-        service.outlives(
+        service.checkFailover(
                 () -> {
                     nodes.kill(leader.host());
                     long killed = System.nanoTime();
@@ -73,17 +73,17 @@ final class LeaderCheck {
                 made,
                 "after the kill; " + manager(LEADER, others).host() + " is the leader");
 
-        long began = System.nanoTime();
+        long start = System.nanoTime();
         nodes.start(leader);
         swarm.attach(leader);
         manager("reachable", List.of(leader));
         add(
                 leader.host() + " is a manager again",
                 leader.host(),
-                Duration.ofNanos(System.nanoTime() - began),
+                Duration.ofNanos(System.nanoTime() - start),
                 "after restart");
         var _ = swarm.reachable();
-        service.takesBack(leader, topology.managers(), report);
+        service.checkRecovery(leader, topology.managers(), report);
     }
 
     private void add(String check, String from, Duration took, String since) {
@@ -97,7 +97,7 @@ final class LeaderCheck {
      * @throws IOException if none has the status within 30 seconds
      */
     private Workload manager(String status, List<Workload> managers) throws IOException {
-        long end = System.nanoTime() + LIMIT.toNanos();
+        long end = System.nanoTime() + TIMEOUT.toNanos();
         while (System.nanoTime() - end < 0) {
             var found = nodes(managers.getLast().host()).nodes().stream()
                     .filter(node -> node.managerStatus().equals(status))
@@ -107,9 +107,9 @@ final class LeaderCheck {
             if (found.isPresent()) {
                 return found.get();
             }
-            Acquaintance.pause(BETWEEN);
+            PeerReadiness.pause(POLL_INTERVAL);
         }
-        throw new IOException("after " + LIMIT.toSeconds() + " s no manager has the status " + status + ": "
+        throw new IOException("after " + TIMEOUT.toSeconds() + " s no manager has the status " + status + ": "
                 + SwarmText.nodes(nodes(managers.getLast().host())));
     }
 

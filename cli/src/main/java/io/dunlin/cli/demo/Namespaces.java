@@ -11,7 +11,7 @@ import java.util.List;
 /** Manages network namespaces that share a name prefix, and runs iproute2 commands in them. */
 final class Namespaces {
     private static final Path DIRECTORY = Path.of("/run/netns");
-    private static final Duration LIMIT = Duration.ofSeconds(10);
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private final Programs programs;
     private final String prefix;
@@ -36,7 +36,7 @@ final class Namespaces {
     }
 
     void add(String name) throws IOException {
-        programs.must(LIMIT, List.of("ip", "netns", "add", named(name)));
+        programs.runOrThrow(TIMEOUT, List.of("ip", "netns", "add", named(name)));
         ip(name, "link set lo up");
     }
 
@@ -52,7 +52,7 @@ final class Namespaces {
     private String tool(String tool, String name, String arguments) throws IOException {
         var command = new ArrayList<>(List.of(tool, "-n", named(name)));
         command.addAll(List.of(arguments.split(" ")));
-        return programs.must(LIMIT, command).output();
+        return programs.runOrThrow(TIMEOUT, command).output();
     }
 
     /** Returns the command line that runs {@code command} in a namespace. */
@@ -68,15 +68,15 @@ final class Namespaces {
      */
     void removeAll() throws IOException {
         for (String name : all(prefix + "-")) {
-            var pids = programs.run(LIMIT, List.of("ip", "netns", "pids", name));
+            var pids = programs.run(TIMEOUT, List.of("ip", "netns", "pids", name));
             pids.output()
                     .lines()
                     .map(line -> ProcessHandle.of(Long.parseLong(line.strip())))
                     .forEach(process -> process.ifPresent(ProcessHandle::destroyForcibly));
-            programs.run(LIMIT, List.of("ip", "netns", "delete", name));
+            programs.run(TIMEOUT, List.of("ip", "netns", "delete", name));
             Path resolver = NamespaceResolvConf.ROOT.resolve(name);
             if (Files.isDirectory(resolver)) {
-                HeldDirectory.delete(resolver);
+                LockedDirectory.delete(resolver);
             }
         }
     }

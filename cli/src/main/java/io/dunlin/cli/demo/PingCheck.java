@@ -16,21 +16,21 @@ import org.jspecify.annotations.Nullable;
 
 /** Checks that workloads can ping each other over IPv4 and IPv6. Not thread-safe. */
 final class PingCheck {
-    private static final Duration LIMIT = Duration.ofSeconds(40);
+    private static final Duration TIMEOUT = Duration.ofSeconds(40);
     private static final int REQUESTS = 3;
 
     /** Matches a reply such as "64 bytes from 10.77.0.12: icmp_seq=1 ttl=64 …". BusyBox prints "seq=0" instead. */
-    private static final Pattern ANSWER = Pattern.compile(" bytes from .* (?:icmp_)?seq=(\\d+) ");
+    private static final Pattern REPLY = Pattern.compile(" bytes from .* (?:icmp_)?seq=(\\d+) ");
 
     /** Matches the minimum in "rtt min/avg/max/mdev = 0.061/…". BusyBox prints "round-trip min/avg/max" instead. */
-    private static final Pattern SHORTEST = Pattern.compile("= ([\\d.]+)/");
+    private static final Pattern MIN_RTT = Pattern.compile("= ([\\d.]+)/");
 
     private static final Pattern JDK_LINE = Pattern.compile("(?m)^(\\S+) (\\d+) ([\\d.]+)$");
 
-    private static final String TO_ITSELF = "ping -n -q -c20 -i0.01 -w1 127.0.0.1";
+    private static final String PING_LOOPBACK = "ping -n -q -c20 -i0.01 -w1 127.0.0.1";
     /** A script that pings the loopback address from each CPU, skipping those that this process may not use. */
-    private static final String TO_ITSELF_ON_EACH = "for cpu in $(seq 0 $(($(nproc --all) - 1))); do"
-            + " taskset -c $cpu true 2>/dev/null || continue; taskset -c $cpu " + TO_ITSELF + " || exit; done";
+    private static final String PING_LOOPBACK_PER_CPU = "for cpu in $(seq 0 $(($(nproc --all) - 1))); do"
+            + " taskset -c $cpu true 2>/dev/null || continue; taskset -c $cpu " + PING_LOOPBACK + " || exit; done";
 
     private final Programs programs;
     private final Namespaces namespaces;
@@ -81,9 +81,9 @@ final class PingCheck {
         for (var to : others) {
             var echo4 = echoes.getOrDefault(to.address(), NONE);
             var echo6 = echoes.getOrDefault(to.address6(), NONE);
-            boolean held = (echo4.all() || !ipv4) && echo6.all();
+            boolean passed = (echo4.all() || !ipv4) && echo6.all();
             shortest.add(ipv4 ? Math.min(echo4.millis(), echo6.millis()) : echo6.millis());
-            each.add(result(ipv4, from, to.workload().name(), held, ipv4 ? echo4 + ", " + echo6 : echo6.toString()));
+            each.add(result(ipv4, from, to.workload().name(), passed, ipv4 ? echo4 + ", " + echo6 : echo6.toString()));
         }
         String names = others.stream().map(to -> to.workload().name()).collect(Collectors.joining(" "));
         var failed = each.stream()
@@ -96,13 +96,13 @@ final class PingCheck {
         report.add(result(ipv4, from, names, failed.isEmpty(), seen), each);
     }
 
-    private Result result(boolean ipv4, Endpoint from, String to, boolean held, String seen) {
+    private Result result(boolean ipv4, Endpoint from, String to, boolean passed, String seen) {
         return new Result(
                 ipv4 ? "ping, IPv4 and IPv6" : "ping, IPv6",
                 from.workload().name(),
                 to,
                 ping ? "ping" : "JDK ICMP echo",
-                held ? Verdict.HELD : Verdict.FAILED,
+                passed ? Verdict.HELD : Verdict.FAILED,
                 seen);
     }
 
@@ -116,9 +116,10 @@ final class PingCheck {
             return true;
         }
         if (answersIpv4 == null) {
-            var toItself =
-                    Tools.has("taskset") ? List.of("sh", "-c", TO_ITSELF_ON_EACH) : List.of(TO_ITSELF.split(" "));
-            answersIpv4 = programs.run(LIMIT, namespaces.inside(workload.namespace(), toItself))
+            var toItself = Tools.has("taskset")
+                    ? List.of("sh", "-c", PING_LOOPBACK_PER_CPU)
+                    : List.of(PING_LOOPBACK.split(" "));
+            answersIpv4 = programs.run(TIMEOUT, namespaces.inside(workload.namespace(), toItself))
                     .succeeded();
             if (!answersIpv4) {
                 report.add(new Result(
@@ -150,11 +151,11 @@ final class PingCheck {
 
     private Echo byPing(Topology.Workload from, String address) throws IOException {
         var outcome = programs.run(
-                LIMIT,
+                TIMEOUT,
                 namespaces.inside(
                         from.namespace(),
                         List.of("ping", "-n", "-c", Integer.toString(REQUESTS), "-i", "0.2", "-w", "3", address)));
-        var shortest = SHORTEST.matcher(outcome.output());
+        var shortest = MIN_RTT.matcher(outcome.output());
         return new Echo(answers(outcome.output()), shortest.find() ? Double.parseDouble(shortest.group(1)) : 0);
     }
 
@@ -164,7 +165,7 @@ final class PingCheck {
      * while replies are in flight.
      */
     private static int answers(String output) {
-        var numbers = ANSWER.matcher(output)
+        var numbers = REPLY.matcher(output)
                 .results()
                 .map(answer -> Integer.parseInt(answer.group(1)))
                 .collect(Collectors.toSet());
@@ -181,7 +182,7 @@ final class PingCheck {
             addresses.add(to.address6());
         }
         var command = Jvm.program(JdkPing.class, addresses.toArray(String[]::new));
-        var outcome = programs.run(LIMIT, namespaces.inside(from.workload().namespace(), command));
+        var outcome = programs.run(TIMEOUT, namespaces.inside(from.workload().namespace(), command));
         var echoes = new LinkedHashMap<String, Echo>();
         var lines = JDK_LINE.matcher(outcome.output());
         while (lines.find()) {

@@ -18,7 +18,7 @@ import java.util.concurrent.TimeoutException;
  */
 final class Programs implements AutoCloseable {
     /** The maximum captured output per stream, in bytes. The rest is discarded. */
-    private static final int MOST_OUTPUT = 1 << 20;
+    private static final int MAX_OUTPUT_BYTES = 1 << 20;
 
     private static final Duration GRACE = Duration.ofSeconds(5);
 
@@ -41,11 +41,11 @@ final class Programs implements AutoCloseable {
         }
 
         /** Returns the last line of output, for use in an error message. */
-        String lastWords() {
-            String said = errors.isBlank() ? output : errors;
-            return said.isBlank()
+        String lastLine() {
+            String text = errors.isBlank() ? output : errors;
+            return text.isBlank()
                     ? "exit code " + exitCode
-                    : said.lines()
+                    : text.lines()
                             .filter(line -> !line.isBlank())
                             .toList()
                             .getLast()
@@ -58,39 +58,39 @@ final class Programs implements AutoCloseable {
      *
      * @throws IOException if the program cannot be started, or is stopped because it exceeds {@code limit}
      */
-    Outcome run(Duration limit, List<String> command) throws IOException {
-        long began = System.nanoTime();
+    Outcome run(Duration timeout, List<String> command) throws IOException {
+        long start = System.nanoTime();
         var process = start(new ProcessBuilder(command));
         try {
             process.getOutputStream().close();
             var output = captured(process.getInputStream());
             var errors = captured(process.getErrorStream());
-            if (!process.waitFor(limit.toMillis(), TimeUnit.MILLISECONDS)) {
-                throw new IOException(String.join(" ", command) + ": timed out after " + limit.toSeconds() + " s");
+            if (!process.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
+                throw new IOException(String.join(" ", command) + ": timed out after " + timeout.toSeconds() + " s");
             }
             if (isClosed()) {
                 throw new Stopped(); // the shutdown stopped the program, so ignore its exit code
             }
-            var took = Duration.ofNanos(System.nanoTime() - began);
+            var took = Duration.ofNanos(System.nanoTime() - start);
             return new Outcome(command, process.exitValue(), text(output), text(errors), took);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IOException(String.join(" ", command) + ": interrupted", e);
         } finally {
-            end(process);
+            stop(process);
         }
     }
 
     /** Runs a program like {@link #run}, and throws if it exits with an error. */
-    Outcome must(Duration limit, List<String> command) throws IOException {
-        var outcome = run(limit, command);
+    Outcome runOrThrow(Duration timeout, List<String> command) throws IOException {
+        var outcome = run(timeout, command);
         if (!outcome.succeeded()) {
-            throw new IOException(String.join(" ", command) + ": " + outcome.lastWords());
+            throw new IOException(String.join(" ", command) + ": " + outcome.lastLine());
         }
         return outcome;
     }
 
-    /** Starts a program that runs until {@link #end} or {@link #close}. */
+    /** Starts a program that runs until {@link #stop} or {@link #close}. */
     Process start(ProcessBuilder program) throws IOException {
         synchronized (running) {
             if (closed) {
@@ -104,7 +104,7 @@ final class Programs implements AutoCloseable {
     }
 
     /** Sends SIGTERM to a process and its descendants, and SIGKILL after a grace period. */
-    void end(Process process) {
+    void stop(Process process) {
         var all = new HashSet<>(process.descendants().toList());
         all.add(process.toHandle());
         all.forEach(ProcessHandle::destroy);
@@ -134,13 +134,13 @@ final class Programs implements AutoCloseable {
             left = running.stream().filter(Process::isAlive).toList();
         }
         left.forEach(Process::destroy); // signal all of them first, so that they exit in parallel
-        left.forEach(this::end);
+        left.forEach(this::stop);
     }
 
     private static FutureTask<String> captured(InputStream stream) {
         var task = new FutureTask<>(() -> {
             try (stream) {
-                var text = new String(stream.readNBytes(MOST_OUTPUT), StandardCharsets.UTF_8);
+                var text = new String(stream.readNBytes(MAX_OUTPUT_BYTES), StandardCharsets.UTF_8);
                 stream.skip(Long.MAX_VALUE);
                 return text;
             }

@@ -14,7 +14,7 @@ import java.util.List;
 /** Checks the demo's requirements by trying each one, before anything is set up. */
 final class Requirements {
     private static final Path TUN = Path.of("/dev/net/tun");
-    private static final Duration LIMIT = Duration.ofSeconds(10);
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private Requirements() {}
 
@@ -27,12 +27,12 @@ final class Requirements {
         }
         if (!Tools.has("ip") || !Tools.has("bridge")) {
             missing.add("iproute2 (the programs ip and bridge) is not installed: "
-                    + mend("apt-get install iproute2", root));
+                    + asRoot("apt-get install iproute2", root));
         }
         tun(missing, root);
         if (!Tools.has("unshare")) {
             missing.add(
-                    "util-linux (the program unshare) is not installed: " + mend("apt-get install util-linux", root));
+                    "util-linux (the program unshare) is not installed: " + asRoot("apt-get install util-linux", root));
         } else {
             namespaces(programs, missing, root);
         }
@@ -48,13 +48,13 @@ final class Requirements {
             FileChannel.open(TUN, StandardOpenOption.READ, StandardOpenOption.WRITE)
                     .close();
         } catch (AccessDeniedException e) {
-            missing.add(TUN + " is not accessible: " + mend("chmod 0666 " + TUN, root));
+            missing.add(TUN + " is not accessible: " + asRoot("chmod 0666 " + TUN, root));
         } catch (IOException e) {
             missing.add(
                     Files.exists(TUN)
-                            ? TUN + " cannot be opened (" + e.getMessage() + "): " + mend("modprobe tun", root)
+                            ? TUN + " cannot be opened (" + e.getMessage() + "): " + asRoot("modprobe tun", root)
                             : TUN + " does not exist: "
-                                    + mend(
+                                    + asRoot(
                                             "sh -c 'modprobe tun; mkdir -p /dev/net; [ -e /dev/net/tun ] || mknod -m 0666 /dev/net/tun c 10 200'",
                                             root)
                                     + ", or in a container: docker run --device /dev/net/tun");
@@ -63,21 +63,21 @@ final class Requirements {
 
     private static void namespaces(Programs programs, List<String> missing, boolean root) throws IOException {
         if (root) {
-            var tried = programs.run(LIMIT, List.of("unshare", "--net", "--mount", "true"));
+            var tried = programs.run(TIMEOUT, List.of("unshare", "--net", "--mount", "true"));
             if (!tried.succeeded()) {
-                missing.add("cannot create network namespaces (" + tried.lastWords()
+                missing.add("cannot create network namespaces (" + tried.lastLine()
                         + "): in a container, docker run --privileged (or --cap-add NET_ADMIN --cap-add SYS_ADMIN)");
             }
             return;
         }
-        var tried = programs.run(LIMIT, List.of("unshare", "--user", "--map-root-user", "--net", "--mount", "true"));
+        var tried = programs.run(TIMEOUT, List.of("unshare", "--user", "--map-root-user", "--net", "--mount", "true"));
         if (!tried.succeeded()) {
-            missing.add("cannot create user namespaces (" + tried.lastWords() + "): " + switchThatForbids()
+            missing.add("cannot create user namespaces (" + tried.lastLine() + "): " + userNamespaceRemedy()
                     + ", or run the demo as root");
         }
     }
 
-    private static String switchThatForbids() {
+    private static String userNamespaceRemedy() {
         for (String[] known : new String[][] {
             {"kernel.apparmor_restrict_unprivileged_userns", "1", "0"},
             {"kernel.unprivileged_userns_clone", "0", "1"},
@@ -96,7 +96,7 @@ final class Requirements {
         return "a container or a security module forbids it";
     }
 
-    private static String mend(String command, boolean root) {
+    private static String asRoot(String command, boolean root) {
         return (root ? "" : "sudo ") + command;
     }
 }

@@ -14,7 +14,7 @@ import java.util.concurrent.TimeoutException;
 
 /** A long-running child process that announces its readiness on standard output. Its standard error goes to a file. */
 final class ServerProcess {
-    private static final Duration START_LIMIT = Duration.ofSeconds(30);
+    private static final Duration START_TIMEOUT = Duration.ofSeconds(30);
 
     private final String name;
     private final Process process;
@@ -30,21 +30,21 @@ final class ServerProcess {
     /**
      * Starts the process without waiting for it to be ready.
      *
-     * @param readyWords a substring of the line that the process prints when it is ready
+     * @param readyMarker a substring of the line that the process prints when it is ready
      * @param errors the file that receives its standard error
      */
-    static ServerProcess start(Programs programs, String name, List<String> command, String readyWords, Path errors)
+    static ServerProcess start(Programs programs, String name, List<String> command, String readyMarker, Path errors)
             throws IOException {
         var process = programs.start(new ProcessBuilder(command).redirectError(errors.toFile()));
         var server = new ServerProcess(name, process, errors);
-        Thread.ofVirtual().start(() -> server.follow(process.inputReader(StandardCharsets.UTF_8), readyWords));
+        Thread.ofVirtual().start(() -> server.follow(process.inputReader(StandardCharsets.UTF_8), readyMarker));
         return server;
     }
 
-    private void follow(BufferedReader output, String readyWords) {
+    private void follow(BufferedReader output, String readyMarker) {
         try (output) {
             output.lines().forEach(line -> {
-                if (line.contains(readyWords)) {
+                if (line.contains(readyMarker)) {
                     ready.complete(true);
                 }
             });
@@ -61,11 +61,12 @@ final class ServerProcess {
      */
     void awaitReady() throws IOException {
         try {
-            if (!ready.get(START_LIMIT.toMillis(), TimeUnit.MILLISECONDS)) {
-                throw new IOException(name + " did not start: " + lastWords());
+            if (!ready.get(START_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
+                throw new IOException(name + " did not start: " + lastErrorLine());
             }
         } catch (TimeoutException | ExecutionException e) {
-            throw new IOException(name + " was not ready within " + START_LIMIT.toSeconds() + " s: " + lastWords(), e);
+            throw new IOException(
+                    name + " was not ready within " + START_TIMEOUT.toSeconds() + " s: " + lastErrorLine(), e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IOException(name + ": interrupted", e);
@@ -81,7 +82,7 @@ final class ServerProcess {
         return process.isAlive();
     }
 
-    String lastWords() throws IOException {
+    String lastErrorLine() throws IOException {
         var lines = Files.readAllLines(errors).stream()
                 .filter(line -> !line.isBlank())
                 .toList();

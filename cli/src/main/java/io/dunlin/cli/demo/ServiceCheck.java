@@ -32,16 +32,16 @@ final class ServiceCheck {
 
     private static final int REQUESTS = 10;
     /** The number of requests before the kill: one per backend. */
-    private static final int BEFORE = 3;
+    private static final int REQUESTS_BEFORE_KILL = 3;
 
     /** The request timeout in seconds while a node is being killed. A slower request counts as lost. */
-    private static final String SHORT = "1";
+    private static final String FAILOVER_TIMEOUT = "1";
 
     /** The normal request timeout in seconds. It allows for a web server's slow first responses on a busy machine. */
-    private static final String LONG = "10";
+    private static final String REQUEST_TIMEOUT = "10";
 
-    private static final Duration LIMIT = Duration.ofSeconds(30);
-    private static final Duration BETWEEN = Duration.ofMillis(100);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
     private static final String URL = "http://" + Topology.SERVICE + "/";
     private static final String CURL = "curl";
 
@@ -76,20 +76,21 @@ final class ServiceCheck {
     }
 
     /** Checks that ten sequential requests are distributed round-robin. */
-    void takesTurns(List<Topology.Workload> backends, DemoReport report) throws IOException {
+    void checkRoundRobin(List<Topology.Workload> backends, DemoReport report) throws IOException {
         await(backends.size() + " healthy backends", service -> healthy(service) == backends.size());
         var answers = new ArrayList<String>();
         for (int i = 0; i < REQUESTS; i++) {
-            answers.add(ask(LONG).answer());
+            answers.add(request(REQUEST_TIMEOUT).answer());
         }
-        add(report, "ten requests, round-robin", areTurns(answers, names(backends)), text(answers));
+        add(report, "ten requests, round-robin", isRoundRobin(answers, names(backends)), text(answers));
     }
 
     /** Requests the published port of every node from a host that runs no node. */
-    void isPublished(Topology.Workload outside, List<Topology.Workload> hosts, DemoReport report) throws IOException {
+    void checkPublishedPort(Topology.Workload outside, List<Topology.Workload> hosts, DemoReport report)
+            throws IOException {
         var answers = new ArrayList<String>();
         for (Topology.Workload host : hosts) {
-            answers.add(ask(outside, "http://" + host.vtep() + ":" + PUBLISHED + "/", LONG));
+            answers.add(request(outside, "http://" + host.vtep() + ":" + PUBLISHED + "/", REQUEST_TIMEOUT));
         }
         report.add(new Result(
                 "port " + PUBLISHED + " of each host, from outside",
@@ -107,13 +108,13 @@ final class ServiceCheck {
      * @param victim the backend on the killed node
      * @param others the surviving backends
      */
-    void outlives(Runnable kill, Topology.Workload victim, List<Topology.Workload> others, DemoReport report)
+    void checkFailover(Runnable kill, Topology.Workload victim, List<Topology.Workload> others, DemoReport report)
             throws IOException {
         var requests = new LinkedBlockingQueue<Request>();
-        var asking = Thread.ofVirtual().start(() -> askOn(requests));
+        var asking = Thread.ofVirtual().start(() -> requestContinuously(requests));
         try {
             var before = new ArrayList<Request>();
-            while (before.size() < BEFORE) {
+            while (before.size() < REQUESTS_BEFORE_KILL) {
                 before.add(next(requests));
             }
             long killed = System.nanoTime();
@@ -131,7 +132,7 @@ final class ServiceCheck {
                 (request.beganNanos() - found < 0 ? meanwhile : after).add(request);
             }
             var answers = after.stream().map(Request::answer).toList();
-            boolean inTurn = areTurns(answers, names(others));
+            boolean inTurn = isRoundRobin(answers, names(others));
             add(
                     report,
                     "kill -9 of " + victim.host() + "'s node, the leader",
@@ -151,25 +152,26 @@ final class ServiceCheck {
     }
 
     /** Checks that the backend of a restarted node returns to the round-robin rotation. */
-    void takesBack(Topology.Workload returned, List<Topology.Workload> backends, DemoReport report) throws IOException {
+    void checkRecovery(Topology.Workload returned, List<Topology.Workload> backends, DemoReport report)
+            throws IOException {
         long began = System.nanoTime();
         await(returned.name() + " to become healthy", service -> healthy(service) == backends.size());
         long millis = Duration.ofNanos(System.nanoTime() - began).toMillis();
         var answers = new ArrayList<String>();
         for (int i = 0; i < backends.size(); i++) {
-            answers.add(ask(LONG).answer());
+            answers.add(request(REQUEST_TIMEOUT).answer());
         }
         add(
                 report,
                 returned.host() + "'s node restarted",
-                areTurns(answers, names(backends)),
+                isRoundRobin(answers, names(backends)),
                 "healthy " + millis + " ms after rejoining: " + text(answers));
     }
 
-    private void askOn(BlockingQueue<Request> requests) {
+    private void requestContinuously(BlockingQueue<Request> requests) {
         try {
             while (true) {
-                requests.add(ask(SHORT));
+                requests.add(request(FAILOVER_TIMEOUT));
             }
         } catch (IOException e) {
             // the thread was interrupted, or the demo is shutting down
@@ -178,9 +180,9 @@ final class ServiceCheck {
 
     private static Request next(BlockingQueue<Request> requests) throws IOException {
         try {
-            var request = requests.poll(LIMIT.toMillis(), TimeUnit.MILLISECONDS);
+            var request = requests.poll(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
             if (request == null) {
-                throw new IOException("no request to " + URL + " completed within " + LIMIT.toSeconds() + " s");
+                throw new IOException("no request to " + URL + " completed within " + TIMEOUT.toSeconds() + " s");
             }
             return request;
         } catch (InterruptedException e) {
@@ -189,19 +191,19 @@ final class ServiceCheck {
         }
     }
 
-    private Request ask(String patience) throws IOException {
+    private Request request(String timeout) throws IOException {
         long began = System.nanoTime();
-        return new Request(began, ask(client, URL, patience));
+        return new Request(began, request(client, URL, timeout));
     }
 
     /** Returns the response body, or an empty string if the request failed. */
-    private String ask(Topology.Workload from, String url, String patience) throws IOException {
+    private String request(Topology.Workload from, String url, String timeout) throws IOException {
         // Force IPv4: each IP version has its own round-robin order, and curl falls back to the other version if the
         // first is slow.
         List<String> fetch = curl
-                ? List.of(CURL, "-4", "-sS", "--noproxy", "*", "--max-time", patience, url)
-                : Jvm.program(JdkFetch.class, url, patience);
-        var outcome = programs.run(LIMIT, namespaces.inside(from.namespace(), fetch));
+                ? List.of(CURL, "-4", "-sS", "--noproxy", "*", "--max-time", timeout, url)
+                : Jvm.program(JdkFetch.class, url, timeout);
+        var outcome = programs.run(TIMEOUT, namespaces.inside(from.namespace(), fetch));
         return outcome.succeeded() ? outcome.output().strip() : "";
     }
 
@@ -210,17 +212,17 @@ final class ServiceCheck {
     }
 
     private void await(String what, Predicate<ServicesReply.Service> condition) throws IOException {
-        long end = System.nanoTime() + LIMIT.toNanos();
+        long end = System.nanoTime() + TIMEOUT.toNanos();
         while (true) {
             var service = inspect();
             if (condition.test(service)) {
                 return;
             }
             if (System.nanoTime() - end > 0) {
-                throw new IOException("timed out after " + LIMIT.toSeconds() + " s waiting for " + what + "; "
+                throw new IOException("timed out after " + TIMEOUT.toSeconds() + " s waiting for " + what + "; "
                         + ServiceText.summary(service));
             }
-            Acquaintance.pause(BETWEEN);
+            PeerReadiness.pause(POLL_INTERVAL);
         }
     }
 
@@ -247,7 +249,7 @@ final class ServiceCheck {
     }
 
     /** Returns whether every backend answers once per round, in the same order in each round. */
-    private static boolean areTurns(List<String> answers, Set<String> names) {
+    private static boolean isRoundRobin(List<String> answers, Set<String> names) {
         int round = names.size();
         return new HashSet<>(answers.subList(0, round)).equals(names)
                 && answers.subList(round, answers.size()).equals(answers.subList(0, answers.size() - round));
@@ -259,7 +261,7 @@ final class ServiceCheck {
                 .collect(Collectors.joining(" "));
     }
 
-    private void add(DemoReport report, String check, boolean held, String seen) {
-        report.add(new Result(check, client.name(), URL, program(), held ? Verdict.HELD : Verdict.FAILED, seen));
+    private void add(DemoReport report, String check, boolean passed, String seen) {
+        report.add(new Result(check, client.name(), URL, program(), passed ? Verdict.HELD : Verdict.FAILED, seen));
     }
 }

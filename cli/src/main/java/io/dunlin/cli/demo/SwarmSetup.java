@@ -24,7 +24,7 @@ final class SwarmSetup {
     }
 
     /** Initializes the swarm on the first host and joins the other hosts to it. */
-    void gather() throws IOException {
+    void formSwarm() throws IOException {
         String first = topology.onNodes().getFirst().host();
         console.type(first, "swarm init");
         console.type(
@@ -68,8 +68,8 @@ final class SwarmSetup {
                 first,
                 "service create --network " + Topology.BACKEND + " --port " + ServiceCheck.HTTP_PORT + " --publish "
                         + ServiceCheck.PUBLISHED + ":" + ServiceCheck.HTTP_PORT + " " + Topology.SERVICE);
-        for (var alike : List.of(topology.managers(), topology.workers())) {
-            console.show(alike.getFirst().host(), attaching(alike.getFirst()) + also(alike));
+        for (var group : List.of(topology.managers(), topology.workers())) {
+            console.show(group.getFirst().host(), attachCommand(group.getFirst()) + also(group));
         }
         var _ = Task.results(topology.onNodes().stream()
                 .map(workload -> Task.start(() -> attach(workload)))
@@ -78,11 +78,11 @@ final class SwarmSetup {
     }
 
     /** Returns a shell comment that lists the other hosts that run the same command. */
-    private static String also(List<Workload> alike) {
-        return "      # " + alike.stream().skip(1).map(Workload::host).collect(Collectors.joining(", ")) + " too";
+    private static String also(List<Workload> group) {
+        return "      # " + group.stream().skip(1).map(Workload::host).collect(Collectors.joining(", ")) + " too";
     }
 
-    private String attaching(Workload workload) {
+    private String attachCommand(Workload workload) {
         return "endpoint attach --network " + Topology.BACKEND + " --name " + workload.name() + " --netns "
                 + lab.namespaces().named(workload.namespace())
                 + (topology.managers().contains(workload) ? " --service " + Topology.SERVICE : "");
@@ -90,7 +90,7 @@ final class SwarmSetup {
 
     /** Attaches a workload to the encrypted network. */
     String attach(Workload workload) throws IOException {
-        return console.run(workload.host(), attaching(workload));
+        return console.run(workload.host(), attachCommand(workload));
     }
 
     /** Waits until every node can reach every other one, and returns the workloads with their allocated addresses. */
@@ -98,7 +98,7 @@ final class SwarmSetup {
         var all = topology.onNodes();
         var known = Task.results(all.stream()
                         .map(workload ->
-                                Task.start(() -> new Acquaintance(nodes.control(workload.host())).await(all.size())))
+                                Task.start(() -> new PeerReadiness(nodes.control(workload.host())).await(all.size())))
                         .toList())
                 .getFirst();
         return all.stream()

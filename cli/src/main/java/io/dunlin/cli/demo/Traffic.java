@@ -16,7 +16,7 @@ final class Traffic {
     static final int SMALL_MEGABYTES = 20;
 
     /** The duration, in seconds, of the transfer during which the leader is killed. */
-    private static final int LONG = 6;
+    private static final int SLOW_TRANSFER_SECONDS = 6;
 
     private final Lab lab;
     private final Topology topology;
@@ -95,17 +95,17 @@ final class Traffic {
         }
         serve(servers, ServiceCheck.HTTP_PORT, at -> lab.files().resolve(at.name()));
         var service = new ServiceCheck(lab.programs(), lab.namespaces(), user, nodes.control(user.host()));
-        service.takesTurns(servers, report);
-        service.isPublished(topology.kernel(), topology.onNodes(), report);
+        service.checkRoundRobin(servers, report);
+        service.checkPublishedPort(topology.kernel(), topology.onNodes(), report);
         leader.run(
                 service,
                 () -> fetch.fetch(
-                        SMALL_MEGABYTES + " MB during failover, throttled to " + LONG + " s",
+                        SMALL_MEGABYTES + " MB during failover, throttled to " + SLOW_TRANSFER_SECONDS + " s",
                         user,
                         files.workload(),
                         files.address(),
                         small,
-                        SMALL_MEGABYTES * 1_000_000 / LONG));
+                        SMALL_MEGABYTES * 1_000_000 / SLOW_TRANSFER_SECONDS));
     }
 
     /** Starts web servers in parallel and waits until all are ready. */

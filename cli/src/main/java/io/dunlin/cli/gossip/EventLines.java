@@ -22,14 +22,14 @@ import java.util.concurrent.atomic.AtomicLong;
  * {@code {"ev":"lost","n":…}}.
  */
 final class EventLines implements AutoCloseable {
-    private static final int MOST_WAITING = 10_000;
-    private static final Duration MOST_PATIENCE = Duration.ofSeconds(2);
+    private static final int QUEUE_CAPACITY = 10_000;
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
 
     private final JsonMapper mapper = JsonMapper.builder()
             .enable(JsonWriteFeature.ESCAPE_NON_ASCII) // keeps the output valid in any ASCII-compatible charset
             .build();
     /** The events to print. An empty element marks the end. */
-    private final BlockingQueue<Optional<Map<String, Object>>> waiting = new ArrayBlockingQueue<>(MOST_WAITING);
+    private final BlockingQueue<Optional<Map<String, Object>>> queue = new ArrayBlockingQueue<>(QUEUE_CAPACITY);
 
     private final AtomicLong lost = new AtomicLong();
     private final PrintWriter out;
@@ -40,7 +40,7 @@ final class EventLines implements AutoCloseable {
         this.printer = Thread.ofPlatform().daemon().name("gossip-events").start(this::print);
     }
 
-    /** An event being built. {@link #say} queues it for printing. */
+    /** An event being built. {@link #emit} queues it for printing. */
     final class Event {
         private final Map<String, Object> fields = new LinkedHashMap<>();
 
@@ -70,8 +70,8 @@ final class EventLines implements AutoCloseable {
             return this;
         }
 
-        void say() {
-            if (!waiting.offer(Optional.of(fields))) {
+        void emit() {
+            if (!queue.offer(Optional.of(fields))) {
                 lost.incrementAndGet();
             }
         }
@@ -89,7 +89,7 @@ final class EventLines implements AutoCloseable {
 
     private void print() {
         try {
-            for (var next = waiting.take(); next.isPresent(); next = waiting.take()) {
+            for (var next = queue.take(); next.isPresent(); next = queue.take()) {
                 out.println(mapper.writeValueAsString(next.get()));
                 long missing = lost.getAndSet(0);
                 if (missing > 0) {
@@ -106,11 +106,11 @@ final class EventLines implements AutoCloseable {
     /** Prints the queued events, and gives up after a timeout if the output is not being read. */
     @Override
     public void close() {
-        if (!waiting.offer(Optional.empty())) {
+        if (!queue.offer(Optional.empty())) {
             printer.interrupt();
         }
         try {
-            printer.join(MOST_PATIENCE);
+            printer.join(CLOSE_TIMEOUT);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

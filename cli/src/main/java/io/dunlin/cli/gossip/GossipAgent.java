@@ -40,7 +40,7 @@ public final class GossipAgent {
     private final Gossip gossip;
     private final EventLines events;
     private final AtomicBoolean left = new AtomicBoolean();
-    private final CountDownLatch ended = new CountDownLatch(1);
+    private final CountDownLatch closed = new CountDownLatch(1);
 
     /**
      * Starts the member and joins its seeds.
@@ -52,10 +52,10 @@ public final class GossipAgent {
         try {
             // start without seeds and join separately, so that the result can be reported
             GossipConfig alone = config.seeds(List.of());
-            var agent = new GossipAgent(Gossip.start(alone, new Teller(events)), events);
+            var agent = new GossipAgent(Gossip.start(alone, new EventPrinter(events)), events);
             events.event("ready")
                     .with("addr", HostPort.text(agent.gossip.local().address()))
-                    .say();
+                    .emit();
             if (!config.seeds().isEmpty()) {
                 agent.join(config.seeds());
             }
@@ -71,28 +71,28 @@ public final class GossipAgent {
     }
 
     /** Prints membership changes and received messages as events. */
-    private record Teller(EventLines events) implements GossipListener {
+    private record EventPrinter(EventLines events) implements GossipListener {
         @Override
         public void joined(Member member) {
-            tell("join", member);
+            print("join", member);
         }
 
         @Override
         public void updated(Member member) {
-            tell("update", member);
+            print("update", member);
         }
 
         @Override
         public void left(Member member) {
-            tell("leave", member);
+            print("leave", member);
         }
 
         @Override
         public void failed(Member member) {
-            tell("leave", member);
+            print("leave", member);
         }
 
-        private void tell(String kind, Member member) {
+        private void print(String kind, Member member) {
             Versions versions = member.versions();
             events.event(kind)
                     .with("name", member.name())
@@ -108,7 +108,7 @@ public final class GossipAgent {
                                     versions.delegateMin(),
                                     versions.delegateMax(),
                                     versions.delegate()))
-                    .say();
+                    .emit();
         }
 
         private static int stateOnTheWire(Member.State state) {
@@ -122,13 +122,13 @@ public final class GossipAgent {
 
         @Override
         public void message(Bytes data) {
-            events.event("msg").with("data", data).say();
+            events.event("msg").with("data", data).emit();
         }
     }
 
     /** Prints the member list once a second until the agent is closed. */
     public void run() throws InterruptedException {
-        while (!ended.await(1, TimeUnit.SECONDS)) {
+        while (!closed.await(1, TimeUnit.SECONDS)) {
             events.event("members")
                     .with(
                             "list",
@@ -139,22 +139,22 @@ public final class GossipAgent {
                                     .map(member -> member.name() + "=" + HostPort.text(member.address()))
                                     .toList())
                     .with("health", gossip.stats().health())
-                    .say();
+                    .emit();
         }
     }
 
     /** Executes one command per line of {@code input}. The agent keeps running after the end of the input. */
-    public void obey(Reader input) {
+    public void execute(Reader input) {
         try (var lines = new BufferedReader(input)) {
-            for (String line = lines.readLine(); line != null && ended.getCount() > 0; line = lines.readLine()) {
-                obey(line.strip());
+            for (String line = lines.readLine(); line != null && closed.getCount() > 0; line = lines.readLine()) {
+                execute(line.strip());
             }
         } catch (IOException e) {
             refuse("standard input", e);
         }
     }
 
-    private void obey(String line) {
+    private void execute(String line) {
         String[] words = line.split(" +", 2);
         String rest = words.length > 1 ? words[1] : "";
         try {
@@ -169,7 +169,7 @@ public final class GossipAgent {
                             .map(seed -> TypedAddress.parse(seed, GossipConfig.DEFAULT_PORT))
                             .toList());
                 case "keyring" -> keyring(rest);
-                case "stats" -> tellStats();
+                case "stats" -> printStats();
                 case "leave" -> close();
                 default -> refuse("", new BadInput("unknown command: expected one of " + COMMANDS));
             }
@@ -183,7 +183,7 @@ public final class GossipAgent {
         events.event("refused")
                 .with("command", command)
                 .with("err", OneLine.of(failure))
-                .say();
+                .emit();
     }
 
     private static String[] words(String line, int number, String allowed) {
@@ -225,7 +225,7 @@ public final class GossipAgent {
                 events.event("joined")
                         .with("n", joined.answered())
                         .with("err", String.join("; ", joined.errors()))
-                        .say();
+                        .emit();
             }
         });
     }
@@ -253,10 +253,10 @@ public final class GossipAgent {
         }
         events.event("keyring")
                 .with("keys", ring.keys().stream().map(KeyRing.Key::fingerprint).toList())
-                .say();
+                .emit();
     }
 
-    private void tellStats() {
+    private void printStats() {
         GossipStats stats = gossip.stats();
         Map<String, Long> transport = new TreeMap<>();
         stats.transport()
@@ -270,7 +270,7 @@ public final class GossipAgent {
                 .with("transport", transport)
                 .with("drops", drops)
                 .with("health", stats.health())
-                .say();
+                .emit();
     }
 
     /**
@@ -280,7 +280,7 @@ public final class GossipAgent {
     public void close() {
         try {
             if (!left.compareAndSet(false, true)) {
-                ended.await();
+                closed.await();
                 return;
             }
             String failure = "";
@@ -290,11 +290,11 @@ public final class GossipAgent {
                 failure = OneLine.of(e);
             }
             gossip.close();
-            events.event("leaving").with("err", failure).say();
+            events.event("leaving").with("err", failure).emit();
             events.close();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-        ended.countDown();
+        closed.countDown();
     }
 }

@@ -18,7 +18,7 @@ final class Journal {
 
     /** Returns whether standard error is connected to the journal. */
     static boolean isStandardError() {
-        return isAt(System.getenv("JOURNAL_STREAM"), STANDARD_ERROR);
+        return isJournalStream(System.getenv("JOURNAL_STREAM"), STANDARD_ERROR);
     }
 
     /**
@@ -26,7 +26,7 @@ final class Journal {
      *
      * @param stream the value of {@code JOURNAL_STREAM} (device and inode), or null if it is not set
      */
-    static boolean isAt(@Nullable String stream, Path descriptor) {
+    static boolean isJournalStream(@Nullable String stream, Path descriptor) {
         if (stream == null) {
             return false;
         }

@@ -55,8 +55,8 @@ public enum LogFormat {
     private static String printable(String stack) {
         var lines = new StringJoiner(System.lineSeparator());
         stack.lines().forEach(line -> {
-            boolean isStacks = lines.length() == 0 || line.startsWith("Caused by: ");
-            lines.add((isStacks ? "" : "\t") + PrintableText.of(line.startsWith("\t") ? line.substring(1) : line));
+            boolean isHeader = lines.length() == 0 || line.startsWith("Caused by: ");
+            lines.add((isHeader ? "" : "\t") + PrintableText.of(line.startsWith("\t") ? line.substring(1) : line));
         });
         return lines.toString();
     }

@@ -10,29 +10,29 @@ import java.util.logging.LogRecord;
 
 /** A log handler that suppresses repeated events and reports their count once a minute. Thread-safe. */
 final class OncePerMinute extends Handler {
-    private static final Executor IN_A_MINUTE = CompletableFuture.delayedExecutor(
-            RepeatedEvents.PAUSE.toMillis(),
+    private static final Executor DELAYED_EXECUTOR = CompletableFuture.delayedExecutor(
+            RepeatedEvents.WINDOW.toMillis(),
             TimeUnit.MILLISECONDS,
             task -> Thread.ofVirtual().name("log").start(task));
 
     private final Handler next;
-    private final Executor inAMinute;
+    private final Executor delayedExecutor;
     private final InstantSource clock;
     private final RepeatedEvents repeated = new RepeatedEvents(); // guarded by this
     private boolean isCounting; // guarded by this
 
     OncePerMinute(Handler next) {
-        this(next, IN_A_MINUTE, InstantSource.system());
+        this(next, DELAYED_EXECUTOR, InstantSource.system());
     }
 
     /**
      * Creates a handler with the given timer and clock.
      *
-     * @param inAMinute runs a task after a delay of {@link RepeatedEvents#PAUSE}
+     * @param delayedExecutor runs a task after a delay of {@link RepeatedEvents#WINDOW}
      */
-    OncePerMinute(Handler next, Executor inAMinute, InstantSource clock) {
+    OncePerMinute(Handler next, Executor delayedExecutor, InstantSource clock) {
         this.next = next;
-        this.inAMinute = inAMinute;
+        this.delayedExecutor = delayedExecutor;
         this.clock = clock;
         setLevel(Level.ALL);
     }
@@ -44,7 +44,7 @@ final class OncePerMinute extends Handler {
             next.publish(event);
         } else if (!isCounting) {
             isCounting = true;
-            inAMinute.execute(this::tellCounts);
+            delayedExecutor.execute(this::publishCounts);
         }
     }
 
@@ -52,11 +52,11 @@ final class OncePerMinute extends Handler {
      * Publishes the counts that are due, without waiting for another event to trigger them. Reschedules itself while
      * counts are pending.
      */
-    private synchronized void tellCounts() {
+    private synchronized void publishCounts() {
         repeated.due(clock.instant()).forEach(next::publish);
         isCounting = repeated.hasCounts();
         if (isCounting) {
-            inAMinute.execute(this::tellCounts);
+            delayedExecutor.execute(this::publishCounts);
         }
     }
 
@@ -67,7 +67,7 @@ final class OncePerMinute extends Handler {
 
     @Override
     public synchronized void close() {
-        repeated.rest(clock.instant()).forEach(next::publish);
+        repeated.drain(clock.instant()).forEach(next::publish);
         next.close();
     }
 }

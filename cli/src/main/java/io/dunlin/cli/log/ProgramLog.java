@@ -27,7 +27,7 @@ public final class ProgramLog {
         }
         var handler = new ConsoleHandler();
         handler.setLevel(Level.ALL);
-        handler.setFormatter(new Lines(format, Journal.isStandardError()));
+        handler.setFormatter(new LineFormatter(format, Journal.isStandardError()));
         ROOT.addHandler(new OncePerMinute(handler));
         ROOT.setLevel(level == LogLevel.INFO ? LogLevel.WARN.level() : level.level());
         DUNLIN.setLevel(level.level());
@@ -35,12 +35,12 @@ public final class ProgramLog {
         MICRORAFT.setLevel(isForDebugging ? level.level() : Level.SEVERE);
     }
 
-    private static final class Lines extends Formatter {
+    private static final class LineFormatter extends Formatter {
         private final LogFormat format;
 
         private final boolean isForJournal;
 
-        Lines(LogFormat format, boolean isForJournal) {
+        LineFormatter(LogFormat format, boolean isForJournal) {
             this.format = format;
             this.isForJournal = isForJournal;
         }

@@ -14,82 +14,83 @@ import java.util.logging.LogRecord;
  * thread-safe.
  */
 final class RepeatedEvents {
-    static final Duration PAUSE = Duration.ofMinutes(1);
+    static final Duration WINDOW = Duration.ofMinutes(1);
 
     /**
      * The maximum number of distinct events tracked, because remote peers can influence what is logged. Further events
      * are not suppressed.
      */
-    private static final int MOST = 512;
+    private static final int MAX_TRACKED = 512;
 
     /**
      * The identity of an event.
      *
      * @param failure the exception as a string; the same message with a different exception is a different event
      */
-    private record Text(Level level, String message, String failure) {
-        static Text of(LogRecord event) {
-            return new Text(event.getLevel(), String.valueOf(event.getMessage()), String.valueOf(event.getThrown()));
+    private record EventKey(Level level, String message, String failure) {
+        static EventKey of(LogRecord event) {
+            return new EventKey(
+                    event.getLevel(), String.valueOf(event.getMessage()), String.valueOf(event.getThrown()));
         }
     }
 
-    private static final class Said {
+    private static final class Occurrences {
         private final Instant first;
         private int repeats;
 
-        Said(Instant first) {
+        Occurrences(Instant first) {
             this.first = first;
         }
     }
 
     /** The recent events, in order of first occurrence. */
-    private final Map<Text, Said> recent = new LinkedHashMap<>();
+    private final Map<EventKey, Occurrences> recent = new LinkedHashMap<>();
 
     /** Returns whether the event is a repeat and should be suppressed. Call {@link #due} first. */
     boolean isRepeated(LogRecord event) {
         if (event.getLevel().intValue() < Level.INFO.intValue()) {
             return false; // debug and trace output is never suppressed
         }
-        Text text = Text.of(event);
-        Said said = recent.get(text);
-        if (said != null) {
-            said.repeats++;
-        } else if (recent.size() < MOST) {
-            recent.put(text, new Said(event.getInstant()));
+        EventKey text = EventKey.of(event);
+        Occurrences occurrences = recent.get(text);
+        if (occurrences != null) {
+            occurrences.repeats++;
+        } else if (recent.size() < MAX_TRACKED) {
+            recent.put(text, new Occurrences(event.getInstant()));
         }
-        return said != null;
+        return occurrences != null;
     }
 
     /** Returns whether any repeat counts are waiting to be reported. */
     boolean hasCounts() {
-        return recent.values().stream().anyMatch(said -> said.repeats > 0);
+        return recent.values().stream().anyMatch(occurrences -> occurrences.repeats > 0);
     }
 
     /** Expires the events first seen at least a minute ago, and returns a summary for each one that was repeated. */
     List<LogRecord> due(Instant now) {
-        return take(now.minus(PAUSE), now);
+        return take(now.minus(WINDOW), now);
     }
 
     /** Expires all events and returns their summaries. Called at shutdown. */
-    List<LogRecord> rest(Instant now) {
+    List<LogRecord> drain(Instant now) {
         return take(Instant.MAX, now);
     }
 
     private List<LogRecord> take(Instant until, Instant now) {
         var counts = new ArrayList<LogRecord>();
         recent.entrySet().removeIf(entry -> {
-            Said said = entry.getValue();
-            boolean wasClockSetBack = said.first.isAfter(now.plus(PAUSE));
-            boolean isOver = !said.first.isAfter(until) || wasClockSetBack;
-            if (isOver && said.repeats > 0) {
-                counts.add(count(entry.getKey(), said.repeats, now));
+            Occurrences occurrences = entry.getValue();
+            boolean wasClockSetBack = occurrences.first.isAfter(now.plus(WINDOW));
+            boolean isOver = !occurrences.first.isAfter(until) || wasClockSetBack;
+            if (isOver && occurrences.repeats > 0) {
+                counts.add(count(entry.getKey(), occurrences.repeats, now));
             }
             return isOver;
         });
         return counts;
     }
 
-    private static LogRecord count(Text text, int repeats, Instant now) {
+    private static LogRecord count(EventKey text, int repeats, Instant now) {
         var event = new LogRecord(text.level(), text.message() + " (" + repeats + " more within a minute)");
         event.setInstant(now);
         return event;

@@ -41,16 +41,16 @@ class HeldDirectoryTest {
     void findsWhatADeadDemoLeftAndDeletesAllOfIt() throws IOException {
         Path dead = abandoned("1");
         Files.createDirectory(shared.resolve("other"));
-        assertThat(HeldDirectory.abandoned(shared, PREFIX)).containsExactly(dead);
-        HeldDirectory.delete(dead);
+        assertThat(LockedDirectory.abandoned(shared, PREFIX)).containsExactly(dead);
+        LockedDirectory.delete(dead);
         assertThat(shared).isDirectoryNotContaining(path -> path.equals(dead));
-        assertThat(HeldDirectory.abandoned(shared.resolve("none"), PREFIX)).isEmpty();
+        assertThat(LockedDirectory.abandoned(shared.resolve("none"), PREFIX)).isEmpty();
     }
 
     @Test
     void removesItsOwnWhenItIsClosed() throws IOException {
-        try (var first = HeldDirectory.create(shared, PREFIX + 1);
-                var second = HeldDirectory.create(shared, PREFIX + 1)) {
+        try (var first = LockedDirectory.create(shared, PREFIX + 1);
+                var second = LockedDirectory.create(shared, PREFIX + 1)) {
             assertThat(second.name()).isEqualTo(first.name() + ".2");
             Files.createDirectory(first.path().resolve("more"));
         }
@@ -61,8 +61,8 @@ class HeldDirectoryTest {
     void leavesAnotherUsersDirectoryAlone() throws IOException {
         Path theirs = abandoned("2");
         give(theirs, SOMEBODY);
-        assertThat(HeldDirectory.abandoned(shared, PREFIX)).isEmpty();
-        assertThatThrownBy(() -> HeldDirectory.delete(theirs))
+        assertThat(LockedDirectory.abandoned(shared, PREFIX)).isEmpty();
+        assertThatThrownBy(() -> LockedDirectory.delete(theirs))
                 .hasMessage("directory " + theirs + " is owned by another user and was not deleted");
         assertThat(theirs.resolve("files").resolve("sent")).hasContent("bytes");
     }
@@ -71,7 +71,7 @@ class HeldDirectoryTest {
     void deletesWhatOthersMadeInItsOwn() throws IOException {
         Path own = abandoned("3");
         give(own.resolve("files"), SOMEBODY);
-        HeldDirectory.delete(own);
+        LockedDirectory.delete(own);
         assertThat(shared).isEmptyDirectory();
     }
 
@@ -81,12 +81,12 @@ class HeldDirectoryTest {
         Path elsewhere = Files.createDirectory(shared.resolve("elsewhere"));
         Path moved = Files.move(precious, elsewhere.resolve("precious"));
         Files.createSymbolicLink(precious, moved);
-        assertThat(HeldDirectory.abandoned(shared, PREFIX)).isEmpty();
-        assertThatThrownBy(() -> HeldDirectory.delete(precious)).isInstanceOf(IOException.class);
+        assertThat(LockedDirectory.abandoned(shared, PREFIX)).isEmpty();
+        assertThatThrownBy(() -> LockedDirectory.delete(precious)).isInstanceOf(IOException.class);
 
         Path own = abandoned("5");
         Files.createSymbolicLink(own.resolve("files").resolve("link"), moved);
-        HeldDirectory.delete(own);
+        LockedDirectory.delete(own);
         assertThat(own).doesNotExist();
         assertThat(moved.resolve("files").resolve("sent")).hasContent("bytes");
     }
@@ -98,6 +98,6 @@ class HeldDirectoryTest {
         Files.delete(lock);
         assertThat(new ProcessBuilder("mkfifo", lock.toString()).start().waitFor())
                 .isZero();
-        assertThat(HeldDirectory.abandoned(shared, PREFIX)).isEmpty();
+        assertThat(LockedDirectory.abandoned(shared, PREFIX)).isEmpty();
     }
 }

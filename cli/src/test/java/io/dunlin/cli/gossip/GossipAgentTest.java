@@ -112,7 +112,7 @@ class GossipAgentTest {
         assertThat(join.get("versions").toString()).isEqualTo("[1,5,2,0,255,0]");
         assertThat(join.get("t").longValue()).isPositive();
 
-        b.obey(new StringReader("broadcast to all\nsend a to one\nreliable a by stream\nmeta new\n\n"));
+        b.execute(new StringReader("broadcast to all\nsend a to one\nreliable a by stream\nmeta new\n\n"));
         for (String text : List.of("to all", "to one", "by stream")) {
             JsonNode message =
                     linesOfA.await("msg", event -> event.get("data").textValue().equals(text));
@@ -121,7 +121,7 @@ class GossipAgentTest {
         }
         linesOfA.await("update", event -> event.get("meta").textValue().equals("new"));
 
-        b.obey(new StringReader("leave\nbroadcast never\n"));
+        b.execute(new StringReader("leave\nbroadcast never\n"));
         assertThat(linesOfB.await("leaving").get("err").textValue()).isEmpty();
         assertThat(linesOfA.await(
                                 "leave", event -> event.get("name").textValue().equals("b"))
@@ -158,7 +158,8 @@ class GossipAgentTest {
         var lines = new Lines();
         var agent = start(CONFIG.encrypted(ring), lines);
 
-        agent.obey(new StringReader("keyring add " + second + "\nkeyring use " + second + "\nkeyring remove " + second
+        agent.execute(new StringReader("keyring add " + second + "\nkeyring use " + second + "\nkeyring remove "
+                + second
                 + "\nkeyring remove " + first + "\nkeyring list\nkeyring use " + first + "\nkeyring add sec-ret\n"
                 + "keyring burn " + first + "\nkeyring\n" + first + "\n"));
 
@@ -184,8 +185,8 @@ class GossipAgentTest {
         var lines = new Lines();
         var agent = start(CONFIG, lines);
 
-        agent.obey(new StringReader("fly\nsend\nsend nobody x\nkeyring list\njoin a b:c\nbroadcast " + "x".repeat(2000)
-                + "\nmeta " + "x".repeat(513) + "\nstats\n"));
+        agent.execute(new StringReader("fly\nsend\nsend nobody x\nkeyring list\njoin a b:c\nbroadcast "
+                + "x".repeat(2000) + "\nmeta " + "x".repeat(513) + "\nstats\n"));
 
         for (String why : List.of(
                 "expected one of broadcast TEXT",
@@ -230,7 +231,7 @@ class GossipAgentTest {
         var events = new EventLines(new PrintWriter(stuck, true));
 
         for (int i = 0; i < 30_000; i++) {
-            events.event("msg").with("data", Bytes.utf8("x")).say();
+            events.event("msg").with("data", Bytes.utf8("x")).emit();
         }
         events.close();
 

@@ -14,10 +14,10 @@ class JournalTest {
         Path error = Files.createFile(directory.resolve("stderr"));
         Path other = Files.createFile(directory.resolve("other"));
         String stream = Files.getAttribute(error, "unix:dev") + ":" + Files.getAttribute(error, "unix:ino");
-        assertThat(Journal.isAt(stream, error)).isTrue();
-        assertThat(Journal.isAt(stream, other)).isFalse();
-        assertThat(Journal.isAt(stream, directory.resolve("none"))).isFalse();
-        assertThat(Journal.isAt(null, error)).isFalse();
+        assertThat(Journal.isJournalStream(stream, error)).isTrue();
+        assertThat(Journal.isJournalStream(stream, other)).isFalse();
+        assertThat(Journal.isJournalStream(stream, directory.resolve("none"))).isFalse();
+        assertThat(Journal.isJournalStream(null, error)).isFalse();
     }
 
     @Test

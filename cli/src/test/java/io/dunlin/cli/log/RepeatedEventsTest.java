@@ -32,9 +32,9 @@ class RepeatedEventsTest {
                         "60 host2 does not answer",
                         "120 host2 does not answer (59 more within a minute)",
                         "120 host2 does not answer");
-        assertThat(messages(repeated.rest(NOON.plusSeconds(150))))
+        assertThat(messages(repeated.drain(NOON.plusSeconds(150))))
                 .containsExactly("host2 does not answer (29 more within a minute)");
-        assertThat(repeated.rest(NOON.plusSeconds(151))).isEmpty();
+        assertThat(repeated.drain(NOON.plusSeconds(151))).isEmpty();
     }
 
     @Test

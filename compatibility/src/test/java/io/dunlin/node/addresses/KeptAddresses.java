@@ -2,7 +2,7 @@ package io.dunlin.node.addresses;
 
 import io.dunlin.ipam.IpamConfig;
 import io.dunlin.ipam.Usage;
-import io.dunlin.node.addresses.AddressLedger.Answer;
+import io.dunlin.node.addresses.AddressLedger.AllocationResult;
 import io.dunlin.node.records.NetworkRecord;
 import io.dunlin.vxlan.wire.Cidr;
 import io.dunlin.vxlan.wire.IpAddress;
@@ -39,14 +39,14 @@ public record KeptAddresses(Path file, String node, IpamConfig ranges, long time
                     + record.isEncrypted() + ", internal " + record.isInternal() + ", owner " + record.owner()
                     + ", since "
                     + Instant.ofEpochMilli(record.sinceMillis()));
-            ledger.holdings(name)
+            ledger.allocations(name)
                     .forEach((holder, holding) -> lines.add("  " + holder.name() + " of " + holder.node() + " has "
                             + holding.addresses() + " by attempt " + holding.attempt()));
             for (Cidr subnet : record.subnets()) {
                 ledger.usage(subnet).ifPresent(usage -> lines.add("  " + text(usage)));
                 for (IpAddress address : addresses(subnet)) {
                     // A ledger for each, as one that has granted something is another.
-                    if (open().request(name, STRANGER, 1, List.of(address)) instanceof Answer.NotYet) {
+                    if (open().request(name, STRANGER, 1, List.of(address)) instanceof AllocationResult.Quarantined) {
                         lines.add("  " + address + " is in quarantine");
                     }
                 }

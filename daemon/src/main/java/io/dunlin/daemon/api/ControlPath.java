@@ -18,7 +18,7 @@ public final class ControlPath {
      * The size of {@code sun_path} (unix(7)) without its terminating zero, minus the extra length of the hidden path at
      * which the socket is first bound.
      */
-    private static final int LONGEST = 107 - SocketFile.HIDDEN_PLACE_LENGTH;
+    private static final int LONGEST = 107 - SocketFile.TEMPORARY_PATH_OVERHEAD;
 
     private ControlPath() {}
 
@@ -43,7 +43,7 @@ public final class ControlPath {
         var live = new ArrayList<Path>();
         try (var sockets = Files.newDirectoryStream(directory, "*.sock")) {
             for (Path socket : sockets) {
-                if (SocketFile.isDead(socket)) {
+                if (SocketFile.isStale(socket)) {
                     Files.deleteIfExists(socket);
                 } else {
                     live.add(socket);

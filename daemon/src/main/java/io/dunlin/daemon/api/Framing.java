@@ -36,7 +36,7 @@ interface Framing {
 
     /** Detects the framing from the first line of a connection. */
     static Framing of(String first) {
-        return HttpRequest.isSpoken(first) ? new HttpFraming() : LINES;
+        return HttpRequest.isRequestLine(first) ? new HttpFraming() : LINES;
     }
 
     /**

@@ -55,9 +55,9 @@ record CniAttachment(String configuration, String container, String network, Obj
     }
 
     /** Returns a copy with the allocated addresses, so that the container gets the same ones after a node restart. */
-    CniAttachment addresses(List<String> granted) {
+    CniAttachment addresses(List<String> allocated) {
         ObjectNode complete = endpoint.deepCopy();
-        granted.forEach(complete.putArray("addresses")::add);
+        allocated.forEach(complete.putArray("addresses")::add);
         return new CniAttachment(configuration, container, network, complete, inode);
     }
 
@@ -85,7 +85,7 @@ record CniAttachment(String configuration, String container, String network, Obj
      * Returns whether this attachment has the given network configuration, container ID and interface name, which
      * together identify it in CNI.
      */
-    boolean isOf(String network, String id, String interfaceName) {
+    boolean matches(String network, String id, String interfaceName) {
         return configuration.equals(network) && container.equals(id) && device().equals(interfaceName);
     }
 

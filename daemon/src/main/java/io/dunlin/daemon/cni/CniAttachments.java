@@ -26,7 +26,7 @@ final class CniAttachments {
     private final CniState state;
 
     /** The networks that were created only for containers. */
-    private final Set<String> made = new HashSet<>(); // guarded by this
+    private final Set<String> created = new HashSet<>(); // guarded by this
 
     CniAttachments(NetworkReconciler networks, Participation participation, CniState state) {
         this.networks = networks;
@@ -35,32 +35,32 @@ final class CniAttachments {
     }
 
     /** Restores the interfaces of containers that kept running while the node restarted. */
-    synchronized void restore(Consumer<String> lines) {
+    synchronized void restore(Consumer<String> log) {
         for (CniAttachment each : state.all()) {
             if (!each.hasNamespace()) {
-                forget(each, lines); // the container no longer exists, for example after a reboot
+                forget(each, log); // the container no longer exists, for example after a reboot
                 continue;
             }
-            if (isWanted(networks.wanted(), each)) {
+            if (isDesired(networks.wanted(), each)) {
                 continue; // the node was restarted within the same process and kept its desired state
             }
             try {
                 join(each.network());
                 // the reconciler retries if the endpoint cannot be created yet
-                var _ = networks.change(wanted -> with(wanted, each));
+                var _ = networks.change(desired -> with(desired, each));
             } catch (RejectedStateException e) {
-                lines.accept("container " + each.container() + " has lost its interface " + each.device() + ": "
+                log.accept("container " + each.container() + " has lost its interface " + each.device() + ": "
                         + e.getMessage());
                 leave(each.network());
             }
         }
     }
 
-    private void forget(CniAttachment attachment, Consumer<String> lines) {
+    private void forget(CniAttachment attachment, Consumer<String> log) {
         try {
             state.remove(attachment);
         } catch (IOException e) { // a full disk must not prevent the other containers from being restored
-            lines.accept("cannot update the CNI state file: " + OneLine.of(e));
+            log.accept("cannot update the CNI state file: " + OneLine.of(e));
         }
     }
 
@@ -70,57 +70,57 @@ final class CniAttachments {
      */
     private void join(String network) {
         if (networks.wanted().network(network).isEmpty()) {
-            var _ = networks.change(wanted -> joined(wanted, network));
-            made.add(network);
+            var _ = networks.change(desired -> joined(desired, network));
+            created.add(network);
         }
     }
 
     /** Leaves a network after attaching an endpoint to it has failed. */
     private void leave(String network) {
-        takeDown(wanted -> left(wanted, network));
+        applyRemoval(desired -> left(desired, network));
     }
 
-    private void takeDown(UnaryOperator<DesiredState> step) {
+    private void applyRemoval(UnaryOperator<DesiredState> step) {
         var _ = networks.change(step);
-        made.removeIf(network -> networks.wanted().network(network).isEmpty());
+        created.removeIf(network -> networks.wanted().network(network).isEmpty());
     }
 
-    private DesiredState joined(DesiredState wanted, String network) {
-        DesiredState inSwarm = participation.joined(wanted, network);
+    private DesiredState joined(DesiredState desired, String network) {
+        DesiredState inSwarm = participation.joined(desired, network);
         return inSwarm.network(network).isPresent() ? inSwarm : inSwarm.create(NetworkSpec.named(network));
     }
 
-    private DesiredState with(DesiredState wanted, CniAttachment attachment) {
+    private DesiredState with(DesiredState desired, CniAttachment attachment) {
         boolean isInternal = networks.network(attachment.network())
-                .filter(there -> there.spec().isInternal())
+                .filter(existing -> existing.spec().isInternal())
                 .isPresent();
-        return joined(wanted, attachment.network())
+        return joined(desired, attachment.network())
                 .attach(attachment.network(), attachment.spec(), attachment.hasGateway() && !isInternal);
     }
 
-    private static boolean isWanted(DesiredState wanted, CniAttachment attachment) {
-        return wanted.network(attachment.network()).stream()
-                .flatMap(there -> there.endpoints().stream())
+    private static boolean isDesired(DesiredState desired, CniAttachment attachment) {
+        return desired.network(attachment.network()).stream()
+                .flatMap(existing -> existing.endpoints().stream())
                 .anyMatch(endpoint -> endpoint.name().equalsIgnoreCase(attachment.name()));
     }
 
-    private DesiredState without(DesiredState wanted, CniAttachment attachment) {
-        if (!isWanted(wanted, attachment)) {
-            return wanted; // a command has already detached the endpoint
+    private DesiredState without(DesiredState desired, CniAttachment attachment) {
+        if (!isDesired(desired, attachment)) {
+            return desired; // a command has already detached the endpoint
         }
-        return left(wanted.detach(attachment.network(), attachment.name()), attachment.network());
+        return left(desired.detach(attachment.network(), attachment.name()), attachment.network());
     }
 
     /**
      * Returns the desired state after a container has left the network. The network is kept if a command created it or
      * added services to it.
      */
-    private DesiredState left(DesiredState wanted, String network) {
-        DesiredState left = participation.left(wanted, network);
-        boolean isForContainersAlone = made.contains(network)
+    private DesiredState left(DesiredState desired, String network) {
+        DesiredState left = participation.left(desired, network);
+        boolean isOnlyForContainers = created.contains(network)
                 && left.network(network).stream()
-                        .allMatch(there -> there.services().isEmpty());
-        return isForContainersAlone ? left.release(network) : left;
+                        .allMatch(existing -> existing.services().isEmpty());
+        return isOnlyForContainers ? left.release(network) : left;
     }
 
     /**
@@ -138,28 +138,28 @@ final class CniAttachments {
         }
         join(attachment.network());
         try {
-            networks.ask(wanted -> with(wanted, attachment), wanted -> without(wanted, attachment));
+            networks.ask(desired -> with(desired, attachment), desired -> without(desired, attachment));
         } catch (IOException | RuntimeException e) {
             leave(attachment.network());
             throw e;
         }
-        Optional<Attached> there = attached(attachment);
-        if (there.isEmpty()) {
-            String why = networks.waitsFor(
+        Optional<Attached> existing = attached(attachment);
+        if (existing.isEmpty()) {
+            String reason = networks.waitsFor(
                             new Difference.Item(Difference.Kind.ENDPOINT, attachment.network(), attachment.name()))
                     .orElse("it was removed immediately after it was created");
-            takeDown(wanted -> without(wanted, attachment));
-            throw new CniException(CniException.TRY_AGAIN_LATER, "endpoint " + attachment.name() + ": " + why);
+            applyRemoval(desired -> without(desired, attachment));
+            throw new CniException(CniException.TRY_AGAIN_LATER, "endpoint " + attachment.name() + ": " + reason);
         }
         try {
-            state.add(attachment.addresses(there.get().spec().addresses().stream()
+            state.add(attachment.addresses(existing.get().spec().addresses().stream()
                     .map(IpAddress::toString)
                     .toList()));
         } catch (IOException e) {
-            takeDown(wanted -> without(wanted, attachment));
+            applyRemoval(desired -> without(desired, attachment));
             throw e;
         }
-        return there.get();
+        return existing.get();
     }
 
     private Optional<Attached> attached(CniAttachment attachment) {
@@ -173,7 +173,7 @@ final class CniAttachments {
 
     private Optional<CniAttachment> find(String configuration, String container, String device) {
         return state.all().stream()
-                .filter(each -> each.isOf(configuration, container, device))
+                .filter(each -> each.matches(configuration, container, device))
                 .findFirst();
     }
 
@@ -188,14 +188,14 @@ final class CniAttachments {
 
     /** Removes a container's interface, if it exists. */
     synchronized void remove(String configuration, String container, String device) throws IOException {
-        Optional<CniAttachment> there = find(configuration, container, device);
-        if (there.isPresent()) {
-            remove(there.get());
+        Optional<CniAttachment> existing = find(configuration, container, device);
+        if (existing.isPresent()) {
+            remove(existing.get());
         }
     }
 
     private void remove(CniAttachment attachment) throws IOException {
-        takeDown(wanted -> without(wanted, attachment));
+        applyRemoval(desired -> without(desired, attachment));
         state.remove(attachment);
     }
 
@@ -204,13 +204,13 @@ final class CniAttachments {
      *
      * @param container the container ID
      */
-    record Valid(String container, String device) {}
+    record ValidAttachment(String container, String device) {}
 
     /** Removes the attachments of a network configuration that the runtime does not list as valid (CNI GC). */
-    synchronized void collect(String configuration, List<Valid> valid) throws IOException {
+    synchronized void collect(String configuration, List<ValidAttachment> valid) throws IOException {
         for (CniAttachment each : state.all()) {
             if (each.configuration().equals(configuration)
-                    && !valid.contains(new Valid(each.container(), each.device()))) {
+                    && !valid.contains(new ValidAttachment(each.container(), each.device()))) {
                 remove(each);
             }
         }

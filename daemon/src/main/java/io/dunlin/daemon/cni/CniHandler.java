@@ -7,7 +7,7 @@ import io.dunlin.daemon.api.Response;
 import io.dunlin.daemon.api.Route;
 import io.dunlin.daemon.api.request.Operation;
 import io.dunlin.daemon.cni.CniAttachments.Attached;
-import io.dunlin.daemon.cni.CniAttachments.Valid;
+import io.dunlin.daemon.cni.CniAttachments.ValidAttachment;
 import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.daemon.errors.OneLine;
 import io.dunlin.node.reconcile.RejectedStateException;
@@ -25,12 +25,12 @@ record CniHandler(CniAttachments attachments) {
      * lets runtimes add more.
      */
     Route route() {
-        return new Route("cni", Operation.Kind.COMMAND, json -> Response.of(printed(new CniCall(json))));
+        return new Route("cni", Operation.Kind.COMMAND, json -> Response.of(respond(new CniCall(json))));
     }
 
-    private ObjectNode printed(CniCall call) {
+    private ObjectNode respond(CniCall call) {
         try {
-            return done(call);
+            return execute(call);
         } catch (CniException e) {
             return failure(call, e.code(), OneLine.of(e));
         } catch (BadInput | RejectedStateException e) {
@@ -48,7 +48,7 @@ record CniHandler(CniAttachments attachments) {
                 .put("msg", message);
     }
 
-    private ObjectNode done(CniCall call) throws CniException, IOException {
+    private ObjectNode execute(CniCall call) throws CniException, IOException {
         String version = call.version();
         switch (call.command()) {
             case "ADD" -> {
@@ -73,7 +73,7 @@ record CniHandler(CniAttachments attachments) {
      * Returns the attachments to keep. A missing list is an error, because treating it as empty would detach every
      * container.
      */
-    private static List<Valid> valid(CniCall call) throws CniException {
+    private static List<ValidAttachment> valid(CniCall call) throws CniException {
         JsonNode valid = call.request().path("cni.dev/valid-attachments");
         if (!valid.isArray() && !valid.isNull()) { // libcni writes an empty list as null
             throw new CniException(
@@ -81,7 +81,7 @@ record CniHandler(CniAttachments attachments) {
                     "\"cni.dev/valid-attachments\" is missing: expected a list, which may be empty");
         }
         return valid.valueStream()
-                .map(each -> new Valid(
+                .map(each -> new ValidAttachment(
                         each.path("containerID").asText(), each.path("ifname").asText()))
                 .toList();
     }

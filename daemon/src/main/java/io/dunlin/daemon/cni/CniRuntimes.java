@@ -22,11 +22,11 @@ public record CniRuntimes(Path directory) implements Integration {
 
     @Override
     public ClusterMode.Care attend(
-            Participation participation, NetworkReconciler networks, NodePlan plan, Consumer<String> lines) {
+            Participation participation, NetworkReconciler networks, NodePlan plan, Consumer<String> log) {
         Path file = directory.resolve(STATE);
         try {
             var attachments = new CniAttachments(networks, participation, new CniState(file));
-            attachments.restore(lines);
+            attachments.restore(log);
             return () -> List.of(new CniHandler(attachments).route());
         } catch (IOException e) {
             throw new BadInput("cannot load CNI state from " + file + ": " + OneLine.reason(e), e);

@@ -20,7 +20,7 @@ final class CniState {
     /** The version of the file format. Later releases also read earlier versions. */
     private static final int VERSION = 1;
 
-    private static final int LONGEST = 1 << 24;
+    private static final int MAX_FILE_BYTES = 1 << 24;
 
     /** Holds the mapper lazily, so that a node without containers never loads it. */
     private static final class Json {
@@ -40,9 +40,9 @@ final class CniState {
         if (Files.notExists(path)) {
             return;
         }
-        Optional<byte[]> kept = new PrivateFile(path, LONGEST).read();
-        JsonNode json =
-                Json.MAPPER.readTree(kept.orElseThrow(() -> new IOException("the file was deleted while being read")));
+        Optional<byte[]> stored = new PrivateFile(path, MAX_FILE_BYTES).read();
+        JsonNode json = Json.MAPPER.readTree(
+                stored.orElseThrow(() -> new IOException("the file was deleted while being read")));
         int version = json.path("version").asInt();
         if (version < 1 || version > VERSION) {
             throw new IOException("unsupported format version " + version + ": this release reads up to version "
@@ -91,6 +91,6 @@ final class CniState {
         if (directory != null) {
             Files.createDirectories(directory);
         }
-        new PrivateFile(path, LONGEST).write(Json.MAPPER.writeValueAsBytes(json));
+        new PrivateFile(path, MAX_FILE_BYTES).write(Json.MAPPER.writeValueAsBytes(json));
     }
 }

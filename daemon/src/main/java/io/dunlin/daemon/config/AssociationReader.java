@@ -20,9 +20,9 @@ final class AssociationReader {
      * The size of the anti-replay window, in packets. It exceeds the reordering caused by peers that send from several
      * threads.
      */
-    private static final int WINDOW = 4032;
+    private static final int REPLAY_WINDOW = 4032;
 
-    private static final long MOST_WITHOUT_EXTENSION = 0xffff_ffffL;
+    private static final long MAX_32_BIT_SEQUENCE = 0xffff_ffffL;
     private static final String SPI = "0x80000001";
     private static final String OUT = "{spi: 0x1001, keyFile: /etc/dunlin/out.key}";
     private static final String IN = "{spi: " + SPI + ", keyFile: /etc/dunlin/in.key}";
@@ -34,7 +34,7 @@ final class AssociationReader {
      *
      * @param random the source of initial IVs, so that a key reused after a restart does not repeat an IV
      */
-    static SecurityAssociations read(MappingReader top, LongSupplier random, NamedFiles files) {
+    static SecurityAssociations read(MappingReader top, LongSupplier random, PathResolver files) {
         var outbound = new ArrayList<Outbound>();
         var inbound = new ArrayList<Inbound>();
         for (var from : top.mappings(
@@ -45,27 +45,27 @@ final class AssociationReader {
                 "out",
                 "in")) {
             var peer = from.required("peer", "192.168.39.2", IpAddress::parse);
-            int port = from.whole("port", 4500, 0);
+            int port = from.integer("port", 4500, 0);
             var out = from.mapping("out", OUT, "spi", "keyFile", "extended", "first", "packets");
             var in = from.mapping("in", IN, "spi", "keyFile", "extended", "first");
             try {
                 outbound.add(new Outbound(peer, port, outbound(out, random, files)));
                 inbound.add(new Inbound(peer, inbound(in, files)));
             } catch (IllegalArgumentException e) {
-                throw new BadInput(from.place() + e.getMessage(), e);
+                throw new BadInput(from.location() + e.getMessage(), e);
             }
         }
         try {
             return new SecurityAssociations(outbound, inbound);
         } catch (IllegalArgumentException e) {
-            throw new BadInput(top.place() + "associations: " + e.getMessage(), e);
+            throw new BadInput(top.location() + "associations: " + e.getMessage(), e);
         }
     }
 
-    private static OutboundSa outbound(MappingReader from, LongSupplier random, NamedFiles files) {
+    private static OutboundSa outbound(MappingReader from, LongSupplier random, PathResolver files) {
         boolean extended = isExtended(from);
         long first = first(from);
-        long last = extended ? Long.MAX_VALUE : MOST_WITHOUT_EXTENSION;
+        long last = extended ? Long.MAX_VALUE : MAX_32_BIT_SEQUENCE;
         long packets = from.optional("packets", "4294967295", text -> number(text, "number of packets"))
                 .orElse(Math.max(last - first + 1, 1)); // an out-of-range first sequence number is rejected below
         var spi = from.required("spi", "0x1001", AssociationReader::spi);
@@ -73,14 +73,14 @@ final class AssociationReader {
         return new OutboundSa(spi, key, extended, first, packets, random.getAsLong());
     }
 
-    private static InboundSa inbound(MappingReader from, NamedFiles files) {
+    private static InboundSa inbound(MappingReader from, PathResolver files) {
         var spi = from.required("spi", SPI, AssociationReader::spi);
         var key = from.required("keyFile", "/etc/dunlin/in.key", file -> SaKeyFile.read(files.secret(file)));
-        return new InboundSa(spi, key, isExtended(from), false, first(from), WINDOW);
+        return new InboundSa(spi, key, isExtended(from), false, first(from), REPLAY_WINDOW);
     }
 
     private static boolean isExtended(MappingReader from) {
-        return from.optional("extended", "true", NodeFile::yesOrNo).orElse(true);
+        return from.optional("extended", "true", NodeFile::parseBoolean).orElse(true);
     }
 
     private static Spi spi(String text) {

@@ -11,8 +11,8 @@ final class GatewayReader {
         GatewayRules rules = GatewayRules.DEFAULT;
         if (top.has("gateway")) {
             var from = top.mapping("gateway", "{allow: [0.0.0.0/0], deny: [192.168.0.0/16]}", "allow", "deny");
-            rules = from.has("allow") ? rules.allow(from.each("allow", "0.0.0.0/0", Cidr::parse)) : rules;
-            rules = from.has("deny") ? rules.deny(from.each("deny", "192.168.0.0/16", Cidr::parse)) : rules;
+            rules = from.has("allow") ? rules.allow(from.list("allow", "0.0.0.0/0", Cidr::parse)) : rules;
+            rules = from.has("deny") ? rules.deny(from.list("deny", "192.168.0.0/16", Cidr::parse)) : rules;
         }
         return rules;
     }

@@ -17,7 +17,7 @@ final class GossipReader {
 
     private GossipReader() {}
 
-    static GossipConfig read(MappingReader top, String node, IpAddress dataPath, NamedFiles files) {
+    static GossipConfig read(MappingReader top, String node, IpAddress dataPath, PathResolver files) {
         var from = top.mapping(
                 "gossip",
                 "{join: [192.168.39.2]}",
@@ -32,18 +32,18 @@ final class GossipReader {
                 .orElseGet(() -> new HostPort(dataPath.toString(), GossipConfig.DEFAULT_PORT));
         var advertise = from.optional("advertise", "203.0.113.1:7946", text -> TypedAddress.parse(text, 0));
         if (advertise.isEmpty() && UNSPECIFIED.contains(listen.host())) {
-            throw new BadInput(from.place() + "the listen address is a wildcard (" + listen
+            throw new BadInput(from.location() + "the listen address is a wildcard (" + listen
                     + "): set \"advertise\" to the address that other nodes should use (e.g. advertise: " + dataPath
                     + ")");
         }
-        var join = from.each("join", "192.168.39.2:7946", text -> TypedAddress.parse(text, GossipConfig.DEFAULT_PORT));
+        var join = from.list("join", "192.168.39.2:7946", text -> TypedAddress.parse(text, GossipConfig.DEFAULT_PORT));
         var keys = from.optional("keyFile", "/etc/dunlin/cluster.keys", file -> KeyFile.read(files.secret(file)));
         var profile = from.optional("profile", "lan", GossipReader::profile).orElseGet(Profile::lan);
         String label = from.optional("label", "production", Function.identity()).orElse("");
         boolean compression =
-                from.optional("compression", "true", NodeFile::yesOrNo).orElse(true);
-        return NodeFile.valid(
-                from.place(),
+                from.optional("compression", "true", NodeFile::parseBoolean).orElse(true);
+        return NodeFile.validated(
+                from.location(),
                 () -> new GossipConfig(
                         node,
                         listen,

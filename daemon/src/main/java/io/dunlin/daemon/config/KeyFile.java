@@ -13,7 +13,7 @@ import java.util.List;
  * never printed.
  */
 public final class KeyFile {
-    private static final int MOST_BYTES = 4096;
+    private static final int MAX_BYTES = 4096;
 
     private KeyFile() {}
 
@@ -23,9 +23,9 @@ public final class KeyFile {
      * @throws BadInput if the file cannot be read, is accessible to other users, or is malformed
      */
     public static KeyRing read(Path file) {
-        byte[] bytes = SecretFile.read(file, MOST_BYTES, "generate a key with head -c 32 /dev/urandom | base64");
-        if (bytes.length > MOST_BYTES) {
-            throw new BadInput("key file " + file + " is too long: the limit is " + MOST_BYTES
+        byte[] bytes = SecretFile.read(file, MAX_BYTES, "generate a key with head -c 32 /dev/urandom | base64");
+        if (bytes.length > MAX_BYTES) {
+            throw new BadInput("key file " + file + " is too long: the limit is " + MAX_BYTES
                     + " bytes, and one key needs at most 44");
         }
         List<String> lines = PlainText.decode(bytes, line -> "key file " + file + ", line " + line + ": ")
@@ -43,7 +43,7 @@ public final class KeyFile {
             throw new BadInput("key file " + file
                     + " contains no key: add base64-encoded keys of 16, 24 or 32 bytes, one per line");
         }
-        SecretFile.checkRights(file);
+        SecretFile.checkPermissions(file);
         try {
             return KeyRing.of(keys.getFirst(), keys.subList(1, keys.size()).toArray(byte[][]::new));
         } catch (IllegalArgumentException e) {

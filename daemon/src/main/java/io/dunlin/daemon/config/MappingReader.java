@@ -32,18 +32,18 @@ final class MappingReader {
         var known = List.of(allowed);
         mapping.entries().forEach((key, entry) -> {
             if (!known.contains(key)) {
-                String meant = Suggestion.of(key, known)
+                String suggestion = Suggestion.of(key, known)
                         .map(word -> ": did you mean \"" + word + "\"?")
                         .orElse(":");
-                throw new BadInput(file + ":" + entry.line() + ": unknown key \"" + path + key + "\"" + meant
+                throw new BadInput(file + ":" + entry.line() + ": unknown key \"" + path + key + "\"" + suggestion
                         + " allowed here: " + String.join(", ", known));
             }
         });
     }
 
     /** Returns the location of the mapping, as a prefix for error messages. */
-    String place() {
-        return place(mapping.line(), path.isEmpty() ? "" : path.substring(0, path.length() - 1));
+    String location() {
+        return location(mapping.line(), path.isEmpty() ? "" : path.substring(0, path.length() - 1));
     }
 
     boolean has(String key) {
@@ -54,122 +54,123 @@ final class MappingReader {
      * Returns the parsed value of a required key. An {@link IllegalArgumentException} from {@code parse} is rethrown
      * with the value's location.
      */
-    <T> T required(String key, String like, Function<String, T> parse) {
-        return optional(key, like, parse)
-                .orElseThrow(
-                        () -> new BadInput(place() + "\"" + key + "\" is missing (e.g. " + key + ": " + like + ")"));
+    <T> T required(String key, String example, Function<String, T> parse) {
+        return optional(key, example, parse)
+                .orElseThrow(() ->
+                        new BadInput(location() + "\"" + key + "\" is missing (e.g. " + key + ": " + example + ")"));
     }
 
     /** Returns the value of a required key, validated as the name of a {@code kind} such as a node or network. */
-    String name(String key, String kind, String like) {
-        return required(key, like, text -> {
+    String name(String key, String kind, String example) {
+        return required(key, example, text -> {
             LegalName.check(kind, text);
             return text;
         });
     }
 
-    <T> Optional<T> optional(String key, String like, Function<String, T> parse) {
+    <T> Optional<T> optional(String key, String example, Function<String, T> parse) {
         var entry = mapping.entries().get(key);
-        return entry == null ? Optional.empty() : Optional.of(parsed(path + key, entry.value(), like, parse));
+        return entry == null ? Optional.empty() : Optional.of(parsed(path + key, entry.value(), example, parse));
     }
 
     /** Returns the integer value of {@code key}, or {@code otherwise} if the key is absent. */
-    int whole(String key, int like, int otherwise) {
+    int integer(String key, int example, int defaultValue) {
         var entry = mapping.entries().get(key);
-        return entry == null ? otherwise : whole(key, entry.value(), like);
+        return entry == null ? defaultValue : integer(key, entry.value(), example);
     }
 
     /**
-     * Returns the same value as {@link #whole(String, int, int)}, after validating it. An
+     * Returns the same value as {@link #integer(String, int, int)}, after validating it. An
      * {@link IllegalArgumentException} from {@code check} is rethrown with the value's location.
      */
-    int whole(String key, int like, int otherwise, IntConsumer check) {
-        int number = whole(key, like, otherwise);
+    int integer(String key, int example, int defaultValue, IntConsumer check) {
+        int number = integer(key, example, defaultValue);
         var entry = mapping.entries().get(key);
         if (entry != null) {
             try {
                 check.accept(number);
             } catch (IllegalArgumentException e) {
-                throw new BadInput(place(entry.value().line(), path + key) + e.getMessage(), e);
+                throw new BadInput(location(entry.value().line(), path + key) + e.getMessage(), e);
             }
         }
         return number;
     }
 
-    private int whole(String key, YamlNode value, int like) {
+    private int integer(String key, YamlNode value, int example) {
         if (value instanceof YamlNode.Scalar scalar
                 && scalar.whole()
                 && scalar.text().matches("[+-]?\\d{1,9}")) {
             return Integer.parseInt(scalar.text());
         }
-        throw new BadInput(place(value.line(), path + key) + value.kind()
+        throw new BadInput(location(value.line(), path + key) + value.kind()
                 + (value instanceof YamlNode.Scalar scalar && scalar.text().matches("\\d+") && !scalar.whole()
                         ? " is a string because it is quoted"
                         : " is not an integer")
-                + " (e.g. " + key + ": " + like + ")");
+                + " (e.g. " + key + ": " + example + ")");
     }
 
     /** Returns the parsed items of the list under {@code key}, or an empty list if the key is absent. */
-    <T> List<T> each(String key, String like, Function<String, T> parse) {
+    <T> List<T> list(String key, String example, Function<String, T> parse) {
         var values = new ArrayList<T>();
-        var items = items(key, "[" + like + "]");
+        var items = items(key, "[" + example + "]");
         for (int i = 0; i < items.size(); i++) {
-            values.add(parsed(path + key + "[" + i + "]", items.get(i), like, parse));
+            values.add(parsed(path + key + "[" + i + "]", items.get(i), example, parse));
         }
         return values;
     }
 
     /** Returns a reader for the required mapping under {@code key}. */
-    MappingReader mapping(String key, String like, String... allowed) {
+    MappingReader mapping(String key, String example, String... allowed) {
         var entry = mapping.entries().get(key);
         if (entry == null) {
-            throw new BadInput(place() + "\"" + key + "\" is missing (e.g. " + key + ": " + like + ")");
+            throw new BadInput(location() + "\"" + key + "\" is missing (e.g. " + key + ": " + example + ")");
         }
-        return nested(path + key, entry.value(), like, allowed);
+        return nested(path + key, entry.value(), example, allowed);
     }
 
     /** Returns a reader for each mapping in the list under {@code key}, or an empty list if the key is absent. */
-    List<MappingReader> mappings(String key, String like, String... allowed) {
+    List<MappingReader> mappings(String key, String example, String... allowed) {
         var readers = new ArrayList<MappingReader>();
-        var items = items(key, "[" + like + "]");
+        var items = items(key, "[" + example + "]");
         for (int i = 0; i < items.size(); i++) {
-            readers.add(nested(path + key + "[" + i + "]", items.get(i), like, allowed));
+            readers.add(nested(path + key + "[" + i + "]", items.get(i), example, allowed));
         }
         return readers;
     }
 
-    private MappingReader nested(String where, YamlNode value, String like, String... allowed) {
+    private MappingReader nested(String where, YamlNode value, String example, String... allowed) {
         if (!(value instanceof YamlNode.Mapping nested)) {
-            throw new BadInput(place(value.line(), where) + value.kind() + " is not a mapping (e.g. " + like + ")");
+            throw new BadInput(
+                    location(value.line(), where) + value.kind() + " is not a mapping (e.g. " + example + ")");
         }
         return new MappingReader(file, where + ".", nested, allowed);
     }
 
-    private List<YamlNode> items(String key, String like) {
+    private List<YamlNode> items(String key, String example) {
         var entry = mapping.entries().get(key);
         if (entry == null) {
             return List.of();
         }
         if (!(entry.value() instanceof YamlNode.Sequence sequence)) {
-            throw new BadInput(place(entry.line(), path + key) + entry.value().kind() + " is not a list (e.g. " + key
-                    + ": " + like + ")");
+            throw new BadInput(location(entry.line(), path + key)
+                    + entry.value().kind() + " is not a list (e.g. " + key + ": " + example + ")");
         }
         return sequence.items();
     }
 
-    private <T> T parsed(String where, YamlNode value, String like, Function<String, T> parse) {
+    private <T> T parsed(String where, YamlNode value, String example, Function<String, T> parse) {
         if (!(value instanceof YamlNode.Scalar scalar)) {
             throw new BadInput(
-                    place(value.line(), where) + value.kind() + " is not a single value (e.g. " + like + ")");
+                    location(value.line(), where) + value.kind() + " is not a single value (e.g. " + example + ")");
         }
         try {
             return parse.apply(scalar.text());
         } catch (IllegalArgumentException | BadInput e) {
-            throw new BadInput(place(value.line(), where) + e.getMessage(), e);
+            throw new BadInput(location(value.line(), where) + e.getMessage(), e);
         }
     }
 
-    private String place(int line, String where) {
+    private String location(int line, String where) {
         return file + ":" + line + ": " + (where.isEmpty() ? "" : where + ": ");
     }
 }

@@ -29,21 +29,21 @@ public final class NamesReader {
         var from = top.mapping(
                 "names", "{upstream: [192.0.2.53], ttl: 5s}", "upstream", "timeout", "ttl", "namespaceFiles");
         boolean hasServers = from.has("upstream");
-        List<InetSocketAddress> servers = from.each("upstream", "192.0.2.53", NamesReader::server);
+        List<InetSocketAddress> servers = from.list("upstream", "192.0.2.53", NamesReader::server);
         var timeout = from.optional("timeout", "5s", NodeFile::duration);
         var ttl = from.optional("ttl", "5s", NodeFile::duration);
         boolean writesFiles =
-                from.optional("namespaceFiles", "true", NodeFile::yesOrNo).orElse(true);
+                from.optional("namespaceFiles", "true", NodeFile::parseBoolean).orElse(true);
         if (timeout.isPresent() && !hasServers) {
             throw new BadInput(
-                    from.place() + "\"timeout\" requires \"upstream\": set both (e.g. upstream: [192.0.2.53])");
+                    from.location() + "\"timeout\" requires \"upstream\": set both (e.g. upstream: [192.0.2.53])");
         }
         try {
             NamesConfig names = hasServers ? upstream(servers, timeout.orElse(null)) : NamesConfig.DEFAULT;
             names = ttl.isPresent() ? names.ttlSeconds(wholeSeconds(ttl.get())) : names;
             return writesFiles ? names : names.withoutNamespaceFiles();
         } catch (IllegalArgumentException e) {
-            throw new BadInput(from.place() + e.getMessage(), e);
+            throw new BadInput(from.location() + e.getMessage(), e);
         }
     }
 

@@ -44,12 +44,12 @@ public final class NodeFile {
 
     private final String file;
     private final Function<String, IpAddress> interfaces;
-    private final NamedFiles files;
+    private final PathResolver files;
 
     private NodeFile(String file, Function<String, IpAddress> interfaces) {
         this.file = file;
         this.interfaces = interfaces;
-        this.files = NamedFiles.of(file);
+        this.files = PathResolver.of(file);
     }
 
     /**
@@ -76,7 +76,7 @@ public final class NodeFile {
      *
      * @throws BadInput if the file cannot be read
      */
-    public static boolean isCommentAlone(Path path) {
+    public static boolean hasOnlyComments(Path path) {
         List<String> lines = text(path)
                 .lines()
                 .map(String::strip)
@@ -166,23 +166,24 @@ public final class NodeFile {
         var options = path.optional("advertise", "203.0.113.1", NodeOptions.DEFAULT::advertise)
                 .orElse(NodeOptions.DEFAULT)
                 .gateway(GatewayReader.read(top));
-        int port = path.whole("port", NodeConfig.VXLAN_PORT, NodeConfig.VXLAN_PORT, named::port);
-        int mtu = path.whole("mtu", 1500, 0, named::underlayMtu);
+        int port = path.integer("port", NodeConfig.VXLAN_PORT, NodeConfig.VXLAN_PORT, named::port);
+        int mtu = path.integer("mtu", 1500, 0, named::underlayMtu);
         var socket = path.optional("socket", "auto", NodeFile::socketKind).orElse(NodeConfig.SocketKind.AUTO);
-        int workers = path.whole("workers", 2, 0, named::workers);
-        boolean offloads = path.optional("offloads", "true", NodeFile::yesOrNo).orElse(true);
+        int workers = path.integer("workers", 2, 0, named::workers);
+        boolean offloads =
+                path.optional("offloads", "true", NodeFile::parseBoolean).orElse(true);
         var aead = path.optional("aead", "auto", NodeFile::engine).orElse(NodeConfig.Engine.AUTO);
-        int maxFlows = path.whole("maxFlows", 65_536, FlowTable.DEFAULT_MAX_FLOWS, named::maxFlows);
+        int maxFlows = path.integer("maxFlows", 65_536, FlowTable.DEFAULT_MAX_FLOWS, named::maxFlows);
         var gossip = top.has("gossip") ? GossipReader.read(top, name, address, files) : null;
         var keys = keys(top, gossip, files);
         var pools = PoolsReader.read(top, files);
         var names = NamesReader.read(top);
-        var node = valid(
-                path.place(),
+        var node = validated(
+                path.location(),
                 () -> new NodeConfig(
                         name, address, port, mtu, socket, workers, offloads, aead, gossip, keys, pools, names,
                         maxFlows));
-        var _ = valid(path.place(), () -> Optional.ofNullable(options.reachedAt(node)));
+        var _ = validated(path.location(), () -> Optional.ofNullable(options.reachedAt(node)));
         var networks = top
                 .mappings(
                         "networks",
@@ -200,41 +201,41 @@ public final class NodeFile {
                 .stream()
                 .map(this::network)
                 .toList();
-        Optional<Path> control = top.optional("control", "/run/dunlin/host1.sock", files::made);
+        Optional<Path> control = top.optional("control", "/run/dunlin/host1.sock", files::generatedFile);
         // validation only; see NodePlan.metrics
         var _ = top.optional("metrics", "127.0.0.1:9464", ListenAddress::parse);
         var _ = top.optional("ui", "127.0.0.1:8642", ListenAddress::parse); // validation only; see NodePlan.ui
         var associations = AssociationReader.read(top, RANDOM::nextLong, files);
         Optional<Path> docker = top.optional("docker", "true", NodeFile::docker).flatMap(Function.identity());
         return new NodePlan(
-                top.place(),
+                top.location(),
                 document.settings("networks"),
                 node,
                 options,
                 control,
                 associations,
                 networks,
-                files.notes(),
+                files.warnings(),
                 docker);
     }
 
-    private static KeysConfig keys(MappingReader top, @Nullable GossipConfig gossip, NamedFiles files) {
+    private static KeysConfig keys(MappingReader top, @Nullable GossipConfig gossip, PathResolver files) {
         if (!top.has("keys")) {
             return KeysConfig.DEFAULT;
         }
         var from = top.mapping("keys", "{every: 12h}", "every", "ringFile");
         if (gossip == null || gossip.keyRing() == null) {
-            throw new BadInput(from.place()
+            throw new BadInput(from.location()
                     + "key rotation requires encrypted gossip: add \"keyFile\" to \"gossip\", or remove \"keys\"");
         }
         Duration every = from.optional("every", "12h", NodeFile::duration)
                 .orElse(KeysConfig.DEFAULT.rotation().interval());
         if (every.compareTo(MAX_KEY_INTERVAL) > 0) {
             throw new BadInput(
-                    from.place() + "\"every\" is too long: the maximum is " + MAX_KEY_INTERVAL.toHours() + "h");
+                    from.location() + "\"every\" is too long: the maximum is " + MAX_KEY_INTERVAL.toHours() + "h");
         }
-        var ringFile = from.optional("ringFile", "/var/lib/dunlin/ring", files::kept);
-        return valid(from.place(), () -> {
+        var ringFile = from.optional("ringFile", "/var/lib/dunlin/ring", files::stateFile);
+        return validated(from.location(), () -> {
             KeysConfig keys = KeysConfig.DEFAULT.every(every);
             return ringFile.map(keys::ringFile).orElse(keys);
         });
@@ -280,7 +281,7 @@ public final class NodeFile {
         };
     }
 
-    static boolean yesOrNo(String text) {
+    static boolean parseBoolean(String text) {
         return switch (text) {
             case "true" -> true;
             case "false" -> false;
@@ -307,15 +308,16 @@ public final class NodeFile {
 
     private DesiredNetwork network(MappingReader from) {
         String name = from.name("name", "network", "backend");
-        @Nullable Vni vni = from.has("vni") ? new Vni(from.whole("vni", NetworkSpec.FIRST_VNI, 0, Vni::new)) : null;
-        int mtu = from.whole("mtu", 1450, 0, NetworkSpec.named(name)::mtu);
-        List<Cidr> subnets = from.each("subnets", "10.0.0.0/24", Cidr::parse);
+        @Nullable Vni vni = from.has("vni") ? new Vni(from.integer("vni", NetworkSpec.FIRST_VNI, 0, Vni::new)) : null;
+        int mtu = from.integer("mtu", 1450, 0, NetworkSpec.named(name)::mtu);
+        List<Cidr> subnets = from.list("subnets", "10.0.0.0/24", Cidr::parse);
         boolean isEncrypted =
-                from.optional("encrypted", "true", NodeFile::yesOrNo).orElse(false);
+                from.optional("encrypted", "true", NodeFile::parseBoolean).orElse(false);
         boolean isInternal =
-                from.optional("internal", "true", NodeFile::yesOrNo).orElse(false);
-        var spec = valid(from.place(), () -> new NetworkSpec(name, vni, subnets, isEncrypted, isInternal, mtu));
-        boolean hasGateway = from.optional("gateway", "true", NodeFile::yesOrNo).orElse(false);
+                from.optional("internal", "true", NodeFile::parseBoolean).orElse(false);
+        var spec = validated(from.location(), () -> new NetworkSpec(name, vni, subnets, isEncrypted, isInternal, mtu));
+        boolean hasGateway =
+                from.optional("gateway", "true", NodeFile::parseBoolean).orElse(false);
         var endpoints = from
                 .mappings(
                         "endpoints",
@@ -344,7 +346,7 @@ public final class NodeFile {
                 .map(this::remote)
                 .toList();
         return new DesiredNetwork(
-                Origin.file(from.place()),
+                Origin.file(from.location()),
                 spec,
                 hasGateway,
                 endpoints,
@@ -355,28 +357,31 @@ public final class NodeFile {
 
     private DesiredNetwork.Endpoint endpoint(MappingReader from) {
         String name = from.name("name", "endpoint", "web.1");
-        List<IpAddress> addresses = from.each("addresses", "10.0.0.2", IpAddress::parse);
+        List<IpAddress> addresses = from.list("addresses", "10.0.0.2", IpAddress::parse);
         String device = from.optional("device", "eth0", Function.identity()).orElse(EndpointSpec.DEFAULT_DEVICE);
-        List<Cidr> routes = from.each("routes", "0.0.0.0/0", Cidr::parse);
+        List<Cidr> routes = from.list("routes", "0.0.0.0/0", Cidr::parse);
         var place = place(from);
         @Nullable
         String service = from.optional("service", "web", Function.identity()).orElse(null);
-        int weight = from.whole("weight", 2, 1, EndpointSpec.named(name)::weight);
-        var spec = valid(from.place(), () -> new EndpointSpec(name, addresses, device, place, routes, service, weight));
+        int weight = from.integer("weight", 2, 1, EndpointSpec.named(name)::weight);
+        var spec = validated(
+                from.location(), () -> new EndpointSpec(name, addresses, device, place, routes, service, weight));
         @Nullable
-        Boolean gateway = from.optional("gateway", "true", NodeFile::yesOrNo).orElse(null);
-        return new DesiredNetwork.Endpoint(Origin.file(from.place()), spec, gateway);
+        Boolean gateway =
+                from.optional("gateway", "true", NodeFile::parseBoolean).orElse(null);
+        return new DesiredNetwork.Endpoint(Origin.file(from.location()), spec, gateway);
     }
 
     private static EndpointSpec.Place place(MappingReader from) {
         if (from.has("pid") && from.has("namespace")) {
-            throw new BadInput(from.place() + "\"namespace\" and \"pid\" are mutually exclusive: remove one of them");
+            throw new BadInput(
+                    from.location() + "\"namespace\" and \"pid\" are mutually exclusive: remove one of them");
         }
         if (from.has("pid")) {
-            int pid = from.whole("pid", 1234, 0);
+            int pid = from.integer("pid", 1234, 0);
             if (pid < 1) {
-                throw new BadInput(
-                        from.place() + "invalid pid " + pid + ": expected the ID of a running process, 1 or greater");
+                throw new BadInput(from.location() + "invalid pid " + pid
+                        + ": expected the ID of a running process, 1 or greater");
             }
             return new EndpointSpec.Place.NamespacePid(pid);
         }
@@ -395,18 +400,18 @@ public final class NodeFile {
 
     private DesiredNetwork.Remote remote(MappingReader from) {
         String name = from.name("name", "endpoint", "web.2");
-        List<IpAddress> addresses = from.each("addresses", "10.0.0.3", IpAddress::parse);
+        List<IpAddress> addresses = from.list("addresses", "10.0.0.3", IpAddress::parse);
         var vtep = from.required("vtep", "192.168.39.2", IpAddress::parse);
         var mac = from.optional("mac", "\"02:42:0a:00:00:03\"", MacAddress::parse);
-        var spec = valid(from.place(), () -> new RemoteSpec(name, addresses, vtep, mac.orElse(null)));
-        return new DesiredNetwork.Remote(Origin.file(from.place()), spec);
+        var spec = validated(from.location(), () -> new RemoteSpec(name, addresses, vtep, mac.orElse(null)));
+        return new DesiredNetwork.Remote(Origin.file(from.location()), spec);
     }
 
     /**
      * Returns the result of {@code make}. An {@link IllegalArgumentException} is rethrown as a {@link BadInput}
      * prefixed with the location.
      */
-    static <T> T valid(String place, Supplier<T> make) {
+    static <T> T validated(String place, Supplier<T> make) {
         try {
             return make.get();
         } catch (IllegalArgumentException e) {

@@ -105,22 +105,22 @@ public final class PlanCheck {
      */
     private static void ports(DesiredNetwork network, Map<String, String> taken) {
         for (var port : network.ports()) {
-            String whose = "service \"" + port.spec().service() + "\"";
-            PublishedPort asked = port.spec().port();
-            if (asked.published() == 0 && !asked.isOnHost()) {
-                throw new BadInput(port.place() + whose + " publishes " + asked
+            String owner = "service \"" + port.spec().service() + "\"";
+            PublishedPort requested = port.spec().port();
+            if (requested.published() == 0 && !requested.isOnHost()) {
+                throw new BadInput(port.place() + owner + " publishes " + requested
                         + " without a host port: specify one, as in 8080:80 (only swarm managers assign host ports)");
             }
-            String other = taken.put(port.name(), whose);
+            String other = taken.put(port.name(), owner);
             if (other != null) {
-                throw new BadInput(port.place() + "port " + port.name() + " of " + whose + " is already in use by "
+                throw new BadInput(port.place() + "port " + port.name() + " of " + owner + " is already in use by "
                         + other + ": choose another port");
             }
         }
     }
 
     private void node() {
-        if (!isOneHost(dataPath()) || dataPath().equals(IpAddress.ofIpv4(-1))) {
+        if (!isUnicast(dataPath()) || dataPath().equals(IpAddress.ofIpv4(-1))) {
             throw new BadInput(plan.place() + "data-path address " + dataPath()
                     + " is not a unicast address: specify an address of this host or an interface name");
         }
@@ -134,7 +134,7 @@ public final class PlanCheck {
         return plan.node().socket() == NodeConfig.SocketKind.PORTABLE;
     }
 
-    private static boolean isOneHost(IpAddress address) {
+    private static boolean isUnicast(IpAddress address) {
         InetAddress host = address.toInetAddress();
         return !host.isAnyLocalAddress() && !host.isMulticastAddress();
     }
@@ -265,11 +265,11 @@ public final class PlanCheck {
             String name,
             List<IpAddress> own,
             Map<IpAddress, String> all) {
-        String whose = kind + " \"" + name + "\"";
+        String owner = kind + " \"" + name + "\"";
         for (IpAddress address : own) {
-            String other = all.put(address, whose);
+            String other = all.put(address, owner);
             if (other != null) {
-                throw new BadInput(place + "address " + address + " of " + whose + " is already used by " + other);
+                throw new BadInput(place + "address " + address + " of " + owner + " is already used by " + other);
             }
             if (network.spec().subnets().isEmpty()) {
                 continue; // the subnets come from the pool; the node checks the address once they are allocated
@@ -317,13 +317,13 @@ public final class PlanCheck {
         if (spec.place() instanceof EndpointSpec.Place.InMemory) {
             return;
         }
-        String whose = endpoint.place() + "endpoint \"" + spec.name() + "\"";
+        String owner = endpoint.place() + "endpoint \"" + spec.name() + "\"";
         if (!DEVICE.matcher(spec.device()).matches()) {
-            throw new BadInput(whose + ": device name \"" + spec.device()
+            throw new BadInput(owner + ": device name \"" + spec.device()
                     + "\" must be 1 to 15 printable ASCII characters, without space, \"/\", \":\" and \"%\"");
         }
         if (spec.place() instanceof EndpointSpec.Place.OwnNamespace && Boolean.TRUE.equals(endpoint.gateway())) {
-            throw new BadInput(whose
+            throw new BadInput(owner
                     + " is in the node's own network namespace, where a gateway would loop the node's packets back to it:"
                     + " remove its \"gateway\", or set a \"namespace\"");
         }
@@ -347,7 +347,7 @@ public final class PlanCheck {
         if (vtep == null) {
             throw new BadInput(remote.place() + "\"vtep\" is missing (e.g. vtep: 192.168.39.2)");
         }
-        if (!isOneHost(vtep)) {
+        if (!isUnicast(vtep)) {
             throw new BadInput(remote.place() + "VTEP " + vtep + " is not a unicast address");
         }
         if (vtep.equals(own)) {

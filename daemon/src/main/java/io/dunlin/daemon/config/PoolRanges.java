@@ -30,8 +30,8 @@ public final class PoolRanges {
         for (String text : ranges) {
             switch (Subnet.read(text)) {
                 case Granted<Subnet>(Subnet range) -> {
-                    int usual = range.family() == Family.IPV4 ? IPV4_MASK : IPV6_MASK;
-                    config = config.pool(new AddressPool(range, maskLength == null ? usual : maskLength));
+                    int defaultMask = range.family() == Family.IPV4 ? IPV4_MASK : IPV6_MASK;
+                    config = config.pool(new AddressPool(range, maskLength == null ? defaultMask : maskLength));
                 }
                 case Refused<Subnet>(Refusal why) -> throw new BadInput(why.message());
             }

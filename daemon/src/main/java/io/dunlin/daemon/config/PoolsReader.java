@@ -14,7 +14,7 @@ final class PoolsReader {
 
     private PoolsReader() {}
 
-    static PoolsConfig read(MappingReader top, NamedFiles files) {
+    static PoolsConfig read(MappingReader top, PathResolver files) {
         if (!top.has("pools")) {
             return PoolsConfig.DEFAULT;
         }
@@ -28,7 +28,7 @@ final class PoolsReader {
                 "stateFile",
                 "patience",
                 "reclaimAfter");
-        var file = from.optional("stateFile", "/var/lib/dunlin/pools", files::kept);
+        var file = from.optional("stateFile", "/var/lib/dunlin/pools", files::stateFile);
         var patience = from.optional("patience", "5s", NodeFile::duration);
         var reclaimAfter = from.optional("reclaimAfter", "24h", NodeFile::duration);
         try {
@@ -37,16 +37,16 @@ final class PoolsReader {
             pools = patience.map(pools::patience).orElse(pools);
             return reclaimAfter.map(pools::reclaimAfter).orElse(pools);
         } catch (IllegalArgumentException | BadInput e) {
-            throw new BadInput(from.place() + e.getMessage(), e);
+            throw new BadInput(from.location() + e.getMessage(), e);
         }
     }
 
     private static IpamConfig ranges(MappingReader from) {
-        List<String> ranges = from.each("ranges", "10.20.0.0/16", Function.identity());
-        @Nullable Integer mask = from.has("maskLength") ? Integer.valueOf(from.whole("maskLength", 26, 0)) : null;
+        List<String> ranges = from.list("ranges", "10.20.0.0/16", Function.identity());
+        @Nullable Integer mask = from.has("maskLength") ? Integer.valueOf(from.integer("maskLength", 26, 0)) : null;
         IpamConfig config = PoolRanges.of(ranges.isEmpty() ? DEFAULT_RANGES : ranges, mask);
         config = config.exclude(
-                from.each("exclude", "10.20.7.0/24", Subnet::parse).toArray(Subnet[]::new));
+                from.list("exclude", "10.20.7.0/24", Subnet::parse).toArray(Subnet[]::new));
         return from.optional("quarantine", "1m", NodeFile::duration)
                 .map(config::quarantine)
                 .orElse(config);

@@ -16,9 +16,9 @@ import org.jspecify.annotations.Nullable;
 final class SaKeyFile {
     private static final int AES_128 = 16 + SaKey.SALT_LENGTH;
     private static final int AES_256 = 32 + SaKey.SALT_LENGTH;
-    private static final int MOST_BYTES = 256;
+    private static final int MAX_BYTES = 256;
 
-    private static final String HOW =
+    private static final String GENERATE_HINT =
             "generate a key with (umask 077; head -c 20 /dev/urandom | od -An -v -tx1 | tr -d ' \\n' > FILE)";
 
     private SaKeyFile() {}
@@ -29,17 +29,17 @@ final class SaKeyFile {
      * @throws BadInput if the file cannot be read, is accessible to other users, or is malformed
      */
     static SaKey read(Path file) {
-        byte[] bytes = SecretFile.read(file, MOST_BYTES, HOW);
+        byte[] bytes = SecretFile.read(file, MAX_BYTES, GENERATE_HINT);
         @Nullable CharBuffer text = null;
         try {
-            if (bytes.length > MOST_BYTES) {
-                throw new BadInput("key file " + file + " is larger than " + MOST_BYTES
+            if (bytes.length > MAX_BYTES) {
+                throw new BadInput("key file " + file + " is larger than " + MAX_BYTES
                         + " bytes: expected a key and salt of " + 2 * AES_128 + " or " + 2 * AES_256 + " digits");
             }
             text = PlainText.decode(bytes, line -> "key file " + file + ", line " + line + ": ");
             byte[] key = key(file, text);
             try {
-                SecretFile.checkRights(file);
+                SecretFile.checkPermissions(file);
                 return new SaKey(key);
             } finally {
                 Arrays.fill(key, (byte) 0);
@@ -72,7 +72,8 @@ final class SaKeyFile {
         if (digits != 2 * AES_128 && digits != 2 * AES_256) {
             Arrays.fill(key, (byte) 0);
             throw new BadInput("key file " + file + " has " + digits + " hexadecimal digits: expected " + 2 * AES_128
-                    + " (AES-128: 16 bytes of key, 4 of salt) or " + 2 * AES_256 + " (AES-256: 32 and 4): " + HOW);
+                    + " (AES-128: 16 bytes of key, 4 of salt) or " + 2 * AES_256 + " (AES-256: 32 and 4): "
+                    + GENERATE_HINT);
         }
         byte[] exact = Arrays.copyOf(key, digits / 2);
         Arrays.fill(key, (byte) 0);

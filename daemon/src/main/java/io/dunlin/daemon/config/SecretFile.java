@@ -21,7 +21,7 @@ import java.util.Set;
  * other users out of it.
  */
 public final class SecretFile {
-    private static final Set<PosixFilePermission> OWNERS =
+    private static final Set<PosixFilePermission> OWNER_ONLY =
             EnumSet.of(PosixFilePermission.OWNER_READ, PosixFilePermission.OWNER_WRITE);
 
     private SecretFile() {}
@@ -29,15 +29,15 @@ public final class SecretFile {
     /**
      * Reads at most {@code most + 1} bytes, so that the caller can detect an oversized file.
      *
-     * @param how instructions for creating the file, shown if it does not exist
+     * @param hint instructions for creating the file, shown if it does not exist
      * @throws BadInput if the file cannot be read
      */
-    public static byte[] read(Path file, int most, String how) {
+    public static byte[] read(Path file, int most, String hint) {
         if (Files.isDirectory(file)) {
             throw new BadInput("key file " + file + " is a directory: specify the file that contains the key");
         }
         try {
-            if (Files.exists(file) && !Files.isRegularFile(file) && !isOwnersAlone(permissions(file))) {
+            if (Files.exists(file) && !Files.isRegularFile(file) && !isOwnerOnly(permissions(file))) {
                 throw new BadInput("key file " + file
                         + " is a device or pipe that other users can access: specify a regular file");
             }
@@ -45,7 +45,7 @@ public final class SecretFile {
                 return in.readNBytes(most + 1);
             }
         } catch (NoSuchFileException e) {
-            throw new BadInput("key file " + file + " does not exist: " + how, e);
+            throw new BadInput("key file " + file + " does not exist: " + hint, e);
         } catch (IOException e) {
             throw new BadInput("key file " + file + " cannot be read: " + OneLine.reason(e), e);
         }
@@ -56,14 +56,14 @@ public final class SecretFile {
      *
      * @throws BadInput if the permissions exceed {@code rw-------}
      */
-    public static void checkRights(Path file) {
+    public static void checkPermissions(Path file) {
         Set<PosixFilePermission> permissions;
         try {
             permissions = permissions(file);
         } catch (IOException e) {
             throw new BadInput("key file " + file + ": cannot read its permissions: " + OneLine.reason(e), e);
         }
-        if (!isOwnersAlone(permissions)) {
+        if (!isOwnerOnly(permissions)) {
             throw new BadInput("key file " + file + " has permissions " + PosixFilePermissions.toString(permissions)
                     + ": expected at most rw-------: chmod 600 " + file);
         }
@@ -79,8 +79,8 @@ public final class SecretFile {
                         + ", who can read and change the key: chown " + System.getProperty("user.name") + " " + file);
     }
 
-    private static boolean isOwnersAlone(Set<PosixFilePermission> permissions) {
-        return OWNERS.containsAll(permissions);
+    private static boolean isOwnerOnly(Set<PosixFilePermission> permissions) {
+        return OWNER_ONLY.containsAll(permissions);
     }
 
     /** Returns the POSIX permissions of the file, or an empty set if the file system does not support them. */

@@ -24,13 +24,14 @@ final class ServicesReader {
         return services(network).stream()
                 .flatMap(from -> {
                     ServiceSpec service = service(from).spec();
-                    List<PublishedPort> ports = from.each("publish", "8088:80", PublishedPort::parse).stream()
+                    List<PublishedPort> ports = from.list("publish", "8088:80", PublishedPort::parse).stream()
                             .flatMap(List::stream)
                             .toList();
-                    return NodeFile.valid(from.place(), () -> {
+                    return NodeFile.validated(from.location(), () -> {
                         PublishedPort.check(service, ports);
                         return ports.stream()
-                                .map(port -> new DesiredNetwork.Port(Origin.file(from.place()), service.name(), port));
+                                .map(port ->
+                                        new DesiredNetwork.Port(Origin.file(from.location()), service.name(), port));
                     });
                 })
                 .toList();
@@ -54,12 +55,12 @@ final class ServicesReader {
     }
 
     private static DesiredNetwork.Service service(MappingReader from) {
-        return NodeFile.valid(from.place(), () -> {
+        return NodeFile.validated(from.location(), () -> {
             ServiceSpec spec = ServiceSpec.named(from.name("name", "service", "web"));
-            for (String vip : from.each("vips", "10.0.0.80", Function.identity())) {
+            for (String vip : from.list("vips", "10.0.0.80", Function.identity())) {
                 spec = spec.vip(vip);
             }
-            for (ServicePort port : from.each("ports", "80:8080", ServicePort::parse)) {
+            for (ServicePort port : from.list("ports", "80:8080", ServicePort::parse)) {
                 spec = spec.port(port);
             }
             spec = from.optional("mode", "vip", Service.Mode::parse).orElse(Service.Mode.VIP) == Service.Mode.VIP
@@ -69,9 +70,9 @@ final class ServicesReader {
                     .map(spec::strategy)
                     .orElse(spec);
             boolean prefersLocal =
-                    from.optional("preferLocal", "true", NodeFile::yesOrNo).orElse(false);
+                    from.optional("preferLocal", "true", NodeFile::parseBoolean).orElse(false);
             return new DesiredNetwork.Service(
-                    Origin.file(from.place()), health(from).of(prefersLocal ? spec.preferLocal() : spec));
+                    Origin.file(from.location()), health(from).of(prefersLocal ? spec.preferLocal() : spec));
         });
     }
 
@@ -80,6 +81,6 @@ final class ServicesReader {
                 from.optional("health", "tcp:8080", Function.identity()).orElse(null),
                 from.optional("healthInterval", "5s", NodeFile::duration).orElse(null),
                 from.optional("healthTimeout", "2s", NodeFile::duration).orElse(null),
-                from.has("healthRetries") ? (Integer) from.whole("healthRetries", 3, 0) : null);
+                from.has("healthRetries") ? (Integer) from.integer("healthRetries", 3, 0) : null);
     }
 }

@@ -30,10 +30,10 @@ sealed interface YamlNode {
          * Flattens the mapping into strings by dotted key, such as {@code dataPath.port}, omitting the key
          * {@code leftOut}.
          */
-        Map<String, String> settings(String leftOut) {
+        Map<String, String> settings(String excludedKey) {
             var settings = new TreeMap<String, String>();
             entries.forEach((key, entry) -> {
-                if (key.equals(leftOut)) {
+                if (key.equals(excludedKey)) {
                     return;
                 }
                 if (entry.value() instanceof Mapping nested && !nested.entries().isEmpty()) {
@@ -74,7 +74,7 @@ sealed interface YamlNode {
     }
 
     /** The value of a key that has none (YAML null). */
-    record Nothing(int line) implements YamlNode {
+    record Empty(int line) implements YamlNode {
         @Override
         public String kind() {
             return "an empty value";

@@ -104,7 +104,7 @@ final class YamlReader {
         return switch (parser.currentToken()) {
             case START_OBJECT -> mapping(line, depth);
             case START_ARRAY -> sequence(line, depth);
-            case VALUE_NULL -> new YamlNode.Nothing(line);
+            case VALUE_NULL -> new YamlNode.Empty(line);
             case VALUE_NUMBER_INT -> new YamlNode.Scalar(line, parser.getText(), true);
             case VALUE_STRING -> new YamlNode.Scalar(line, parser.getText(), isNumberWithLeadingZero());
             case VALUE_NUMBER_FLOAT, VALUE_TRUE, VALUE_FALSE -> new YamlNode.Scalar(line, parser.getText(), false);

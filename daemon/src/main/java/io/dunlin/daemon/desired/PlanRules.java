@@ -1,8 +1,8 @@
 package io.dunlin.daemon.desired;
 
-import io.dunlin.daemon.config.DeadEnds;
 import io.dunlin.daemon.config.NodePlan;
 import io.dunlin.daemon.config.PlanCheck;
+import io.dunlin.daemon.config.UnsatisfiableSettings;
 import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.node.reconcile.DesiredNetwork;
 import io.dunlin.node.reconcile.DesiredState;
@@ -33,7 +33,7 @@ public record PlanRules(NodePlan plan) implements DesiredState.Rules {
 
     @Override
     public List<String> deadEnds(List<DesiredNetwork> networks) {
-        return DeadEnds.ofNetworks(plan.networks(networks));
+        return UnsatisfiableSettings.ofNetworks(plan.networks(networks));
     }
 
     /**

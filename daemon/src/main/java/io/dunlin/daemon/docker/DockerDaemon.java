@@ -42,19 +42,19 @@ public record DockerDaemon(Path directory) implements Integration {
 
     @Override
     public ClusterMode.Care attend(
-            Participation participation, NetworkReconciler networks, NodePlan plan, Consumer<String> lines) {
+            Participation participation, NetworkReconciler networks, NodePlan plan, Consumer<String> log) {
         if (plan.docker().isEmpty()) {
             return List::of;
         }
         try {
-            return new Serving(
-                    DockerDriver.start(networks, participation, plan.docker().get(), directory, lines));
+            return new RunningPlugin(
+                    DockerDriver.start(networks, participation, plan.docker().get(), directory, log));
         } catch (IOException e) {
             throw new BadInput("docker: " + OneLine.reason(e), e);
         }
     }
 
-    private record Serving(DockerPlugin plugin) implements ClusterMode.Care {
+    private record RunningPlugin(DockerPlugin plugin) implements ClusterMode.Care {
         @Override
         public List<Route> requests() {
             return List.of();

@@ -20,7 +20,7 @@ import java.util.function.Consumer;
 
 /** Forwards each connection on a TCP port or Unix domain socket of the host to a workload. */
 public final class ForwardedPort implements Forwarding {
-    private static final int MOST_CONNECTIONS = 1000;
+    private static final int MAX_CONNECTIONS = 1000;
 
     /** The initial buffer size for each direction, in bytes. */
     private static final int SMALL_BUFFER = 1 << 12;
@@ -32,17 +32,17 @@ public final class ForwardedPort implements Forwarding {
      * The heap usage of one connection, in bytes: two small buffers, plus the stacks and objects of two virtual
      * threads.
      */
-    private static final int MEMORY = 2 * SMALL_BUFFER + 6144;
+    private static final int CONNECTION_MEMORY = 2 * SMALL_BUFFER + 6144;
 
     /** The delay after a failed accept, which is usually caused by running out of file descriptors. */
     private static final Duration ACCEPT_BACKOFF = Duration.ofMillis(100);
 
-    private final Entrance entrance;
+    private final ForwardListener entrance;
     private final ServerSocketChannel listener;
-    private final Way way;
+    private final Dialer dialer;
     private final BufferBudget budget;
-    private final Consumer<String> troubles;
-    private final Semaphore free = new Semaphore(MOST_CONNECTIONS);
+    private final Consumer<String> errors;
+    private final Semaphore permits = new Semaphore(MAX_CONNECTIONS);
     private final Set<SocketChannel> clients = ConcurrentHashMap.newKeySet();
 
     /**
@@ -50,14 +50,14 @@ public final class ForwardedPort implements Forwarding {
      *
      * @param entrance the listening socket, which is closed with this object
      * @param budget the memory budget that each connection is charged to
-     * @param troubles receives a message for each failed connection; may be called from any thread
+     * @param errors receives a message for each failed connection; may be called from any thread
      */
-    public ForwardedPort(Entrance entrance, Way way, BufferBudget budget, Consumer<String> troubles) {
+    public ForwardedPort(ForwardListener entrance, Dialer dialer, BufferBudget budget, Consumer<String> errors) {
         this.entrance = entrance;
         this.listener = entrance.listener();
-        this.way = way;
+        this.dialer = dialer;
         this.budget = budget;
-        this.troubles = troubles;
+        this.errors = errors;
         Thread.ofVirtual().name("forward").start(this::accept);
     }
 
@@ -75,7 +75,7 @@ public final class ForwardedPort implements Forwarding {
             } catch (IOException e) {
                 if (listener.isOpen()) {
                     if (!isFailing) {
-                        troubles.accept("cannot accept connections: " + OneLine.of(e));
+                        errors.accept("cannot accept connections: " + OneLine.of(e));
                     }
                     isFailing = true;
                     LockSupport.parkNanos(ACCEPT_BACKOFF.toNanos());
@@ -85,52 +85,52 @@ public final class ForwardedPort implements Forwarding {
     }
 
     private void admit(SocketChannel client) throws IOException {
-        if (!free.tryAcquire()) {
+        if (!permits.tryAcquire()) {
             client.close();
-            troubles.accept("more than " + MOST_CONNECTIONS + " concurrent connections: refused a connection");
-        } else if (!budget.tryReserve(MEMORY)) {
-            free.release();
-            breakOff(client);
-            troubles.accept("the node's TCP memory is exhausted: refused a connection");
+            errors.accept("more than " + MAX_CONNECTIONS + " concurrent connections: refused a connection");
+        } else if (!budget.tryReserve(CONNECTION_MEMORY)) {
+            permits.release();
+            reset(client);
+            errors.accept("the node's TCP memory is exhausted: refused a connection");
         } else {
-            Thread.ofVirtual().name("forwarded").start(() -> lead(client));
+            Thread.ofVirtual().name("forwarded").start(() -> serve(client));
         }
     }
 
-    private void lead(SocketChannel client) {
+    private void serve(SocketChannel client) {
         try (client) {
             clients.add(client);
             if (listener.isOpen()) {
-                join(client);
+                proxy(client);
             }
         } catch (IOException e) {
-            troubles.accept(OneLine.of(e));
+            errors.accept(OneLine.of(e));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } finally {
             clients.remove(client);
-            budget.release(MEMORY);
-            free.release();
+            budget.release(CONNECTION_MEMORY);
+            permits.release();
         }
     }
 
-    private void join(SocketChannel client) throws IOException, InterruptedException {
-        try (Socket workload = way.dial(client)) {
+    private void proxy(SocketChannel client) throws IOException, InterruptedException {
+        try (Socket workload = dialer.dial(client)) {
             workload.setTcpNoDelay(true); // the sender has already chosen its write boundaries
             if (client.supportedOptions().contains(StandardSocketOptions.TCP_NODELAY)) {
                 client.setOption(StandardSocketOptions.TCP_NODELAY, true);
             }
-            Thread answers = Thread.ofVirtual()
+            Thread responses = Thread.ofVirtual()
                     .name("forwarded-back")
-                    .start(() -> carry(client, workload, () -> {
+                    .start(() -> relay(client, workload, () -> {
                         copy(workload.getInputStream(), sinkOf(client));
                         client.shutdownOutput();
                     }));
-            carry(client, workload, () -> {
+            relay(client, workload, () -> {
                 copy(Channels.newInputStream(client), workload.getOutputStream()::write);
                 workload.shutdownOutput();
             });
-            answers.join();
+            responses.join();
         }
     }
 
@@ -170,11 +170,11 @@ public final class ForwardedPort implements Forwarding {
     }
 
     /** Copies one direction until end of stream. On an I/O error, both connections are reset. */
-    private static void carry(SocketChannel client, Socket workload, Copying copying) {
+    private static void relay(SocketChannel client, Socket workload, Copying copying) {
         try {
             copying.run();
         } catch (IOException e) {
-            breakOff(client);
+            reset(client);
             try (workload) {
                 workload.setSoLinger(true, 0); // send a reset, so that truncated data does not look complete
             } catch (IOException closed) {
@@ -183,7 +183,7 @@ public final class ForwardedPort implements Forwarding {
         }
     }
 
-    private static void breakOff(SocketChannel client) {
+    private static void reset(SocketChannel client) {
         try (client) {
             if (client.supportedOptions().contains(StandardSocketOptions.SO_LINGER)) {
                 client.setOption(StandardSocketOptions.SO_LINGER, 0);
@@ -197,6 +197,6 @@ public final class ForwardedPort implements Forwarding {
     @Override
     public void close() throws IOException {
         entrance.close();
-        clients.forEach(ForwardedPort::breakOff);
+        clients.forEach(ForwardedPort::reset);
     }
 }

@@ -19,8 +19,8 @@ import java.util.function.Consumer;
 
 /** Forwards datagrams from a UDP port of the host to a workload, and returns the replies to each client. */
 public final class ForwardedUdpPort implements Forwarding {
-    private static final int MOST_CLIENTS = 1000;
-    private static final int LONGEST = 65_535;
+    private static final int MAX_CLIENTS = 1000;
+    private static final int MAX_DATAGRAM_BYTES = 65_535;
 
     /** The heap usage of one client, in bytes: its overlay socket, plus the stack and objects of its virtual thread. */
     private static final int CLIENT_MEMORY = 4096;
@@ -29,13 +29,13 @@ public final class ForwardedUdpPort implements Forwarding {
      * The time without replies after which a client's mapping expires. It matches Linux NAT
      * (nf_conntrack_udp_timeout_stream).
      */
-    private static final Duration SILENCE = Duration.ofMinutes(2);
+    private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(2);
 
     private final DatagramChannel channel;
     private final InetSocketAddress target;
     private final Endpoint endpoint;
     private final BufferBudget budget;
-    private final Consumer<String> troubles;
+    private final Consumer<String> errors;
     private final Map<SocketAddress, OverlayDatagramSocket> clients = new ConcurrentHashMap<>();
 
     /**
@@ -43,17 +43,17 @@ public final class ForwardedUdpPort implements Forwarding {
      *
      * @param address the host address to bind; port 0 selects a free port
      * @param endpoint the overlay endpoint that sends the datagrams to the target
-     * @param troubles receives a message for each datagram that cannot be forwarded; may be called from any thread
+     * @param errors receives a message for each datagram that cannot be forwarded; may be called from any thread
      */
-    public ForwardedUdpPort(HostPort address, HostPort target, Endpoint endpoint, Consumer<String> troubles)
+    public ForwardedUdpPort(HostPort address, HostPort target, Endpoint endpoint, Consumer<String> errors)
             throws IOException {
         this.target = InetSocketAddress.createUnresolved(target.host(), target.port());
         this.endpoint = endpoint;
         this.budget = endpoint.socketHost().budget();
-        this.troubles = troubles;
+        this.errors = errors;
         this.channel = DatagramChannel.open();
         try {
-            var _ = channel.bind(Entrance.find(address));
+            var _ = channel.bind(ForwardListener.resolve(address));
         } catch (IOException e) {
             channel.close();
             throw e;
@@ -67,27 +67,27 @@ public final class ForwardedUdpPort implements Forwarding {
     }
 
     private void run() {
-        var piece = ByteBuffer.allocate(LONGEST);
+        var buffer = ByteBuffer.allocate(MAX_DATAGRAM_BYTES);
         while (channel.isOpen()) {
             try {
-                SocketAddress client = channel.receive(piece.clear());
+                SocketAddress client = channel.receive(buffer.clear());
                 OverlayDatagramSocket socket = clients.get(client);
                 if (socket == null) {
-                    socket = welcome(client);
+                    socket = addClient(client);
                 }
-                socket.send(Arrays.copyOf(piece.array(), piece.position()));
+                socket.send(Arrays.copyOf(buffer.array(), buffer.position()));
             } catch (IOException e) {
                 if (channel.isOpen()) {
-                    troubles.accept(target.getHostString() + ":" + target.getPort() + ": " + OneLine.of(e));
+                    errors.accept(target.getHostString() + ":" + target.getPort() + ": " + OneLine.of(e));
                 }
             }
         }
     }
 
     /** Opens an overlay socket for a new client, so that replies can be mapped back to it. */
-    private OverlayDatagramSocket welcome(SocketAddress client) throws IOException {
-        if (clients.size() >= MOST_CLIENTS) {
-            throw new IOException("more than " + MOST_CLIENTS + " concurrent clients: refused a client");
+    private OverlayDatagramSocket addClient(SocketAddress client) throws IOException {
+        if (clients.size() >= MAX_CLIENTS) {
+            throw new IOException("more than " + MAX_CLIENTS + " concurrent clients: refused a client");
         }
         OverlayDatagramSocket socket = endpoint.datagramSocket(0);
         try {
@@ -101,20 +101,20 @@ public final class ForwardedUdpPort implements Forwarding {
             throw new IOException("the node's memory for connections is exhausted: refused a client");
         }
         clients.put(client, socket);
-        Thread.ofVirtual().name("forwarded-udp").start(() -> answer(client, socket));
+        Thread.ofVirtual().name("forwarded-udp").start(() -> relayReplies(client, socket));
         return socket;
     }
 
-    private void answer(SocketAddress client, OverlayDatagramSocket socket) {
+    private void relayReplies(SocketAddress client, OverlayDatagramSocket socket) {
         try (socket) {
             while (true) {
-                var _ = channel.send(socket.receive(SILENCE).data(), client);
+                var _ = channel.send(socket.receive(IDLE_TIMEOUT).data(), client);
             }
         } catch (SocketTimeoutException e) {
             // the client is idle, so its mapping expires
         } catch (IOException e) {
             if (channel.isOpen()) {
-                troubles.accept(target.getHostString() + ":" + target.getPort() + ": " + OneLine.of(e));
+                errors.accept(target.getHostString() + ":" + target.getPort() + ": " + OneLine.of(e));
             }
         } finally {
             clients.remove(client, socket);

@@ -59,26 +59,26 @@ public record ForwardingSpec(
      * Starts forwarding. The listener is opened in the network namespace of the calling thread.
      *
      * @param endpoint the overlay endpoint whose sockets connect to the target
-     * @param troubles receives a message for each forwarding failure; may be called from any thread
+     * @param errors receives a message for each forwarding failure; may be called from any thread
      * @throws BadInput if the listen address is not local or the port is in use
      */
-    public Forwarding open(Endpoint endpoint, Consumer<String> troubles) {
+    public Forwarding open(Endpoint endpoint, Consumer<String> errors) {
         try {
             if (isUdp && listen != null && target != null) {
-                return new ForwardedUdpPort(listen, target, endpoint, troubles);
+                return new ForwardedUdpPort(listen, target, endpoint, errors);
             }
             SocketFactory overlay = endpoint.socketFactory();
             return new ForwardedPort(
-                    listen == null ? Entrance.hidden() : Entrance.at(listen),
-                    target == null ? new SocksProxy(overlay) : Way.to(target, overlay),
+                    listen == null ? ForwardListener.privateSocket() : ForwardListener.at(listen),
+                    target == null ? new SocksProxy(overlay) : Dialer.to(target, overlay),
                     endpoint.socketHost().budget(),
-                    troubles);
+                    errors);
         } catch (IOException e) {
-            String todo =
+            String hint =
                     e instanceof BindException && String.valueOf(e.getMessage()).contains("in use")
                             ? ": choose another port, or 0 for any free port"
                             : "";
-            throw new BadInput((listen == null ? "" : "\"listen\" \"" + listen + "\": ") + OneLine.of(e) + todo, e);
+            throw new BadInput((listen == null ? "" : "\"listen\" \"" + listen + "\": ") + OneLine.of(e) + hint, e);
         }
     }
 }

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A SOCKS 5 proxy (RFC 1928) into the overlay network. It supports only the CONNECT command, without authentication.
  */
-public record SocksProxy(SocketFactory overlay) implements Way {
+public record SocksProxy(SocketFactory overlay) implements Dialer {
     private static final byte VERSION = 5;
     private static final int CONNECT = 1;
     private static final int IPV4 = 1;
@@ -32,13 +32,13 @@ public record SocksProxy(SocketFactory overlay) implements Way {
     private static final byte NO_METHOD = (byte) 0xff;
 
     // Reply codes (RFC 1928 section 6)
-    private static final byte DONE = 0;
+    private static final byte SUCCEEDED = 0;
     private static final byte FAILED = 1;
     private static final byte NO_ROUTE = 3;
     private static final byte UNKNOWN_HOST = 4;
     private static final byte REFUSED = 5;
-    private static final byte NO_SUCH_COMMAND = 7;
-    private static final byte NO_SUCH_ADDRESS = 8;
+    private static final byte COMMAND_NOT_SUPPORTED = 7;
+    private static final byte ADDRESS_TYPE_NOT_SUPPORTED = 8;
 
     @Override
     public Socket dial(SocketChannel client) throws IOException {
@@ -46,22 +46,22 @@ public record SocksProxy(SocketFactory overlay) implements Way {
         OutputStream out = Channels.newOutputStream(client);
         HostPort target;
         try {
-            greet(in, out);
+            negotiate(in, out);
             target = target(in, out);
         } catch (EOFException e) {
             throw new IOException("a SOCKS client disconnected before completing its request", e);
         }
         try {
-            Socket workload = Way.to(target, overlay).dial(client);
-            answer(out, DONE);
+            Socket workload = Dialer.to(target, overlay).dial(client);
+            reply(out, SUCCEEDED);
             return workload;
         } catch (IOException e) {
-            answer(out, reason(e.getCause()));
+            reply(out, reason(e.getCause()));
             throw e;
         }
     }
 
-    private static void greet(DataInputStream in, OutputStream out) throws IOException {
+    private static void negotiate(DataInputStream in, OutputStream out) throws IOException {
         if (in.readByte() != VERSION) {
             throw new IOException(
                     "a client did not use SOCKS 5: configure it for \"socks5h\", which also resolves names through the proxy");
@@ -90,12 +90,12 @@ public record SocksProxy(SocketFactory overlay) implements Way {
                     case IPV4 -> IPV4_BYTES;
                     case IPV6 -> IPV6_BYTES;
                     case NAME -> in.readUnsignedByte();
-                    default -> throw refused(out, NO_SUCH_ADDRESS, "unsupported address type " + kind);
+                    default -> throw refused(out, ADDRESS_TYPE_NOT_SUPPORTED, "unsupported address type " + kind);
                 }];
         in.readFully(host);
         int port = in.readUnsignedShort();
         if (command != CONNECT) {
-            throw refused(out, NO_SUCH_COMMAND, "unsupported command " + command + ": only CONNECT is supported");
+            throw refused(out, COMMAND_NOT_SUPPORTED, "unsupported command " + command + ": only CONNECT is supported");
         }
         try {
             return new HostPort(
@@ -108,8 +108,8 @@ public record SocksProxy(SocketFactory overlay) implements Way {
         }
     }
 
-    private static IOException refused(OutputStream out, byte answer, String what) throws IOException {
-        answer(out, answer);
+    private static IOException refused(OutputStream out, byte reply, String what) throws IOException {
+        reply(out, reply);
         return new IOException("rejected a SOCKS request: " + what);
     }
 
@@ -123,7 +123,7 @@ public record SocksProxy(SocketFactory overlay) implements Way {
     }
 
     /** Sends a reply. The bound address is always reported as 0.0.0.0:0. */
-    private static void answer(OutputStream out, byte result) throws IOException {
+    private static void reply(OutputStream out, byte result) throws IOException {
         out.write(new byte[] {VERSION, result, 0, IPV4, 0, 0, 0, 0, 0, 0});
     }
 }

@@ -28,17 +28,17 @@ import org.jspecify.annotations.Nullable;
  * A short-lived cluster node with one in-memory endpoint. {@link #close} releases its address and leaves the cluster.
  * Thread-safe.
  */
-public final class TemporaryNode implements LeadingNode {
-    private static final long LOOK_SECONDS = 1;
-    private static final int LOOK_FOR_NETWORKS_MILLIS = 50;
-    private static final int LOOKS_FOR_NETWORKS = 60;
+public final class TemporaryNode implements ForwardingNode {
+    private static final long PATH_POLL_SECONDS = 1;
+    private static final int NETWORK_POLL_MILLIS = 50;
+    private static final int MAX_NETWORK_POLLS = 60;
 
     private final OverlayNode node;
     private final CountDownLatch closed = new CountDownLatch(1);
 
     // guarded by this
     private @Nullable Endpoint endpoint;
-    private @Nullable Forwarding begun;
+    private @Nullable Forwarding forwarding;
 
     private TemporaryNode(OverlayNode node) {
         this.node = node;
@@ -55,14 +55,14 @@ public final class TemporaryNode implements LeadingNode {
      *
      * @param gossip the node's name, seeds and local listen address, which the data path also uses
      * @param network the network to attach to, or null if the cluster has only one
-     * @param steps receives a progress message for each slow step
+     * @param progress receives a progress message for each slow step
      * @throws BadInput if the cluster rejects the node, or the network does not exist or has no free address
      * @throws IOException if no node that can allocate an address responds
      */
     public static TemporaryNode join(
-            GossipConfig gossip, @Nullable String network, Readiness readiness, Consumer<String> steps)
+            GossipConfig gossip, @Nullable String network, Readiness readiness, Consumer<String> progress)
             throws IOException, InterruptedException {
-        FirstContact contact = FirstContact.find(gossip, steps);
+        ClusterDiscovery contact = ClusterDiscovery.find(gossip, progress);
         var started = new TemporaryNode(OverlayNode.start(NodeConfig.named(gossip.name())
                 .dataPath(gossip.listen().host())
                 .port(contact.dataPathPort())
@@ -85,8 +85,8 @@ public final class TemporaryNode implements LeadingNode {
      */
     private List<PoolsStatus.Network> networks() throws InterruptedException {
         List<PoolsStatus.Network> known = node.pools().networks();
-        for (int i = 0; known.isEmpty() && i < LOOKS_FOR_NETWORKS; i++) {
-            if (closed.await(LOOK_FOR_NETWORKS_MILLIS, TimeUnit.MILLISECONDS)) {
+        for (int i = 0; known.isEmpty() && i < MAX_NETWORK_POLLS; i++) {
+            if (closed.await(NETWORK_POLL_MILLIS, TimeUnit.MILLISECONDS)) {
                 break;
             }
             known = node.pools().networks();
@@ -94,8 +94,8 @@ public final class TemporaryNode implements LeadingNode {
         return known;
     }
 
-    private synchronized void attach(@Nullable String asked, List<PoolsStatus.Network> there) throws IOException {
-        PoolsStatus.Network known = choose(asked, there);
+    private synchronized void attach(@Nullable String requested, List<PoolsStatus.Network> there) throws IOException {
+        PoolsStatus.Network known = choose(requested, there);
         if (known.isEncrypted() && node.keys().isEmpty()) {
             throw new BadInput("network " + known.name()
                     + " is encrypted with static keys: omit --join and run the command on one of its nodes");
@@ -108,26 +108,26 @@ public final class TemporaryNode implements LeadingNode {
         }
     }
 
-    private static PoolsStatus.Network choose(@Nullable String asked, List<PoolsStatus.Network> known) {
+    private static PoolsStatus.Network choose(@Nullable String requested, List<PoolsStatus.Network> known) {
         String names = known.stream().map(PoolsStatus.Network::name).collect(Collectors.joining(", "));
         if (known.isEmpty()) {
             throw new BadInput("the cluster has no network yet: create one with \"overlay-node network create\"");
         }
-        if (asked == null) {
+        if (requested == null) {
             if (known.size() > 1) {
                 throw new BadInput("the cluster has several networks, choose one with --network: " + names);
             }
             return known.getFirst();
         }
         return known.stream()
-                .filter(each -> each.name().equals(asked))
+                .filter(each -> each.name().equals(requested))
                 .findFirst()
-                .orElseThrow(
-                        () -> new BadInput("the cluster has no network \"" + asked + "\": expected one of " + names));
+                .orElseThrow(() ->
+                        new BadInput("the cluster has no network \"" + requested + "\": expected one of " + names));
     }
 
     /** Returns a human-readable message with the node's name and addresses. */
-    public synchronized String welcome() {
+    public synchronized String joinMessage() {
         Endpoint here = Optional.ofNullable(endpoint).orElseThrow();
         return "joined the cluster as node " + node.name() + ", with "
                 + here.spec().addresses().stream().map(IpAddress::toString).collect(Collectors.joining(" and "));
@@ -139,18 +139,18 @@ public final class TemporaryNode implements LeadingNode {
             @Nullable String target,
             boolean isUdp,
             BiConsumer<String, String> onStart,
-            Consumer<String> troubles)
+            Consumer<String> errors)
             throws IOException {
         var wanted = ForwardingSpec.parse(listen, target, isUdp);
         synchronized (this) {
             if (endpoint == null) {
                 return; // already closed
             }
-            begun = wanted.open(endpoint, troubles);
-            onStart.accept(begun.text(), node.networks().getFirst().spec().name());
+            forwarding = wanted.open(endpoint, errors);
+            onStart.accept(forwarding.text(), node.networks().getFirst().spec().name());
         }
         try {
-            watchPaths(troubles);
+            watchPaths(errors);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -160,12 +160,12 @@ public final class TemporaryNode implements LeadingNode {
      * Reports each unreachable peer once. Otherwise, a firewall or router that drops the packets would show only as
      * connection timeouts.
      */
-    private void watchPaths(Consumer<String> troubles) throws InterruptedException {
-        var said = new HashSet<String>();
-        while (!closed.await(LOOK_SECONDS, TimeUnit.SECONDS)) {
+    private void watchPaths(Consumer<String> errors) throws InterruptedException {
+        var reported = new HashSet<String>();
+        while (!closed.await(PATH_POLL_SECONDS, TimeUnit.SECONDS)) {
             for (PeerStatus peer : node.peers().all()) {
-                if (peer.path().state() == PeerPath.State.BLOCKED && said.add(peer.name())) {
-                    troubles.accept("no packets pass between this host and node " + peer.name() + " at "
+                if (peer.path().state() == PeerPath.State.BLOCKED && reported.add(peer.name())) {
+                    errors.accept("no packets pass between this host and node " + peer.name() + " at "
                             + peer.path().vtep() + ": allow UDP port "
                             + node.config().port() + " in both directions");
                 }
@@ -181,9 +181,9 @@ public final class TemporaryNode implements LeadingNode {
     public synchronized void close() throws IOException {
         closed.countDown();
         try (node) {
-            if (begun != null) {
-                begun.close();
-                begun = null;
+            if (forwarding != null) {
+                forwarding.close();
+                forwarding = null;
             }
             if (endpoint != null) {
                 endpoint.close();

@@ -11,15 +11,15 @@ import org.jspecify.annotations.Nullable;
 final class HostCheck {
     private static final String LOCALHOST = "localhost";
 
-    private final String given;
+    private final String configuredHost;
 
     /**
      * Creates the check.
      *
-     * @param given the host in the server's listen address, which is allowed in addition to localhost and IP addresses
+     * @param configuredHost the host in the server's listen address, which is allowed in addition to localhost and IP addresses
      */
-    HostCheck(String given) {
-        this.given = given.toLowerCase(Locale.ROOT);
+    HostCheck(String configuredHost) {
+        this.configuredHost = configuredHost.toLowerCase(Locale.ROOT);
     }
 
     /**
@@ -32,7 +32,7 @@ final class HostCheck {
             return false;
         }
         String name = withoutPort(host.strip().toLowerCase(Locale.ROOT));
-        return name.equals(LOCALHOST) || name.equals(given) || isAddress(name);
+        return name.equals(LOCALHOST) || name.equals(configuredHost) || isAddress(name);
     }
 
     private static String withoutPort(String host) {

@@ -22,9 +22,9 @@ import java.util.Objects;
  * from reading it.
  */
 public final class PageSite implements WebServer.Site {
-    private static final String START = "index.html";
+    private static final String INDEX = "index.html";
     private static final List<String> FILES = List.of(
-            START,
+            INDEX,
             "style.css",
             "icon.svg",
             "main.js",
@@ -46,7 +46,7 @@ public final class PageSite implements WebServer.Site {
     private static final Map<String, Request<?>> QUERIES =
             Map.of("/v1/status", new GetStatus(), "/v1/stats", new GetStats());
 
-    private static final Map<String, String> GUARD = Map.of(
+    private static final Map<String, String> SECURITY_HEADERS = Map.of(
             "Content-Security-Policy",
             "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; base-uri 'none';"
                     + " form-action 'none'; frame-ancestors 'none'",
@@ -77,7 +77,7 @@ public final class PageSite implements WebServer.Site {
                 files.put("/" + name, HttpResponse.ok(Objects.requireNonNull(type), text));
             }
         }
-        files.put("/", Objects.requireNonNull(files.get("/" + START)));
+        files.put("/", Objects.requireNonNull(files.get("/" + INDEX)));
     }
 
     /**
@@ -101,9 +101,9 @@ public final class PageSite implements WebServer.Site {
         Request<?> query = QUERIES.get(request.path());
         if (query != null) {
             return HttpResponse.ok(HttpResponse.JSON, JSON.writeValueAsString(desk.query(query)))
-                    .with(GUARD);
+                    .with(SECURITY_HEADERS);
         }
         HttpResponse file = files.get(request.path());
-        return file == null ? HttpResponse.error(HttpStatus.NOT_FOUND, "page not found") : file.with(GUARD);
+        return file == null ? HttpResponse.error(HttpStatus.NOT_FOUND, "page not found") : file.with(SECURITY_HEADERS);
     }
 }

@@ -18,13 +18,13 @@ import java.util.Optional;
 /** A minimal HTTP server for GET and HEAD that handles one request per connection. */
 public final class WebServer implements AutoCloseable {
     /** The maximum number of concurrent connections, enough for several browsers with six each. */
-    static final int MOST_CONNECTIONS = 64;
+    static final int MAX_CONNECTIONS = 64;
 
     /** The maximum length of a header line, in bytes. It allows for cookies that a browser holds for the same host. */
-    private static final int LONGEST_LINE = 16 << 10;
+    private static final int MAX_LINE_BYTES = 16 << 10;
 
     /** The timeout for a complete request and response. */
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     /** The content that the server provides. */
     interface Site {
@@ -49,16 +49,16 @@ public final class WebServer implements AutoCloseable {
      * @throws BadInput if the listen address is not local or the port is in use
      */
     static WebServer start(HostPort listen, Site site) {
-        return start(listen, site, PATIENCE);
+        return start(listen, site, TIMEOUT);
     }
 
-    static WebServer start(HostPort listen, Site site, Duration patience) {
+    static WebServer start(HostPort listen, Site site, Duration timeout) {
         try {
             return new WebServer(LocalServer.start(
                     "web",
                     new InetSocketAddress(listen.host(), listen.port()),
-                    MOST_CONNECTIONS,
-                    patience,
+                    MAX_CONNECTIONS,
+                    timeout,
                     (server, connection) -> server.within(connection, () -> {
                         exchange(connection, site);
                         return site;
@@ -74,7 +74,7 @@ public final class WebServer implements AutoCloseable {
     }
 
     private static void exchange(SocketChannel connection, Site site) throws IOException {
-        try (var lines = new LineChannel(connection, LONGEST_LINE)) {
+        try (var lines = new LineChannel(connection, MAX_LINE_BYTES)) {
             Optional<String> first = lines.read();
             if (first.isEmpty()) {
                 return; // browsers open spare connections

@@ -25,18 +25,18 @@ class NamedFilesTest {
         home = Files.createDirectory(directory.resolve("home"));
     }
 
-    private NamedFiles files() {
-        return new NamedFiles("node.yaml", etc, home);
+    private PathResolver files() {
+        return new PathResolver("node.yaml", etc, home);
     }
 
     @Test
     void relativePathsBeginAtTheNodesFile() {
         var files = files();
-        assertThat(files.made("s.sock")).isEqualTo(etc.resolve("s.sock"));
-        assertThat(files.given("keys/a")).isEqualTo(etc.resolve("keys/a"));
-        assertThat(files.kept("pools")).isEqualTo(etc.resolve("pools"));
-        assertThat(files.kept("/var/lib/pools")).isEqualTo(Path.of("/var/lib/pools"));
-        assertThat(files.notes()).isEmpty();
+        assertThat(files.generatedFile("s.sock")).isEqualTo(etc.resolve("s.sock"));
+        assertThat(files.inputFile("keys/a")).isEqualTo(etc.resolve("keys/a"));
+        assertThat(files.stateFile("pools")).isEqualTo(etc.resolve("pools"));
+        assertThat(files.stateFile("/var/lib/pools")).isEqualTo(Path.of("/var/lib/pools"));
+        assertThat(files.warnings()).isEmpty();
     }
 
     @Test
@@ -45,9 +45,9 @@ class NamedFilesTest {
         Files.createFile(home.resolve("pools"));
         var files = files();
 
-        assertThat(files.given("keys")).isEqualTo(home.resolve("keys"));
-        assertThat(files.kept("pools")).isEqualTo(home.resolve("pools"));
-        assertThat(files.notes())
+        assertThat(files.inputFile("keys")).isEqualTo(home.resolve("keys"));
+        assertThat(files.stateFile("pools")).isEqualTo(home.resolve("pools"));
+        assertThat(files.warnings())
                 .containsExactly(
                         "node.yaml: \"keys\" resolved to " + home.resolve("keys")
                                 + ", in the working directory. Move it to " + etc.resolve("keys")
@@ -57,7 +57,7 @@ class NamedFilesTest {
                                 + ": relative paths are resolved against the directory of the configuration file");
 
         Files.createFile(etc.resolve("keys"));
-        assertThat(files().given("keys")).isEqualTo(etc.resolve("keys"));
+        assertThat(files().inputFile("keys")).isEqualTo(etc.resolve("keys"));
     }
 
     @Test
@@ -67,18 +67,18 @@ class NamedFilesTest {
 
         Files.setLastModifiedTime(old, FileTime.fromMillis(1000));
         Files.setLastModifiedTime(today, FileTime.fromMillis(2000));
-        assertThat(files().kept("pools")).isEqualTo(today);
+        assertThat(files().stateFile("pools")).isEqualTo(today);
 
         Files.setLastModifiedTime(old, FileTime.fromMillis(3000));
-        assertThat(files().kept("pools")).isEqualTo(old);
+        assertThat(files().stateFile("pools")).isEqualTo(old);
     }
 
     @Test
     void aFileFromAPipeHasTheWorkingDirectory() {
         Path working = Path.of("").toAbsolutePath();
-        assertThat(NamedFiles.of("/dev/fd/63").made("keys")).isEqualTo(working.resolve("keys"));
-        assertThat(NamedFiles.of("node.yaml").made("keys")).isEqualTo(working.resolve("keys"));
-        assertThat(NamedFiles.of("../node.yaml").made("keys")).isEqualTo(working.resolveSibling("keys"));
+        assertThat(PathResolver.of("/dev/fd/63").generatedFile("keys")).isEqualTo(working.resolve("keys"));
+        assertThat(PathResolver.of("node.yaml").generatedFile("keys")).isEqualTo(working.resolve("keys"));
+        assertThat(PathResolver.of("../node.yaml").generatedFile("keys")).isEqualTo(working.resolveSibling("keys"));
     }
 
     @Test

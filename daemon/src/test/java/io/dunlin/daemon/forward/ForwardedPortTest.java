@@ -35,7 +35,7 @@ class ForwardedPortTest {
     void backsOffAndReportsOnceWhenDescriptorsRunOut() throws IOException {
         var listener = new ExhaustedListener();
         long began = System.nanoTime();
-        try (var _ = new ForwardedPort(new Entrance(listener, null), _ -> new Socket(), budget, troubles::add)) {
+        try (var _ = new ForwardedPort(new ForwardListener(listener, null), _ -> new Socket(), budget, troubles::add)) {
             await(() -> listener.attempts.get() >= 6);
         }
 
@@ -47,7 +47,7 @@ class ForwardedPortTest {
 
     @Test
     void connectionsAreChargedToTheBudgetAndRefusedWhenItIsFull() throws IOException {
-        Entrance entrance = Entrance.at(new HostPort(LOOPBACK.getHostAddress(), 0));
+        ForwardListener entrance = ForwardListener.at(new HostPort(LOOPBACK.getHostAddress(), 0));
         int port = entrance.listener().socket().getLocalPort();
         try (var workload = new ServerSocket(0, 1, LOOPBACK);
                 var _ = new ForwardedPort(

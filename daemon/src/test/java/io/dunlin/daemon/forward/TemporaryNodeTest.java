@@ -98,7 +98,7 @@ class TemporaryNodeTest {
         OverlayNode there =
                 start(NetworkSpec.named("backend").subnet("10.0.0.0/24").encrypted());
         try (TemporaryNode laptop = join(1, null)) {
-            assertThat(laptop.welcome()).startsWith("joined the cluster as node laptop, with 10.0.0.");
+            assertThat(laptop.joinMessage()).startsWith("joined the cluster as node laptop, with 10.0.0.");
             Thread.ofVirtual().start(() -> {
                 try {
                     laptop.forward("0", "web:80", false, (at, network) -> lines.add(at + " " + network), lines::add);

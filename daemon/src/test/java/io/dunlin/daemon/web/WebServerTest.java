@@ -81,7 +81,7 @@ class WebServerTest {
         server = WebServer.start(LOOPBACK, SITE, Duration.ofMillis(500));
         assertThat(ask("GET /a HTTP/1.1\r\n")).isEmpty(); // it never ends
         var idle = new ArrayList<Socket>();
-        for (int i = 0; i < 2 * WebServer.MOST_CONNECTIONS; i++) {
+        for (int i = 0; i < 2 * WebServer.MAX_CONNECTIONS; i++) {
             idle.add(connect());
         }
         await(this::isAnswered);

@@ -20,13 +20,13 @@ public interface AddressAuthority {
      * @throws IllegalStateException if an existing network differs from its specification, or a pool is exhausted; the
      *     node is then attached to none of the networks
      */
-    List<NetworkSpec> open(List<NetworkSpec> asked);
+    List<NetworkSpec> open(List<NetworkSpec> requested);
 
     /** Detaches the node from a network. */
     void close(String network);
 
     /**
-     * Allocates the addresses of an endpoint, or the {@linkplain Holders#ofVips virtual IPs} of a service. Blocks only
+     * Allocates the addresses of an endpoint, or the {@linkplain HolderNames#ofVips virtual IPs} of a service. Blocks only
      * if no addresses are specified.
      *
      * @param wanted static addresses, which are returned immediately and claimed in the background; or an empty list
@@ -40,7 +40,7 @@ public interface AddressAuthority {
     Optional<String> refusal(String network, String endpoint);
 
     /** Claims the addresses of statically configured endpoints, so that they are not allocated to others. */
-    void know(String network, Map<String, List<IpAddress>> endpoints);
+    void claimStatic(String network, Map<String, List<IpAddress>> endpoints);
 
     /** Retains the earlier allocation of an endpoint without static addresses that will be attached later. */
     default void expect(String network, String endpoint) {}

@@ -12,7 +12,7 @@ import java.util.SortedSet;
 /** The view of the cluster that address allocation needs. */
 public interface AddressCluster {
     /** The view of a standalone node. */
-    AddressCluster ALONE = new AddressCluster() {
+    AddressCluster STANDALONE = new AddressCluster() {
         @Override
         public Collection<Row> networks() {
             return List.of();

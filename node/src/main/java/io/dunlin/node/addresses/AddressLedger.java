@@ -57,7 +57,7 @@ final class AddressLedger {
     private final IpamState pools;
     private final LongSupplier wallClock;
     private final Map<String, NetworkRecord> networks = new TreeMap<>();
-    private final Map<String, Map<Holder, Holding>> holdings = new TreeMap<>();
+    private final Map<String, Map<Holder, Allocation>> allocations = new TreeMap<>();
     private final LongSupplier nanoClock;
     private final long startedNanos;
 
@@ -67,19 +67,19 @@ final class AddressLedger {
     private boolean isChanged;
 
     /** @param attempt the latest known {@linkplain Attempt#number attempt number} */
-    record Holding(long attempt, List<IpAddress> addresses) {}
+    record Allocation(long attempt, List<IpAddress> addresses) {}
 
     /** The result of an allocation request. */
-    sealed interface Answer {
-        record Has(List<IpAddress> addresses) implements Answer {}
+    sealed interface AllocationResult {
+        record Allocated(List<IpAddress> addresses) implements AllocationResult {}
 
-        record No(String reason) implements Answer {}
+        record Denied(String reason) implements AllocationResult {}
 
         /** The requested address was released recently, and is still in quarantine. */
-        record NotYet() implements Answer {}
+        record Quarantined() implements AllocationResult {}
 
         /** The request is older than the latest known attempt. */
-        record Stale(long newest) implements Answer {}
+        record Stale(long newest) implements AllocationResult {}
     }
 
     /**
@@ -117,34 +117,34 @@ final class AddressLedger {
     /**
      * Creates a network owned by this node, allocating its VNI and subnets from the pools unless they are specified.
      */
-    Result<NetworkRecord> create(NetworkSpec asked) {
-        forget(asked.name());
+    Result<NetworkRecord> create(NetworkSpec requested) {
+        forget(requested.name());
         networks.forEach(this::claim); // a claim that was refused earlier may succeed now
         long since = wallClock.getAsLong();
-        Requester requester = taker(asked.name(), since);
-        Vni vni = asked.vni();
+        Requester requester = poolRequester(requested.name(), since);
+        Vni vni = requested.vni();
         if (vni == null) {
-            switch (VniPool.request(pools, asked.name(), requester, now())) {
+            switch (VniPool.request(pools, requested.name(), requester, now())) {
                 case Granted<Integer>(Integer number) -> vni = new Vni(number);
-                case Refused<Integer>(Refusal why) -> {
-                    return new Refused<>(why);
+                case Refused<Integer>(Refusal reason) -> {
+                    return new Refused<>(reason);
                 }
             }
         }
-        List<Cidr> subnets = new ArrayList<>(asked.subnets());
+        List<Cidr> subnets = new ArrayList<>(requested.subnets());
         if (subnets.isEmpty()) {
             for (Family family : families(pools.config())) {
                 switch (apply(new RequestSubnet(requester, family, now()))) {
                     case Granted<Subnet>(Subnet subnet) -> subnets.add(cidr(subnet));
-                    case Refused<Subnet>(Refusal why) -> {
+                    case Refused<Subnet>(Refusal reason) -> {
                         release(requester, vni, subnets);
-                        return new Refused<>(why);
+                        return new Refused<>(reason);
                     }
                 }
             }
         }
-        var record = new NetworkRecord(vni, subnets, asked.isEncrypted(), asked.isInternal(), self, since);
-        learn(asked.name(), record);
+        var record = new NetworkRecord(vni, subnets, requested.isEncrypted(), requested.isInternal(), self, since);
+        learn(requested.name(), record);
         return new Granted<>(record);
     }
 
@@ -157,7 +157,7 @@ final class AddressLedger {
      * Returns the requester for values allocated from the pools. It is unique per attempt, so that a retry gets
      * different values instead of its previous ones from quarantine.
      */
-    private static Requester taker(String network, long sinceMillis) {
+    private static Requester poolRequester(String network, long sinceMillis) {
         return new Requester(network + " " + sinceMillis);
     }
 
@@ -200,19 +200,19 @@ final class AddressLedger {
     void forget(String network) {
         NetworkRecord record = networks.get(network);
         if (record != null) {
-            dropHoldings(network);
+            dropAllocations(network);
             networks.remove(network);
             release(claimant(network), record.vni(), record.subnets());
-            release(taker(network, record.sinceMillis()), record.vni(), record.subnets());
+            release(poolRequester(network, record.sinceMillis()), record.vni(), record.subnets());
             isChanged = true;
         }
     }
 
-    private void dropHoldings(String network) {
+    private void dropAllocations(String network) {
         NetworkRecord record = networks.get(network);
-        Map<Holder, Holding> dropped = holdings.remove(network);
+        Map<Holder, Allocation> dropped = allocations.remove(network);
         if (record != null && dropped != null) {
-            dropped.forEach((holder, holding) -> giveBack(record, holder, holding.addresses()));
+            dropped.forEach((holder, holding) -> releaseAddresses(record, holder, holding.addresses()));
         }
     }
 
@@ -226,8 +226,8 @@ final class AddressLedger {
     // Addresses in the networks that this node owns.
 
     /** Returns the allocations in a network that this node owns. */
-    Map<Holder, Holding> holdings(String network) {
-        return holdings.getOrDefault(network, Map.of());
+    Map<Holder, Allocation> allocations(String network) {
+        return allocations.getOrDefault(network, Map.of());
     }
 
     /**
@@ -236,46 +236,47 @@ final class AddressLedger {
      *
      * @param wanted the addresses to claim, or an empty list for one from each subnet
      */
-    Answer request(String network, Holder holder, long attempt, List<IpAddress> wanted) {
+    AllocationResult request(String network, Holder holder, long attempt, List<IpAddress> wanted) {
         return request(network, holder, attempt, wanted, _ -> false);
     }
 
     /**
-     * @param isAnothers tests for addresses that are in use without an allocation in this ledger; automatic allocation
+     * @param isUsedElsewhere tests for addresses that are in use without an allocation in this ledger; automatic allocation
      *     skips them
      */
-    Answer request(
-            String network, Holder holder, long attempt, List<IpAddress> wanted, Predicate<IpAddress> isAnothers) {
+    AllocationResult request(
+            String network, Holder holder, long attempt, List<IpAddress> wanted, Predicate<IpAddress> isUsedElsewhere) {
         NetworkRecord record = own(network);
         if (record == null) {
-            return new Answer.No("network \"" + network + "\" is not owned by node " + self);
+            return new AllocationResult.Denied("network \"" + network + "\" is not owned by node " + self);
         }
-        Holding held = holdings(network).get(holder);
+        Allocation held = allocations(network).get(holder);
         if (held != null && attempt < held.attempt()) {
-            return new Answer.Stale(held.attempt());
+            return new AllocationResult.Stale(held.attempt());
         }
         if (held != null && (wanted.isEmpty() || wanted.equals(held.addresses()))) {
-            return has(network, holder, attempt, held.addresses());
+            return recordAllocation(network, holder, attempt, held.addresses());
         }
-        Holding shared = held == null ? known(network, holder) : null;
+        Allocation shared = held == null ? known(network, holder) : null;
         if (shared != null && (wanted.isEmpty() || wanted.equals(shared.addresses()))) {
-            return new Answer.Has(shared.addresses());
+            return new AllocationResult.Allocated(shared.addresses());
         }
         if (held != null) {
-            giveBack(record, holder, held.addresses()); // a request for different addresses releases the old ones
+            releaseAddresses(
+                    record, holder, held.addresses()); // a request for different addresses releases the old ones
             remove(network, holder);
         }
         var granted = new ArrayList<IpAddress>();
         Refusal refusal = wanted.isEmpty()
-                ? grantNext(network, record, holder, isAnothers, granted)
-                : grantThese(network, record, holder, wanted, granted);
+                ? allocateNext(network, record, holder, isUsedElsewhere, granted)
+                : allocateExact(network, record, holder, wanted, granted);
         if (refusal != null) {
-            giveBack(record, holder, granted);
+            releaseAddresses(record, holder, granted);
             return refusal instanceof Refusal.InQuarantine
-                    ? new Answer.NotYet()
-                    : new Answer.No(textOf(refusal, network, wanted));
+                    ? new AllocationResult.Quarantined()
+                    : new AllocationResult.Denied(textOf(refusal, network, wanted));
         }
-        return has(network, holder, attempt, granted);
+        return recordAllocation(network, holder, attempt, granted);
     }
 
     /**
@@ -283,47 +284,49 @@ final class AddressLedger {
      * even while the node that created it is down.
      */
     @Nullable
-    Holding known(String network, Holder holder) {
-        Holding own = holdings(network).get(holder);
-        if (own != null || !Holders.isVips(holder.name())) {
+    Allocation known(String network, Holder holder) {
+        Allocation own = allocations(network).get(holder);
+        if (own != null || !HolderNames.isVips(holder.name())) {
             return own;
         }
-        Stream<Holder> tellers = holdings(network).keySet().stream();
-        return tellers.filter(each -> each.name().equalsIgnoreCase(holder.name()))
+        Stream<Holder> announcers = allocations(network).keySet().stream();
+        return announcers
+                .filter(each -> each.name().equalsIgnoreCase(holder.name()))
                 .findFirst()
-                .map(holdings(network)::get)
+                .map(allocations(network)::get)
                 .orElse(null);
     }
 
-    private Answer has(String network, Holder holder, long attempt, List<IpAddress> addresses) {
-        var holding = new Holding(attempt, List.copyOf(addresses));
-        Holding before = holdings.computeIfAbsent(network, _ -> new TreeMap<>()).put(holder, holding);
+    private AllocationResult recordAllocation(String network, Holder holder, long attempt, List<IpAddress> addresses) {
+        var holding = new Allocation(attempt, List.copyOf(addresses));
+        Allocation before =
+                allocations.computeIfAbsent(network, _ -> new TreeMap<>()).put(holder, holding);
         isChanged |= !holding.equals(before);
-        return new Answer.Has(holding.addresses());
+        return new AllocationResult.Allocated(holding.addresses());
     }
 
-    private @Nullable Refusal grantNext(
+    private @Nullable Refusal allocateNext(
             String network,
             NetworkRecord record,
             Holder holder,
-            Predicate<IpAddress> isAnothers,
+            Predicate<IpAddress> isUsedElsewhere,
             List<IpAddress> granted) {
         for (Cidr subnet : record.subnets()) {
             Refusal missing = subnetRefusal(network, record, subnet);
             if (missing != null) {
                 return missing;
             }
-            switch (new NextAddress(pools, isAnothers).grant(holder.requester(), subnet, now())) {
+            switch (new NextAddress(pools, isUsedElsewhere).allocate(holder.requester(), subnet, now())) {
                 case Granted<Address>(Address address) -> granted.add(ip(address));
-                case Refused<Address>(Refusal why) -> {
-                    return why;
+                case Refused<Address>(Refusal reason) -> {
+                    return reason;
                 }
             }
         }
         return null;
     }
 
-    private @Nullable Refusal grantThese(
+    private @Nullable Refusal allocateExact(
             String network, NetworkRecord record, Holder holder, List<IpAddress> wanted, List<IpAddress> granted) {
         for (IpAddress address : wanted) {
             Cidr subnet = subnetOf(record, address);
@@ -336,8 +339,8 @@ final class AddressLedger {
                 return missing;
             }
             var claim = new ClaimAddress(holder.requester(), subnet(subnet), address(address), now());
-            if (apply(claim) instanceof Refused<Address>(Refusal why)) {
-                return why;
+            if (apply(claim) instanceof Refused<Address>(Refusal reason)) {
+                return reason;
             }
             granted.add(address);
         }
@@ -349,17 +352,19 @@ final class AddressLedger {
      * first, or null if there is none.
      */
     private @Nullable Refusal subnetRefusal(String network, NetworkRecord record, Cidr subnet) {
-        boolean isTaken = claimSubnet(taker(network, record.sinceMillis()), subnet) instanceof Granted;
-        return !isTaken && claimSubnet(claimant(network), subnet) instanceof Refused<Subnet>(Refusal why) ? why : null;
+        boolean isTaken = claimSubnet(poolRequester(network, record.sinceMillis()), subnet) instanceof Granted;
+        return !isTaken && claimSubnet(claimant(network), subnet) instanceof Refused<Subnet>(Refusal reason)
+                ? reason
+                : null;
     }
 
     private String textOf(Refusal refusal, String network, List<IpAddress> wanted) {
         for (IpAddress address : wanted) {
-            for (Map.Entry<Holder, Holding> each : holdings(network).entrySet()) {
+            for (Map.Entry<Holder, Allocation> each : allocations(network).entrySet()) {
                 if (refusal instanceof Refusal.Taken
                         && each.getValue().addresses().contains(address)) {
                     return address + " is allocated to "
-                            + Holders.text(each.getKey().name()) + " of node "
+                            + HolderNames.text(each.getKey().name()) + " of node "
                             + each.getKey().node();
                 }
             }
@@ -371,25 +376,25 @@ final class AddressLedger {
      * Releases the holder's addresses. Returns false if it held none, or if the request belongs to an older attempt.
      */
     boolean release(String network, Holder holder, long attempt) {
-        Holding held = holdings(network).get(holder);
+        Allocation held = allocations(network).get(holder);
         NetworkRecord record = own(network);
         if (held == null || record == null || attempt < held.attempt()) {
             return false;
         }
-        giveBack(record, holder, held.addresses());
+        releaseAddresses(record, holder, held.addresses());
         remove(network, holder);
         return true;
     }
 
     private void remove(String network, Holder holder) {
-        Map<Holder, Holding> ofNetwork = holdings.get(network);
+        Map<Holder, Allocation> ofNetwork = allocations.get(network);
         if (ofNetwork != null) {
             ofNetwork.remove(holder);
         }
         isChanged = true;
     }
 
-    private void giveBack(NetworkRecord record, Holder holder, Collection<IpAddress> addresses) {
+    private void releaseAddresses(NetworkRecord record, Holder holder, Collection<IpAddress> addresses) {
         for (IpAddress address : addresses) {
             Cidr subnet = subnetOf(record, address);
             if (subnet != null) {
@@ -410,23 +415,23 @@ final class AddressLedger {
     }
 
     byte[] toBytes() {
-        return LedgerFormat.encode(networks, holdings, pools.toBytes());
+        return LedgerFormat.encode(networks, allocations, pools.toBytes());
     }
 
     /** Restores stored state, which may have been written with a different pool configuration. */
     void restore(LedgerFormat.Content content, boolean isSamePools) {
         networks.putAll(content.networks());
-        holdings.putAll(content.holdings());
+        allocations.putAll(content.allocations());
         if (!isSamePools) {
             networks.forEach(this::claim);
-            new LinkedHashMap<>(holdings).forEach(this::claimAnew);
+            new LinkedHashMap<>(allocations).forEach(this::reclaimInNewPools);
             isChanged = true;
         }
     }
 
     /** Claims a network's stored allocations in newly created pools. */
-    private void claimAnew(String network, Map<Holder, Holding> ofNetwork) {
-        holdings.remove(network);
+    private void reclaimInNewPools(String network, Map<Holder, Allocation> ofNetwork) {
+        allocations.remove(network);
         ofNetwork.forEach((holder, holding) -> {
             var _ = request(network, holder, holding.attempt(), holding.addresses());
         });

@@ -17,10 +17,10 @@ import java.util.Optional;
  * @param from the claimed sender. Any cluster member could forge it, but could equally well announce the addresses
  *     itself
  * @param to the recipient
- * @param about the requester's attempt that the message refers to
+ * @param attempt the requester's attempt that the message refers to
  */
-record AddressMessage(String from, String to, Attempt about, Content content) {
-    private static final int MARK = 0x6461;
+record AddressMessage(String from, String to, Attempt attempt, Content content) {
+    private static final int MAGIC = 0x6461;
     private static final int VERSION = 1;
     private static final int ATTEMPT_BYTES = 7;
     private static final int MAX_ADDRESSES = 2;
@@ -70,14 +70,14 @@ record AddressMessage(String from, String to, Attempt about, Content content) {
 
     Bytes encode() {
         var out = new RecordWriter()
-                .number(MARK, 2)
+                .number(MAGIC, 2)
                 .number(VERSION, 1)
                 .number(kind(), 1)
                 .text(from)
                 .text(to)
-                .text(about.network())
-                .text(about.endpoint())
-                .number(about.number(), ATTEMPT_BYTES);
+                .text(attempt.network())
+                .text(attempt.endpoint())
+                .number(attempt.number(), ATTEMPT_BYTES);
         switch (content) {
             case Content.Request(var wanted) -> out.addresses(wanted);
             case Content.Granted(var addresses) -> out.addresses(addresses);
@@ -104,20 +104,20 @@ record AddressMessage(String from, String to, Attempt about, Content content) {
      * Returns whether the bytes have this message's marker and a valid length. The length is checked early, because
      * thousands of messages may be queued.
      */
-    static boolean isOne(Bytes message) {
-        return message.length() <= MAX_LENGTH && new RecordReader(message).number(2) == MARK;
+    static boolean matches(Bytes message) {
+        return message.length() <= MAX_LENGTH && new RecordReader(message).number(2) == MAGIC;
     }
 
     /** Decodes a message, or returns empty if the bytes are malformed. */
     static Optional<AddressMessage> decode(Bytes message) {
         var in = new RecordReader(message);
-        if (in.number(2) != MARK || in.number(1) != VERSION) {
+        if (in.number(2) != MAGIC || in.number(1) != VERSION) {
             return Optional.empty();
         }
         int kind = (int) in.number(1);
         String from = in.text();
         String to = in.text();
-        var about = new Attempt(in.text(), in.text(), in.number(ATTEMPT_BYTES));
+        var attempt = new Attempt(in.text(), in.text(), in.number(ATTEMPT_BYTES));
         Content content = switch (kind) {
             case 1 -> new Content.Request(in.addresses(0, MAX_ADDRESSES));
             case 2 -> new Content.Release();
@@ -126,16 +126,16 @@ record AddressMessage(String from, String to, Attempt about, Content content) {
             case 5 -> new Content.Released();
             case 6 -> new Content.Stale(in.number(ATTEMPT_BYTES));
             default -> {
-                in.refuse();
+                in.markMalformed();
                 yield new Content.Release();
             }
         };
         boolean areNames = LegalName.isLegal(from)
                 && LegalName.isLegal(to)
-                && LegalName.isLegal(about.network())
-                && Holders.isHolder(about.endpoint());
-        return in.isWrong() || !in.isAtEnd() || !areNames
+                && LegalName.isLegal(attempt.network())
+                && HolderNames.isHolder(attempt.endpoint());
+        return in.isMalformed() || !in.isAtEnd() || !areNames
                 ? Optional.empty()
-                : Optional.of(new AddressMessage(from, to, about, content));
+                : Optional.of(new AddressMessage(from, to, attempt, content));
     }
 }

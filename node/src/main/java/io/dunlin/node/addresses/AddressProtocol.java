@@ -34,13 +34,13 @@ final class AddressProtocol {
     private final LongSupplier nanoClock;
     private final ErrorLog errors;
     private final NetworkDefinitions definitions;
-    private final AddressGrants grants;
+    private final AddressAllocator allocator;
     private final AddressRequests requests;
     private final Outbox outbox = new Outbox();
-    private boolean isBehind;
+    private boolean isDirty;
 
     /** The contents of the state file while it lags behind the ledger; null until a write fails. */
-    private @Nullable StoredGrants stored;
+    private @Nullable StoredAllocations stored;
 
     /** The conflicting networks as of the last tick. Read by any thread. */
     private volatile Map<String, String> conflicts = Map.of();
@@ -64,7 +64,7 @@ final class AddressProtocol {
         this.nanoClock = nanoClock;
         this.errors = errors;
         this.definitions = new NetworkDefinitions(self, ledger, cluster, times, outbox);
-        this.grants = new AddressGrants(self, ledger, definitions, cluster, times, this::post);
+        this.allocator = new AddressAllocator(self, ledger, definitions, cluster, times, this::post);
         this.requests = new AddressRequests(self, definitions, times, this::post, firstAttempt);
     }
 
@@ -72,8 +72,8 @@ final class AddressProtocol {
         definitions.start();
     }
 
-    void open(NetworkSpec asked, Consumer<NetworkDefinitions.Outcome> done) {
-        definitions.open(asked, done, now());
+    void open(NetworkSpec requested, Consumer<NetworkDefinitions.Outcome> done) {
+        definitions.open(requested, done, now());
     }
 
     void close(String network) {
@@ -88,14 +88,14 @@ final class AddressProtocol {
             List<IpAddress> wanted,
             boolean isQuiet,
             Consumer<AddressRequests.Outcome> done) {
-        requests.attach(network, endpoint, wanted, isQuiet, outcome -> handOut(outcome, done), now());
+        requests.attach(network, endpoint, wanted, isQuiet, outcome -> deliver(outcome, done), now());
     }
 
     /**
      * Delivers the result of a request. A failure is delivered immediately, because its cause may be the disk itself.
      */
-    private void handOut(AddressRequests.Outcome outcome, Consumer<AddressRequests.Outcome> done) {
-        if (outcome instanceof AddressRequests.Outcome.Has) {
+    private void deliver(AddressRequests.Outcome outcome, Consumer<AddressRequests.Outcome> done) {
+        if (outcome instanceof AddressRequests.Outcome.Allocated) {
             outbox.add(() -> done.accept(outcome));
         } else {
             done.accept(outcome);
@@ -112,7 +112,7 @@ final class AddressProtocol {
     }
 
     int reclaim(String node) {
-        return grants.reclaim(node);
+        return allocator.reclaim(node);
     }
 
     AddressLedger ledger() {
@@ -120,47 +120,47 @@ final class AddressProtocol {
     }
 
     /** Handles a gossip user message, ignoring those of other protocols or for other nodes. */
-    void heard(Bytes message) {
+    void onMessage(Bytes message) {
         if (outbox.size() < MAX_WAITING) {
             AddressMessage.decode(message)
                     .filter(each -> each.to().equals(self))
-                    .ifPresent(each -> handle(each.from(), each.about(), each.content()));
+                    .ifPresent(each -> handle(each.from(), each.attempt(), each.content()));
         }
     }
 
-    private void handle(String from, Attempt about, Content content) {
+    private void handle(String from, Attempt attempt, Content content) {
         switch (content) {
-            case Content.Request(var wanted) -> grants.requested(from, about, wanted, now());
-            case Content.Release() -> grants.released(from, about);
+            case Content.Request(var wanted) -> allocator.requested(from, attempt, wanted, now());
+            case Content.Release() -> allocator.released(from, attempt);
             case Content.Granted _, Content.Refused _, Content.Released _, Content.Stale _ ->
-                requests.answered(from, about, content, now());
+                requests.onResponse(from, attempt, content, now());
         }
     }
 
-    private void post(String to, Attempt about, Content content) {
+    private void post(String to, Attempt attempt, Content content) {
         outbox.addMessage(
-                file -> isCovered(file, to, about, content),
+                file -> isCovered(file, to, attempt, content),
                 to.equals(self)
-                        ? () -> handle(self, about, content)
-                        : () -> cluster.send(to, new AddressMessage(self, to, about, content).encode()));
+                        ? () -> handle(self, attempt, content)
+                        : () -> cluster.send(to, new AddressMessage(self, to, attempt, content).encode()));
     }
 
     /** Whether a message would still be true if this node restarted with the given state file. */
-    private static boolean isCovered(StoredGrants file, String to, Attempt about, Content content) {
+    private static boolean isCovered(StoredAllocations file, String to, Attempt attempt, Content content) {
         return switch (content) {
             case Content.Request _, Content.Release _, Content.Stale _ -> true;
             case Content.Granted(var addresses) ->
-                file.has(about.network(), new Holder(to, about.endpoint()), addresses);
+                file.has(attempt.network(), new Holder(to, attempt.endpoint()), addresses);
             case Content.Refused _, Content.Released _ -> false;
         };
     }
 
     void tick() {
         definitions.tick(now());
-        grants.tick(now());
+        allocator.tick(now());
         requests.tick(now());
         conflicts = Map.copyOf(definitions.conflicts());
-        knowsCluster = definitions.isAware(now());
+        knowsCluster = definitions.knowsCluster(now());
     }
 
     /** Returns whether the node's view of the cluster is presumed complete. Thread-safe. */
@@ -177,37 +177,37 @@ final class AddressProtocol {
      * Persists any changes, and then runs the effects that were waiting for them. Must be called after each operation
      * or batch of operations.
      */
-    void settle() {
+    void flush() {
         boolean hasRun = true;
         while (hasRun) {
-            hasRun = keep() ? outbox.runAll() : outbox.runCovered(stored());
+            hasRun = persist() ? outbox.runAll() : outbox.runCovered(stored());
         }
     }
 
-    private StoredGrants stored() {
+    private StoredAllocations stored() {
         if (stored == null) {
             try {
-                stored = StoredGrants.read(store);
+                stored = StoredAllocations.read(store);
             } catch (IOException e) {
                 errors.record("cannot read the state file of the address pools", e);
-                return StoredGrants.NONE;
+                return StoredAllocations.NONE;
             }
         }
         return stored;
     }
 
-    private boolean keep() {
-        isBehind |= ledger.takeChanged();
-        if (isBehind) {
+    private boolean persist() {
+        isDirty |= ledger.takeChanged();
+        if (isDirty) {
             try {
                 store.write(ledger.toBytes());
-                isBehind = false;
+                isDirty = false;
                 stored = null;
             } catch (IOException e) {
                 errors.record("cannot save the allocated addresses", e); // retried on the next tick
             }
         }
-        return !isBehind;
+        return !isDirty;
     }
 
     private long now() {

@@ -2,7 +2,7 @@ package io.dunlin.node.addresses;
 
 import static io.dunlin.node.background.NodeLog.LOG;
 
-import io.dunlin.node.addresses.AddressGrants.Post;
+import io.dunlin.node.addresses.AddressAllocator.Sender;
 import io.dunlin.node.addresses.AddressMessage.Attempt;
 import io.dunlin.node.addresses.AddressMessage.Content;
 import io.dunlin.vxlan.wire.IpAddress;
@@ -21,16 +21,16 @@ import org.jspecify.annotations.Nullable;
  * Confined to the thread of {@link AddressProtocol}.
  */
 final class AddressRequests {
-    static final Duration FIRST_PAUSE = Duration.ofMillis(500);
-    static final Duration LONGEST_PAUSE = Duration.ofSeconds(15);
+    static final Duration INITIAL_BACKOFF = Duration.ofMillis(500);
+    static final Duration MAX_BACKOFF = Duration.ofSeconds(15);
 
     /** How long a release is retried. After that, reclaiming the unannounced addresses is left to the owner. */
-    static final Duration RELEASING = Duration.ofMinutes(5);
+    static final Duration RELEASE_TIMEOUT = Duration.ofMinutes(5);
 
     private final String self;
     private final NetworkDefinitions definitions;
     private final AddressTimes times;
-    private final Post post;
+    private final Sender sender;
     private final Map<Key, Attachment> attachments = new LinkedHashMap<>();
     /** The reasons why allocations have been revoked. */
     private final Map<Key, String> refusals = new ConcurrentHashMap<>();
@@ -53,25 +53,25 @@ final class AddressRequests {
         final String network;
         final String endpoint;
         final Consumer<Outcome> done;
-        final boolean isByHand;
+        final boolean isStatic;
         State state;
         long number;
         List<IpAddress> addresses;
-        boolean isRefusalSaid;
+        boolean isRefusalLogged;
 
         @Nullable
         String confirmedBy;
 
         long deadline;
         long nextAt;
-        long pause = FIRST_PAUSE.toNanos();
+        long backoffNanos = INITIAL_BACKOFF.toNanos();
 
         Attachment(String network, String endpoint, List<IpAddress> addresses, Consumer<Outcome> done) {
             this.network = network;
             this.endpoint = endpoint;
             this.addresses = addresses;
             this.done = done;
-            this.isByHand = !addresses.isEmpty();
+            this.isStatic = !addresses.isEmpty();
             this.state = addresses.isEmpty() ? State.ASKING : State.CLAIMING;
         }
 
@@ -79,30 +79,30 @@ final class AddressRequests {
             return new Attempt(network, endpoint, number);
         }
 
-        void become(State next, long now) {
+        void moveTo(State next, long now) {
             state = next;
-            pause = FIRST_PAUSE.toNanos();
+            backoffNanos = INITIAL_BACKOFF.toNanos();
             nextAt = now;
         }
     }
 
     /** The result of an allocation request. */
     sealed interface Outcome {
-        record Has(List<IpAddress> addresses) implements Outcome {}
+        record Allocated(List<IpAddress> addresses) implements Outcome {}
 
         record Refused(String reason) implements Outcome {}
 
-        record Unanswered(String reason) implements Outcome {}
+        record TimedOut(String reason) implements Outcome {}
     }
 
     /**
      * @param firstAttempt the initial attempt number, which exceeds those of earlier runs unless the clock was set back
      */
-    AddressRequests(String self, NetworkDefinitions definitions, AddressTimes times, Post post, long firstAttempt) {
+    AddressRequests(String self, NetworkDefinitions definitions, AddressTimes times, Sender sender, long firstAttempt) {
         this.self = self;
         this.definitions = definitions;
         this.times = times;
-        this.post = post;
+        this.sender = sender;
         this.latest = firstAttempt;
     }
 
@@ -119,14 +119,14 @@ final class AddressRequests {
             long now) {
         var attachment = new Attachment(network, endpoint, wanted, done);
         attachment.number = ++latest;
-        attachment.deadline = now + times.patienceNanos() + times.settleNanos();
-        attachment.isRefusalSaid = isQuiet;
+        attachment.deadline = now + times.timeoutNanos() + times.settleNanos();
+        attachment.isRefusalLogged = isQuiet;
         attachment.nextAt = now;
         var key = new Key(network, endpoint);
         attachments.put(key, attachment);
         refusals.remove(key);
         if (!wanted.isEmpty()) {
-            done.accept(new Outcome.Has(wanted));
+            done.accept(new Outcome.Allocated(wanted));
         }
         proceed(attachment, now);
     }
@@ -145,8 +145,8 @@ final class AddressRequests {
 
     private void release(Attachment attachment, long now) {
         refusals.remove(new Key(attachment.network, attachment.endpoint));
-        attachment.become(State.RELEASING, now);
-        attachment.deadline = now + RELEASING.toNanos();
+        attachment.moveTo(State.RELEASING, now);
+        attachment.deadline = now + RELEASE_TIMEOUT.toNanos();
         proceed(attachment, now);
     }
 
@@ -171,7 +171,7 @@ final class AddressRequests {
             owner = attachment.confirmedBy;
         }
         if (attachment.state == State.HELD && owner != null && !owner.equals(attachment.confirmedBy)) {
-            attachment.become(State.CLAIMING, now); // the network has a new owner
+            attachment.moveTo(State.CLAIMING, now); // the network has a new owner
         }
         if (attachment.state == State.HELD) {
             return;
@@ -181,11 +181,11 @@ final class AddressRequests {
             return;
         }
         if (owner != null && now - attachment.nextAt >= 0) {
-            attachment.nextAt = now + attachment.pause;
+            attachment.nextAt = now + attachment.backoffNanos;
             if (!owner.equals(self)) { // no backoff for local requests, which are free and may succeed at any moment
-                attachment.pause = Math.min(2 * attachment.pause, LONGEST_PAUSE.toNanos());
+                attachment.backoffNanos = Math.min(2 * attachment.backoffNanos, MAX_BACKOFF.toNanos());
             }
-            post.send(
+            sender.send(
                     owner,
                     attachment.attempt(),
                     switch (attachment.state) {
@@ -207,24 +207,24 @@ final class AddressRequests {
                         + "\" but cannot save them: see its log for the cause, such as a full disk"
                 : "node " + owner + ", which owns network \"" + attachment.network
                         + "\" and allocates its addresses, did not answer: start it, or give the endpoint static addresses";
-        attachment.done.accept(new Outcome.Unanswered(reason));
+        attachment.done.accept(new Outcome.TimedOut(reason));
     }
 
-    void answered(String from, Attempt about, Content content, long now) {
-        var key = new Key(about.network(), about.endpoint());
+    void onResponse(String from, Attempt attempt, Content content, long now) {
+        var key = new Key(attempt.network(), attempt.endpoint());
         Attachment attachment = attachments.get(key);
         if (attachment == null) {
             if (content instanceof Content.Granted) {
-                post.send(from, about, new Content.Release()); // no local endpoint uses the addresses
+                sender.send(from, attempt, new Content.Release()); // no local endpoint uses the addresses
             }
             return;
         }
-        if (about.number() == Attempt.SEEN && content instanceof Content.Refused && attachment.state == State.HELD) {
+        if (attempt.number() == Attempt.SEEN && content instanceof Content.Refused && attachment.state == State.HELD) {
             // the owner reports that the announced address belongs to another holder
-            attachment.become(State.CLAIMING, now);
+            attachment.moveTo(State.CLAIMING, now);
             proceed(attachment, now);
         }
-        if (attachment.number != about.number()) {
+        if (attachment.number != attempt.number()) {
             return;
         }
         switch (content) {
@@ -253,13 +253,13 @@ final class AddressRequests {
             case ASKING -> {
                 attachment.addresses = addresses;
                 attachment.confirmedBy = from;
-                attachment.become(State.HELD, now);
-                attachment.done.accept(new Outcome.Has(addresses));
+                attachment.moveTo(State.HELD, now);
+                attachment.done.accept(new Outcome.Allocated(addresses));
             }
             case CLAIMING -> {
                 refusals.remove(new Key(attachment.network, attachment.endpoint));
                 attachment.confirmedBy = from;
-                attachment.become(State.HELD, now);
+                attachment.moveTo(State.HELD, now);
             }
             case HELD, RELEASING -> {}
         }
@@ -277,15 +277,15 @@ final class AddressRequests {
         if (attachment.state != State.CLAIMING) {
             return;
         }
-        if (!attachment.isByHand) {
+        if (!attachment.isStatic) {
             refusals.put(key, reason);
         }
-        if (!attachment.isRefusalSaid) {
-            attachment.isRefusalSaid = true;
+        if (!attachment.isRefusalLogged) {
+            attachment.isRefusalLogged = true;
             LOG.warn(
                     "node {}: {} of network {} has an address that the network's owner {} rejects: {}",
                     self,
-                    Holders.text(attachment.endpoint),
+                    HolderNames.text(attachment.endpoint),
                     attachment.network,
                     from,
                     reason);

@@ -9,15 +9,20 @@ import org.jspecify.annotations.Nullable;
  * The timing parameters of address allocation, in nanoseconds.
  *
  * @param startedAt when the node started
- * @param isAlone whether the node runs without gossip
+ * @param isStandalone whether the node runs without gossip
  * @param hasSeeds whether members to join are configured
  * @param settleNanos the time for an announcement to reach all members. If no conflict is reported by then, there is
  *     assumed to be none
- * @param patienceNanos the timeout of a request
+ * @param timeoutNanos the timeout of a request
  * @param reclaimNanos the time after which the allocations of a failed node are released
  */
 record AddressTimes(
-        long startedAt, boolean isAlone, boolean hasSeeds, long settleNanos, long patienceNanos, long reclaimNanos) {
+        long startedAt,
+        boolean isStandalone,
+        boolean hasSeeds,
+        long settleNanos,
+        long timeoutNanos,
+        long reclaimNanos) {
     static final long NEVER = Long.MIN_VALUE;
 
     /**
@@ -32,8 +37,8 @@ record AddressTimes(
      * Returns an upper bound for any operation. It allows for discovering the cluster, two network conflicts and a
      * request that times out.
      */
-    Duration longest() {
-        return Duration.ofNanos(2 * patienceNanos + 10 * settleNanos).plus(SLOW_DISK);
+    Duration maxOperationTime() {
+        return Duration.ofNanos(2 * timeoutNanos + 10 * settleNanos).plus(SLOW_DISK);
     }
 
     static AddressTimes of(PoolsConfig pools, @Nullable GossipConfig gossip, long startedAt) {

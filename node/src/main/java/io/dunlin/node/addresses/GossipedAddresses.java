@@ -42,7 +42,7 @@ public final class GossipedAddresses implements AddressAuthority {
     private static final Duration TICK = Duration.ofMillis(250);
 
     /** How long to wait for a pending write when the node is closed. */
-    private static final Duration LAST_WRITE = Duration.ofSeconds(5);
+    private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(5);
 
     /**
      * The initial attempt number is the wall clock's milliseconds shifted by this many bits, which allows for a million
@@ -54,19 +54,19 @@ public final class GossipedAddresses implements AddressAuthority {
     private final AddressCluster cluster;
     private final AddressProtocol protocol;
     /** How long a caller waits for a result. No operation takes this long while the disk works. */
-    private final Duration limit;
+    private final Duration timeout;
 
     private final Agent<Bytes> agent;
-    private final Set<CompletableFuture<?>> waiting = ConcurrentHashMap.newKeySet();
+    private final Set<CompletableFuture<?>> pending = ConcurrentHashMap.newKeySet();
 
     private GossipedAddresses(
-            String self, AddressCluster cluster, AddressProtocol protocol, Duration limit, ErrorLog errors) {
+            String self, AddressCluster cluster, AddressProtocol protocol, Duration timeout, ErrorLog errors) {
         this.self = self;
         this.cluster = cluster;
         this.protocol = protocol;
-        this.limit = limit;
+        this.timeout = timeout;
         this.agent = new Agent<>(
-                "addresses", Agent.thread("dunlin-addresses-" + self), protocol::heard, protocol::settle, errors);
+                "addresses", Agent.thread("dunlin-addresses-" + self), protocol::onMessage, protocol::flush, errors);
     }
 
     /**
@@ -86,7 +86,7 @@ public final class GossipedAddresses implements AddressAuthority {
         var file = config.pools().stateFile();
         LedgerStore store = file == null ? LedgerStore.NONE : new LedgerFile(file);
         if (file != null) {
-            FileWarning.ifSomebodyElses(config.name(), "state of address pools", file, "changed it");
+            FileWarning.warnIfForeignOwner(config.name(), "state of address pools", file, "changed it");
         }
         AddressLedger ledger;
         try {
@@ -104,7 +104,7 @@ public final class GossipedAddresses implements AddressAuthority {
                 nanoClock,
                 Math.clamp(wallClock.getAsLong() << MILLIS_SHIFT, Attempt.SEEN, Attempt.LAST / 2),
                 errors);
-        var started = new GossipedAddresses(config.name(), cluster, protocol, times.longest(), errors);
+        var started = new GossipedAddresses(config.name(), cluster, protocol, times.maxOperationTime(), errors);
         started.agent.execute(protocol::start);
         started.agent.repeat(TICK, protocol::tick);
         return started;
@@ -121,15 +121,15 @@ public final class GossipedAddresses implements AddressAuthority {
             throws IOException {
         UsageListener listener = (percent, usage) ->
                 LOG.warn("node {}: {} % of {} are allocated or in quarantine: {}", self, percent, usage.pool(), usage);
-        Optional<byte[]> kept = store.read();
-        if (kept.isEmpty()) {
+        Optional<byte[]> stored = store.read();
+        if (stored.isEmpty()) {
             IpamState pools = IpamState.of(ranges, listener).orElseThrow();
             return new AddressLedger(self, pools, wallClock, nanoClock);
         }
         LedgerFormat.Content content;
         IpamState before;
         try {
-            content = LedgerFormat.decode(kept.get());
+            content = LedgerFormat.decode(stored.get());
             before = IpamState.read(content.pools().array(), listener);
         } catch (IOException | MalformedStateException e) {
             throw new IOException(
@@ -145,40 +145,40 @@ public final class GossipedAddresses implements AddressAuthority {
     }
 
     /** Handles a gossip user message, ignoring those of other protocols. Thread-safe. */
-    public void heard(Bytes message) {
-        if (AddressMessage.isOne(message)) {
-            agent.hear(message);
+    public void onMessage(Bytes message) {
+        if (AddressMessage.matches(message)) {
+            agent.submit(message);
         }
     }
 
     /** Runs an operation on the protocol's thread, and waits for the result that it passes to its consumer. */
-    private <T> T ask(String what, Consumer<Consumer<T>> question) {
-        return await(what, begin(question));
+    private <T> T call(String what, Consumer<Consumer<T>> operation) {
+        return await(what, submit(operation));
     }
 
-    private <T> CompletableFuture<T> begin(Consumer<Consumer<T>> question) {
-        var answer = new CompletableFuture<T>();
-        waiting.add(answer);
+    private <T> CompletableFuture<T> submit(Consumer<Consumer<T>> operation) {
+        var result = new CompletableFuture<T>();
+        pending.add(result);
         agent.execute(() -> {
             try {
-                question.accept(answer::complete);
+                operation.accept(result::complete);
             } catch (RuntimeException e) {
-                answer.completeExceptionally(e);
+                result.completeExceptionally(e);
             }
         });
         if (agent.isStopped()) {
-            answer.completeExceptionally(closed());
+            result.completeExceptionally(closed());
         }
-        return answer;
+        return result;
     }
 
     @SuppressWarnings("CollectionUndefinedEquality") // futures are deliberately compared by identity
-    private <T> T await(String what, CompletableFuture<T> answer) {
+    private <T> T await(String what, CompletableFuture<T> result) {
         try {
-            return answer.get(limit.toMillis(), TimeUnit.MILLISECONDS);
+            return result.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {
             throw new IllegalStateException(
-                    "node \"" + self + "\" did not finish the request for " + what + " within " + limit
+                    "node \"" + self + "\" did not finish the request for " + what + " within " + timeout
                             + ": it cannot write its state file (see \"failures\" in its stats)",
                     e);
         } catch (ExecutionException e) {
@@ -187,7 +187,7 @@ public final class GossipedAddresses implements AddressAuthority {
             Thread.currentThread().interrupt();
             throw new IllegalStateException("interrupted while waiting for " + what, e);
         } finally {
-            waiting.remove(answer);
+            pending.remove(result);
         }
     }
 
@@ -197,15 +197,15 @@ public final class GossipedAddresses implements AddressAuthority {
 
     @Override
     @SuppressWarnings("CollectionUndefinedEquality") // futures are deliberately compared by identity
-    public List<NetworkSpec> open(List<NetworkSpec> asked) {
-        List<CompletableFuture<NetworkDefinitions.Outcome>> answers = asked.stream()
-                .map(each -> this.<NetworkDefinitions.Outcome>begin(done -> protocol.open(each, done)))
+    public List<NetworkSpec> open(List<NetworkSpec> requested) {
+        List<CompletableFuture<NetworkDefinitions.Outcome>> results = requested.stream()
+                .map(each -> this.<NetworkDefinitions.Outcome>submit(done -> protocol.open(each, done)))
                 .toList();
         var opened = new ArrayList<NetworkSpec>();
         try {
-            for (int i = 0; i < asked.size(); i++) {
-                NetworkSpec each = asked.get(i);
-                switch (await("network \"" + each.name() + "\"", answers.get(i))) {
+            for (int i = 0; i < requested.size(); i++) {
+                NetworkSpec each = requested.get(i);
+                switch (await("network \"" + each.name() + "\"", results.get(i))) {
                     case NetworkDefinitions.Outcome.Opened(var record) -> opened.add(record.complete(each));
                     case NetworkDefinitions.Outcome.Refused(var reason) ->
                         throw new IllegalStateException("network \"" + each.name() + "\" " + reason);
@@ -213,8 +213,8 @@ public final class GossipedAddresses implements AddressAuthority {
             }
             return opened;
         } catch (RuntimeException e) {
-            waiting.removeAll(answers);
-            asked.forEach(each -> close(each.name())); // cancel the requests that are still pending
+            pending.removeAll(results);
+            requested.forEach(each -> close(each.name())); // cancel the requests that are still pending
             throw e;
         }
     }
@@ -236,19 +236,19 @@ public final class GossipedAddresses implements AddressAuthority {
         }
         AddressRequests.Outcome outcome;
         try {
-            outcome = ask(
-                    "an address for " + Holders.text(endpoint),
+            outcome = call(
+                    "an address for " + HolderNames.text(endpoint),
                     done -> protocol.attach(network, endpoint, wanted, false, done));
         } catch (RuntimeException e) {
             detach(network, endpoint); // cancel the pending request
             throw e;
         }
         return switch (outcome) {
-            case AddressRequests.Outcome.Has(var addresses) -> addresses;
+            case AddressRequests.Outcome.Allocated(var addresses) -> addresses;
             case AddressRequests.Outcome.Refused(var reason) ->
-                throw new IllegalStateException(Holders.text(endpoint) + ": " + reason);
-            case AddressRequests.Outcome.Unanswered(var reason) ->
-                throw new IOException(Holders.text(endpoint) + " has no address: " + reason);
+                throw new IllegalStateException(HolderNames.text(endpoint) + ": " + reason);
+            case AddressRequests.Outcome.TimedOut(var reason) ->
+                throw new IOException(HolderNames.text(endpoint) + " has no address: " + reason);
         };
     }
 
@@ -258,7 +258,7 @@ public final class GossipedAddresses implements AddressAuthority {
     }
 
     @Override
-    public void know(String network, Map<String, List<IpAddress>> endpoints) {
+    public void claimStatic(String network, Map<String, List<IpAddress>> endpoints) {
         agent.execute(
                 () -> endpoints.forEach((name, addresses) -> protocol.attach(network, name, addresses, true, _ -> {})));
     }
@@ -274,12 +274,12 @@ public final class GossipedAddresses implements AddressAuthority {
             throw new IllegalStateException(
                     "node \"" + node + "\" is still alive: only the addresses of a node that is gone can be reclaimed");
         }
-        return this.<Integer>ask("node \"" + node + "\"", done -> done.accept(protocol.reclaim(node)));
+        return this.<Integer>call("node \"" + node + "\"", done -> done.accept(protocol.reclaim(node)));
     }
 
     @Override
     public PoolsStatus status() {
-        return ask("the state of address pools", done -> done.accept(statusOf(protocol.ledger())));
+        return call("the state of address pools", done -> done.accept(statusOf(protocol.ledger())));
     }
 
     @Override
@@ -311,7 +311,7 @@ public final class GossipedAddresses implements AddressAuthority {
      * caller must not hold the node's lock, because the thread may be waiting for it.
      */
     public void stop() {
-        agent.finish(LAST_WRITE);
-        waiting.forEach(answer -> answer.completeExceptionally(closed()));
+        agent.finish(SHUTDOWN_TIMEOUT);
+        pending.forEach(result -> result.completeExceptionally(closed()));
     }
 }

@@ -5,7 +5,7 @@ import io.dunlin.ipam.Requester;
 /**
  * An endpoint or service on a node, to which addresses can be allocated.
  *
- * @param name the name of an endpoint of the node, or of a service that it announces; see {@link Holders#isHolder}
+ * @param name the name of an endpoint of the node, or of a service that it announces; see {@link HolderNames#isHolder}
  */
 record Holder(String node, String name) implements Comparable<Holder> {
     Requester requester() {

@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.lb.LegalName;
-import io.dunlin.node.addresses.AddressLedger.Holding;
+import io.dunlin.node.addresses.AddressLedger.Allocation;
 import io.dunlin.node.records.NetworkRecord;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.ByteArrayOutputStream;
@@ -38,23 +38,24 @@ import java.util.zip.CRC32C;
 final class LedgerFormat {
     private static final byte[] MAGIC = "DUNLINAL".getBytes(US_ASCII);
     private static final int VERSION = 1;
-    private static final int SUM = Integer.BYTES;
+    private static final int CHECKSUM_BYTES = Integer.BYTES;
     private static final int ADDRESS = 2 * Long.BYTES;
-    private static final int LEAST_NETWORK = 2 + 2;
-    private static final int LEAST_HOLDING = 2 + 2 + Long.BYTES + 1;
+    private static final int MIN_NETWORK_BYTES = 2 + 2;
+    private static final int MIN_ALLOCATION_BYTES = 2 + 2 + Long.BYTES + 1;
 
     private LedgerFormat() {}
 
     /**
      * The decoded contents of a file.
      *
-     * @param holdings the allocations of each network that has any; the caller owns the maps
+     * @param allocations the allocations of each network that has any; the caller owns the maps
      * @param pools the state of the pools, still encoded
      */
-    record Content(Map<String, NetworkRecord> networks, Map<String, Map<Holder, Holding>> holdings, Bytes pools) {}
+    record Content(
+            Map<String, NetworkRecord> networks, Map<String, Map<Holder, Allocation>> allocations, Bytes pools) {}
 
     static byte[] encode(
-            Map<String, NetworkRecord> networks, Map<String, Map<Holder, Holding>> holdings, byte[] pools) {
+            Map<String, NetworkRecord> networks, Map<String, Map<Holder, Allocation>> allocations, byte[] pools) {
         var bytes = new ByteArrayOutputStream();
         try (var out = new DataOutputStream(bytes)) {
             out.write(MAGIC);
@@ -66,8 +67,8 @@ final class LedgerFormat {
                 out.writeShort(record.length);
                 out.write(record);
             }
-            out.writeInt(holdings.size());
-            for (var network : holdings.entrySet()) {
+            out.writeInt(allocations.size());
+            for (var network : allocations.entrySet()) {
                 text(network.getKey(), out);
                 out.writeInt(network.getValue().size());
                 for (var each : network.getValue().entrySet()) {
@@ -76,14 +77,14 @@ final class LedgerFormat {
             }
             out.writeInt(pools.length);
             out.write(pools);
-            out.writeInt(sum(bytes.toByteArray(), bytes.size()));
+            out.writeInt(checksum(bytes.toByteArray(), bytes.size()));
         } catch (IOException e) {
             throw new UncheckedIOException("writing to a byte array cannot fail", e);
         }
         return bytes.toByteArray();
     }
 
-    private static void write(Holder holder, Holding holding, DataOutputStream out) throws IOException {
+    private static void write(Holder holder, Allocation holding, DataOutputStream out) throws IOException {
         text(holder.node(), out);
         text(holder.name(), out);
         out.writeLong(holding.attempt());
@@ -102,14 +103,15 @@ final class LedgerFormat {
 
     /** @throws IOException if the bytes are not a valid ledger */
     static Content decode(byte[] bytes) throws IOException {
-        if (bytes.length < MAGIC.length + 1 + SUM || !Arrays.equals(bytes, 0, MAGIC.length, MAGIC, 0, MAGIC.length)) {
+        if (bytes.length < MAGIC.length + 1 + CHECKSUM_BYTES
+                || !Arrays.equals(bytes, 0, MAGIC.length, MAGIC, 0, MAGIC.length)) {
             throw new IOException("not an address allocation file: wrong magic number");
         }
         if (bytes[MAGIC.length] != VERSION) {
             throw new IOException("unsupported version " + (bytes[MAGIC.length] & 0xff) + ": expected " + VERSION);
         }
-        int end = bytes.length - SUM;
-        if (ByteBuffer.wrap(bytes).getInt(end) != sum(bytes, end)) {
+        int end = bytes.length - CHECKSUM_BYTES;
+        if (ByteBuffer.wrap(bytes).getInt(end) != checksum(bytes, end)) {
             throw new IOException("truncated or damaged: checksum mismatch");
         }
         try {
@@ -121,7 +123,7 @@ final class LedgerFormat {
 
     private static Content read(ByteBuffer in) {
         var networks = new TreeMap<String, NetworkRecord>();
-        int count = count(in, LEAST_NETWORK);
+        int count = count(in, MIN_NETWORK_BYTES);
         for (int i = 0; i < count; i++) {
             String name = name(in);
             var record = new byte[in.getShort() & 0xffff];
@@ -131,21 +133,21 @@ final class LedgerFormat {
                     NetworkRecord.decode(Bytes.wrap(record))
                             .orElseThrow(() -> new IllegalArgumentException("invalid record for network " + name)));
         }
-        var holdings = new TreeMap<String, Map<Holder, Holding>>();
-        int withHoldings = count(in, LEAST_NETWORK);
+        var allocations = new TreeMap<String, Map<Holder, Allocation>>();
+        int withHoldings = count(in, MIN_NETWORK_BYTES);
         for (int i = 0; i < withHoldings; i++) {
             String name = name(in);
             if (!networks.containsKey(name)) {
                 throw new IllegalArgumentException("addresses for unknown network " + name);
             }
-            var ofNetwork = new TreeMap<Holder, Holding>();
-            int held = count(in, LEAST_HOLDING);
+            var ofNetwork = new TreeMap<Holder, Allocation>();
+            int held = count(in, MIN_ALLOCATION_BYTES);
             for (int j = 0; j < held; j++) {
-                var holder = new Holder(name(in), name(in, Holders::isHolder));
+                var holder = new Holder(name(in), name(in, HolderNames::isHolder));
                 ofNetwork.put(holder, holding(in));
             }
             if (!ofNetwork.isEmpty()) {
-                holdings.put(name, ofNetwork);
+                allocations.put(name, ofNetwork);
             }
         }
         var pools = new byte[count(in, 1)];
@@ -153,10 +155,10 @@ final class LedgerFormat {
         if (in.hasRemaining()) {
             throw new IllegalArgumentException(in.remaining() + " trailing bytes");
         }
-        return new Content(networks, holdings, Bytes.wrap(pools));
+        return new Content(networks, allocations, Bytes.wrap(pools));
     }
 
-    private static Holding holding(ByteBuffer in) {
+    private static Allocation holding(ByteBuffer in) {
         long attempt = in.getLong();
         int count = in.get() & 0xff;
         if (attempt < 0 || count > in.remaining() / ADDRESS) {
@@ -166,7 +168,7 @@ final class LedgerFormat {
         for (int i = 0; i < count; i++) {
             addresses.add(new IpAddress(in.getLong(), in.getLong()));
         }
-        return new Holding(attempt, List.copyOf(addresses));
+        return new Allocation(attempt, List.copyOf(addresses));
     }
 
     private static String name(ByteBuffer in) {
@@ -195,9 +197,9 @@ final class LedgerFormat {
         return count;
     }
 
-    private static int sum(byte[] bytes, int length) {
-        var sum = new CRC32C();
-        sum.update(bytes, 0, length);
-        return (int) sum.getValue();
+    private static int checksum(byte[] bytes, int length) {
+        var checksum = new CRC32C();
+        checksum.update(bytes, 0, length);
+        return (int) checksum.getValue();
     }
 }

@@ -45,7 +45,7 @@ public final class MemberAddresses implements AddressCluster {
     }
 
     private static SortedSet<Row> ofNetwork(Table table, Vni vni) {
-        return table.rows().subSet(bound(RowKey.first(vni)), bound(RowKey.behind(vni)));
+        return table.rows().subSet(bound(RowKey.lowerBound(vni)), bound(RowKey.upperBound(vni)));
     }
 
     /** Returns a search bound that sorts before all rows with the given key. */

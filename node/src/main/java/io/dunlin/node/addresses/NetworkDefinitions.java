@@ -8,7 +8,7 @@ import io.dunlin.ipam.Result.Granted;
 import io.dunlin.ipam.Result.Refused;
 import io.dunlin.lb.LegalName;
 import io.dunlin.node.NetworkSpec;
-import io.dunlin.node.background.SaidOnce;
+import io.dunlin.node.background.LogOnce;
 import io.dunlin.node.records.NetworkRecord;
 import java.util.Collection;
 import java.util.HashMap;
@@ -42,10 +42,10 @@ final class NetworkDefinitions {
 
     private final Map<String, Opening> openings = new LinkedHashMap<>();
     private final Map<String, Open> open = new TreeMap<>();
-    private final Map<String, NetworkRecord> told = new HashMap<>();
+    private final Map<String, NetworkRecord> remoteRecords = new HashMap<>();
     private final Map<String, NetworkRecord> announced = new HashMap<>();
     private final Map<String, Long> unusedSince = new HashMap<>();
-    private final SaidOnce said = new SaidOnce();
+    private final LogOnce warned = new LogOnce();
     private @Nullable Collection<Row> seen;
     private long joinedAt = AddressTimes.NEVER;
 
@@ -57,7 +57,7 @@ final class NetworkDefinitions {
     }
 
     private static final class Opening {
-        final NetworkSpec asked;
+        final NetworkSpec requested;
         final Consumer<Outcome> done;
 
         @Nullable
@@ -65,8 +65,8 @@ final class NetworkDefinitions {
 
         long announcedAt;
 
-        Opening(NetworkSpec asked, Consumer<Outcome> done) {
-            this.asked = asked;
+        Opening(NetworkSpec requested, Consumer<Outcome> done) {
+            this.requested = requested;
             this.done = done;
         }
     }
@@ -94,12 +94,12 @@ final class NetworkDefinitions {
 
     // Requests.
 
-    void open(NetworkSpec asked, Consumer<Outcome> done, long now) {
-        if (open.containsKey(asked.name()) || openings.containsKey(asked.name())) {
+    void open(NetworkSpec requested, Consumer<Outcome> done, long now) {
+        if (open.containsKey(requested.name()) || openings.containsKey(requested.name())) {
             done.accept(new Outcome.Refused("is already being opened"));
             return;
         }
-        openings.put(asked.name(), new Opening(asked, done));
+        openings.put(requested.name(), new Opening(requested, done));
         tick(now);
     }
 
@@ -114,7 +114,7 @@ final class NetworkDefinitions {
         }
         if (ledger.own(network) == null) {
             withdraw(network);
-        } else if (!told.containsKey(network)) {
+        } else if (!remoteRecords.containsKey(network)) {
             drop(network);
         } else {
             unusedSince.remove(network); // other nodes still use the network, so this node remains its owner
@@ -139,8 +139,8 @@ final class NetworkDefinitions {
      * Returns whether this node may allocate new addresses in the network: it is the owner, and has had time to learn
      * of any older definition.
      */
-    boolean mayGrant(String network, long now) {
-        if (!isOwn(network) || !isAware(now)) {
+    boolean mayAllocate(String network, long now) {
+        if (!isOwn(network) || !knowsCluster(now)) {
             return false;
         }
         Open here = open.get(network);
@@ -151,8 +151,8 @@ final class NetworkDefinitions {
     Map<String, String> conflicts() {
         var conflicts = new HashMap<String, String>();
         open.forEach((name, here) -> {
-            for (Map.Entry<String, NetworkRecord> other : told.entrySet()) {
-                if (!here.isVniGiven() && hasItsVni(name, here.record(), other)) {
+            for (Map.Entry<String, NetworkRecord> other : remoteRecords.entrySet()) {
+                if (!here.isVniGiven() && hasSameVni(name, here.record(), other)) {
                     conflicts.put(
                             name,
                             "its VNI " + here.record().vni() + " is also used by the older network \"" + other.getKey()
@@ -164,20 +164,20 @@ final class NetworkDefinitions {
         return conflicts;
     }
 
-    private static boolean hasItsVni(String name, NetworkRecord own, Map.Entry<String, NetworkRecord> other) {
+    private static boolean hasSameVni(String name, NetworkRecord own, Map.Entry<String, NetworkRecord> other) {
         return !other.getKey().equals(name)
                 && other.getValue().vni().equals(own.vni())
-                && other.getValue().isElderThan(own);
+                && other.getValue().isOlderThan(own);
     }
 
     /** Returns whether the node's view of the cluster is presumed complete. */
-    boolean isAware(long now) {
-        if (times.isAlone()) {
+    boolean knowsCluster(long now) {
+        if (times.isStandalone()) {
             return true;
         }
         long age = now - times.startedAt();
         boolean hasJoined = joinedAt != AddressTimes.NEVER && now - joinedAt >= times.settleNanos();
-        return hasJoined || age >= (times.hasSeeds() ? times.patienceNanos() : times.settleNanos());
+        return hasJoined || age >= (times.hasSeeds() ? times.timeoutNanos() : times.settleNanos());
     }
 
     // Periodic work.
@@ -186,12 +186,12 @@ final class NetworkDefinitions {
         if (joinedAt == AddressTimes.NEVER && cluster.others() > 0) {
             joinedAt = now;
         }
-        listen();
+        readAnnouncements();
         for (Opening opening : List.copyOf(openings.values())) {
             proceed(opening, now);
         }
         for (String network : List.copyOf(open.keySet())) {
-            yieldToElder(network, now);
+            yieldToOlder(network, now);
         }
         dropUnused(now);
     }
@@ -199,21 +199,21 @@ final class NetworkDefinitions {
     /** Collects the oldest record of each network that other nodes announce. */
     @SuppressWarnings(
             "ReferenceEquality") // an identical snapshot means that nothing has changed, and is cheap to detect
-    private void listen() {
+    private void readAnnouncements() {
         Collection<Row> rows = cluster.networks();
         if (rows == seen) {
             return;
         }
         seen = rows;
-        told.clear();
+        remoteRecords.clear();
         for (Row row : rows) {
             if (!row.owner().equals(self) && LegalName.isLegal(row.key())) {
                 NetworkRecord.decode(row.value())
                         .ifPresent(record ->
-                                told.merge(row.key(), record, (one, two) -> one.isElderThan(two) ? one : two));
+                                remoteRecords.merge(row.key(), record, (one, two) -> one.isOlderThan(two) ? one : two));
             }
         }
-        told.forEach((network, record) -> {
+        remoteRecords.forEach((network, record) -> {
             boolean isOther = ledger.own(network) == null && !open.containsKey(network);
             if (isOther) {
                 ledger.learn(network, record); // includes this node's own networks if its state file was lost
@@ -222,20 +222,20 @@ final class NetworkDefinitions {
     }
 
     private void proceed(Opening opening, long now) {
-        String name = opening.asked.name();
+        String name = opening.requested.name();
         NetworkRecord tentative = opening.tentative;
-        NetworkRecord elder = eldest(told.get(name), tentative == null ? ledger.own(name) : tentative);
-        if (elder == null && (opening.asked.isWhole() || isAware(now))) {
+        NetworkRecord oldest = older(remoteRecords.get(name), tentative == null ? ledger.own(name) : tentative);
+        if (oldest == null && (opening.requested.isWhole() || knowsCluster(now))) {
             // fall back to the stored definition of another node, which no node announces now
-            elder = ledger.networks().get(name);
+            oldest = ledger.networks().get(name);
         }
         if (tentative == null) {
-            begin(opening, elder, now);
-        } else if (elder != null && !elder.equals(tentative)) {
+            begin(opening, oldest, now);
+        } else if (oldest != null && !oldest.equals(tentative)) {
             drop(name);
             opening.tentative = null;
-            begin(opening, elder, now);
-        } else if (isTaken(opening.asked, tentative)) {
+            begin(opening, oldest, now);
+        } else if (hasConflict(opening.requested, tentative)) {
             drop(name);
             // the conflicting network is now in the ledger, so the next attempt picks other values
             opening.tentative = null;
@@ -244,112 +244,113 @@ final class NetworkDefinitions {
         }
     }
 
-    private static @Nullable NetworkRecord eldest(@Nullable NetworkRecord one, @Nullable NetworkRecord other) {
+    private static @Nullable NetworkRecord older(@Nullable NetworkRecord one, @Nullable NetworkRecord other) {
         if (one == null || other == null) {
             return one == null ? other : one;
         }
-        return one.isElderThan(other) ? one : other;
+        return one.isOlderThan(other) ? one : other;
     }
 
-    private void begin(Opening opening, @Nullable NetworkRecord there, long now) {
-        NetworkSpec asked = opening.asked;
-        if (there != null) {
-            String misfit = misfit(asked, there);
-            if (misfit == null) {
-                finish(opening, there, now);
+    private void begin(Opening opening, @Nullable NetworkRecord existing, long now) {
+        NetworkSpec requested = opening.requested;
+        if (existing != null) {
+            String mismatch = mismatch(requested, existing);
+            if (mismatch == null) {
+                finish(opening, existing, now);
                 return;
             }
-            if (!asked.isWhole() && told.containsKey(asked.name())) {
-                fail(opening, misfit);
+            if (!requested.isWhole() && remoteRecords.containsKey(requested.name())) {
+                fail(opening, mismatch);
                 return;
             }
-            say(
-                    asked.name() + " by hand",
+            warnOnce(
+                    requested.name() + " by hand",
                     "network {} {}; the local network keeps its configuration and stays separate",
-                    asked.name(),
-                    misfit);
-        } else if (!asked.isWhole() && !isAware(now)) {
+                    requested.name(),
+                    mismatch);
+        } else if (!requested.isWhole() && !knowsCluster(now)) {
             return;
         }
-        switch (ledger.create(asked)) {
-            case Granted<NetworkRecord>(NetworkRecord made) when asked.isWhole() -> finish(opening, made, now);
-            case Granted<NetworkRecord>(NetworkRecord made) -> {
-                opening.tentative = made;
+        switch (ledger.create(requested)) {
+            case Granted<NetworkRecord>(NetworkRecord created)
+            when requested.isWhole() -> finish(opening, created, now);
+            case Granted<NetworkRecord>(NetworkRecord created) -> {
+                opening.tentative = created;
                 opening.announcedAt = now;
-                announce(asked.name(), made);
+                announce(requested.name(), created);
                 if (cluster.others() == 0) {
-                    finish(opening, made, now);
+                    finish(opening, created, now);
                 }
             }
-            case Refused<NetworkRecord>(Refusal why) -> fail(opening, why.message());
+            case Refused<NetworkRecord>(Refusal reason) -> fail(opening, reason.message());
         }
     }
 
     /** Describes how an existing network differs from the requested one, or returns null if it matches. */
-    private static @Nullable String misfit(NetworkSpec asked, NetworkRecord there) {
-        boolean isVni = asked.vni() == null || there.vni().equals(asked.vni());
+    private static @Nullable String mismatch(NetworkSpec requested, NetworkRecord existing) {
+        boolean isVni = requested.vni() == null || existing.vni().equals(requested.vni());
         boolean areSubnets =
-                asked.subnets().isEmpty() || Set.copyOf(asked.subnets()).equals(Set.copyOf(there.subnets()));
-        boolean isEncryption = asked.isWhole()
-                ? asked.isEncrypted() == there.isEncrypted()
-                : !asked.isEncrypted() || there.isEncrypted();
-        boolean isInternal = asked.isWhole() || !asked.isInternal() || there.isInternal();
+                requested.subnets().isEmpty() || Set.copyOf(requested.subnets()).equals(Set.copyOf(existing.subnets()));
+        boolean isEncryption = requested.isWhole()
+                ? requested.isEncrypted() == existing.isEncrypted()
+                : !requested.isEncrypted() || existing.isEncrypted();
+        boolean isInternal = requested.isWhole() || !requested.isInternal() || existing.isInternal();
         if (isVni && areSubnets && isEncryption && isInternal) {
             return null;
         }
-        return "already exists with " + there.text() + ", but the request specifies:"
-                + (asked.vni() == null ? "" : " VNI " + asked.vni() + ",")
-                + (asked.subnets().isEmpty() ? "" : " " + asked.subnets() + ",")
-                + (asked.isEncrypted() ? " encrypted" : " not encrypted")
-                + (asked.isInternal() ? ", internal" : "");
+        return "already exists with " + existing.text() + ", but the request specifies:"
+                + (requested.vni() == null ? "" : " VNI " + requested.vni() + ",")
+                + (requested.subnets().isEmpty() ? "" : " " + requested.subnets() + ",")
+                + (requested.isEncrypted() ? " encrypted" : " not encrypted")
+                + (requested.isInternal() ? ", internal" : "");
     }
 
     private void finish(Opening opening, NetworkRecord record, long now) {
-        String name = opening.asked.name();
+        String name = opening.requested.name();
         openings.remove(name);
         ledger.learn(name, record);
-        open.put(name, new Open(record, now, opening.asked.vni() != null));
+        open.put(name, new Open(record, now, opening.requested.vni() != null));
         announce(name, record);
         outbox.add(file -> isCovered(file, name, record), () -> opening.done.accept(new Outcome.Opened(record)));
     }
 
     private void fail(Opening opening, String reason) {
-        openings.remove(opening.asked.name());
+        openings.remove(opening.requested.name());
         outbox.add(() -> opening.done.accept(new Outcome.Refused(reason)));
     }
 
     /** Returns whether an older network conflicts with an automatically allocated VNI or subnet. */
-    private boolean isTaken(NetworkSpec asked, NetworkRecord tentative) {
-        return told.entrySet().stream()
-                .filter(other -> !other.getKey().equals(asked.name()))
+    private boolean hasConflict(NetworkSpec requested, NetworkRecord tentative) {
+        return remoteRecords.entrySet().stream()
+                .filter(other -> !other.getKey().equals(requested.name()))
                 .map(Map.Entry::getValue)
-                .anyMatch(other -> other.isElderThan(tentative)
-                        && (asked.vni() == null && other.vni().equals(tentative.vni())
-                                || asked.subnets().isEmpty() && other.overlaps(tentative)));
+                .anyMatch(other -> other.isOlderThan(tentative)
+                        && (requested.vni() == null && other.vni().equals(tentative.vni())
+                                || requested.subnets().isEmpty() && other.overlaps(tentative)));
     }
 
-    private void yieldToElder(String name, long now) {
+    private void yieldToOlder(String name, long now) {
         Open here = open.get(name);
-        NetworkRecord elder = told.get(name);
+        NetworkRecord oldest = remoteRecords.get(name);
         if (here == null) {
             return;
         }
-        if (elder != null && elder.isElderThan(here.record())) {
-            if (elder.isSameOnTheWire(here.record())) {
-                ledger.learn(name, elder);
-                open.put(name, new Open(elder, now, here.isVniGiven()));
-                announce(name, elder);
+        if (oldest != null && oldest.isOlderThan(here.record())) {
+            if (oldest.isSameOnTheWire(here.record())) {
+                ledger.learn(name, oldest);
+                open.put(name, new Open(oldest, now, here.isVniGiven()));
+                announce(name, oldest);
             } else {
-                say(
-                        name + " twice " + elder.owner(),
+                warnOnce(
+                        name + " twice " + oldest.owner(),
                         "there are two networks {}: the local one is newer ({}), and stays separate until it is closed and opened again",
                         name,
-                        here.record().text() + "; the older one: " + elder.text());
+                        here.record().text() + "; the older one: " + oldest.text());
             }
         }
-        for (Map.Entry<String, NetworkRecord> other : told.entrySet()) {
-            if (hasItsVni(name, here.record(), other)) {
-                say(
+        for (Map.Entry<String, NetworkRecord> other : remoteRecords.entrySet()) {
+            if (hasSameVni(name, here.record(), other)) {
+                warnOnce(
                         name + " VNI " + other.getKey(),
                         "network {} has the same VNI as the older network {}",
                         name,
@@ -361,7 +362,8 @@ final class NetworkDefinitions {
     /** Removes the networks that no known node has been attached to for the reclamation period. */
     private void dropUnused(long now) {
         for (String network : List.copyOf(ledger.networks().keySet())) {
-            boolean isUsed = open.containsKey(network) || openings.containsKey(network) || told.containsKey(network);
+            boolean isUsed =
+                    open.containsKey(network) || openings.containsKey(network) || remoteRecords.containsKey(network);
             if (isUsed) {
                 unusedSince.remove(network);
             } else if (now - unusedSince.computeIfAbsent(network, _ -> now) >= times.reclaimNanos()) {
@@ -397,12 +399,12 @@ final class NetworkDefinitions {
      * Returns whether the state file covers an announcement. Only a network's owner must persist it, because the others
      * learn it again.
      */
-    private boolean isCovered(StoredGrants file, String network, NetworkRecord record) {
+    private boolean isCovered(StoredAllocations file, String network, NetworkRecord record) {
         return !record.owner().equals(self) || file.has(network, record);
     }
 
-    private void say(String what, String text, String network, String more) {
-        if (said.isNew(what)) {
+    private void warnOnce(String what, String text, String network, String more) {
+        if (warned.isNew(what)) {
             LOG.warn("node " + self + ": " + text, network, more);
         }
     }

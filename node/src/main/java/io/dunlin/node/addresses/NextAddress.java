@@ -22,26 +22,26 @@ import java.util.function.Predicate;
  * Allocates the next unused address of a subnet. The pools alone are not enough: they do not know about addresses used
  * without a local allocation, and they offer a requester its previously released address again.
  *
- * @param isAnothers tests whether an address that is free in the pools is actually in use
+ * @param isUsedElsewhere tests whether an address that is free in the pools is actually in use
  */
-record NextAddress(IpamState pools, Predicate<IpAddress> isAnothers) {
+record NextAddress(IpamState pools, Predicate<IpAddress> isUsedElsewhere) {
     /** The maximum number of addresses to try, from the lowest upward, if the pools offer one that is in use. */
-    private static final int TRIED = 4096;
+    private static final int MAX_CANDIDATES = 4096;
 
-    Result<Address> grant(Requester requester, Cidr subnet, long now) {
+    Result<Address> allocate(Requester requester, Cidr subnet, long now) {
         Result<Address> offered = pools.apply(new RequestAddress(requester, subnet(subnet), now));
-        if (!(offered instanceof Granted<Address>(Address first)) || !isAnothers.test(ip(first))) {
+        if (!(offered instanceof Granted<Address>(Address first)) || !isUsedElsewhere.test(ip(first))) {
             return offered;
         }
         var _ = pools.apply(new ReleaseAddress(requester, subnet(subnet), first, now));
-        for (int i = 1; i <= TRIED && subnet.contains(subnet.address(i)); i++) {
+        for (int i = 1; i <= MAX_CANDIDATES && subnet.contains(subnet.address(i)); i++) {
             IpAddress next = subnet.address(i);
-            if (!isAnothers.test(next)
+            if (!isUsedElsewhere.test(next)
                     && pools.apply(new ClaimAddress(requester, subnet(subnet), address(next), now))
                             instanceof Granted<Address> granted) {
                 return granted;
             }
         }
-        return new Refused<>(new Refusal.Exhausted(subnet.toString(), TRIED, TRIED));
+        return new Refused<>(new Refusal.Exhausted(subnet.toString(), MAX_CANDIDATES, MAX_CANDIDATES));
     }
 }

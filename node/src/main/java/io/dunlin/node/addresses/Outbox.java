@@ -11,7 +11,7 @@ import java.util.function.Predicate;
 final class Outbox {
     private final Queue<Effect> waiting = new ArrayDeque<>();
 
-    private record Effect(Predicate<StoredGrants> isCovered, boolean isMessage, Runnable action) {}
+    private record Effect(Predicate<StoredAllocations> isCovered, boolean isMessage, Runnable action) {}
 
     /** Queues an effect that is valid regardless of the state file's contents. */
     void add(Runnable action) {
@@ -19,7 +19,7 @@ final class Outbox {
     }
 
     /** Queues an effect. If the ledger cannot be written, it runs only if the state file already covers it. */
-    void add(Predicate<StoredGrants> isCovered, Runnable action) {
+    void add(Predicate<StoredAllocations> isCovered, Runnable action) {
         waiting.add(new Effect(isCovered, false, action));
     }
 
@@ -27,7 +27,7 @@ final class Outbox {
      * Queues a message. If the state file does not cover it, it is dropped rather than kept, because its recipient
      * retries.
      */
-    void addMessage(Predicate<StoredGrants> isCovered, Runnable send) {
+    void addMessage(Predicate<StoredAllocations> isCovered, Runnable send) {
         waiting.add(new Effect(isCovered, true, send));
     }
 
@@ -45,7 +45,7 @@ final class Outbox {
     }
 
     /** Runs the effects that an outdated state file covers. Returns whether there were any. */
-    boolean runCovered(StoredGrants stored) {
+    boolean runCovered(StoredAllocations stored) {
         boolean hasRun = false;
         for (int i = waiting.size(); i > 0; i--) {
             Effect effect = waiting.remove();

@@ -51,7 +51,7 @@ final class VirtualIps {
         Map<IpAddress, String> services = servicesByNetwork.getOrDefault(network, Map.of());
         return vips.stream()
                 .allMatch(vip -> services.containsKey(vip)
-                        && Holders.ofVips(services.get(vip)).equalsIgnoreCase(holder));
+                        && HolderNames.ofVips(services.get(vip)).equalsIgnoreCase(holder));
     }
 
     /** Returns the reason why an endpoint cannot keep these addresses, or empty if it can. */

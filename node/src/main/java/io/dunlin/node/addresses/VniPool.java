@@ -17,16 +17,16 @@ import java.util.zip.CRC32C;
  */
 final class VniPool {
     /** The number of consecutive VNIs to try before falling back to the pool's next free one. */
-    private static final int TRIES = 64;
+    private static final int MAX_CANDIDATES = 64;
 
     private static final int SIZE = NumberSpace.VNI.last() - NumberSpace.VNI.first() + 1;
 
     private VniPool() {}
 
     static Result<Integer> request(IpamState pools, String network, Requester requester, long nowMillis) {
-        int place = placeOf(network);
-        for (int i = 0; i < TRIES; i++) {
-            int candidate = NumberSpace.VNI.first() + (place + i) % SIZE;
+        int offset = offsetOf(network);
+        for (int i = 0; i < MAX_CANDIDATES; i++) {
+            int candidate = NumberSpace.VNI.first() + (offset + i) % SIZE;
             var claim = new ClaimNumber(requester, NumberSpace.VNI, candidate, nowMillis);
             if (pools.apply(claim) instanceof Granted<Integer> taken) {
                 return taken;
@@ -36,7 +36,7 @@ final class VniPool {
     }
 
     /** Returns the offset at which the search starts. It must be the same on every node and in every version. */
-    private static int placeOf(String network) {
+    private static int offsetOf(String network) {
         var sum = new CRC32C();
         sum.update(network.getBytes(StandardCharsets.UTF_8));
         return (int) (sum.getValue() % SIZE);

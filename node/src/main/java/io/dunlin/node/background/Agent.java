@@ -21,30 +21,30 @@ public final class Agent<M> {
      */
     private static final int MAX_WAITING = 4096;
 
-    private final String what;
+    private final String name;
     private final ScheduledThreadPoolExecutor thread;
     private final Consumer<M> handler;
-    private final Runnable conclusion;
+    private final Runnable afterBatch;
     private final ErrorLog errors;
     private final Queue<M> inbox = new ArrayBlockingQueue<>(MAX_WAITING);
     private final AtomicBoolean isReading = new AtomicBoolean();
 
     /**
-     * @param what the agent's name in the error log
+     * @param name the agent's name in the error log
      * @param thread a dedicated executor; see {@link #thread}
      * @param handler processes one message
-     * @param conclusion runs after each task and after each batch of messages, so that a batch shares one disk write
+     * @param afterBatch runs after each task and after each batch of messages, so that a batch shares one disk write
      */
     public Agent(
-            String what,
+            String name,
             ScheduledThreadPoolExecutor thread,
             Consumer<M> handler,
-            Runnable conclusion,
+            Runnable afterBatch,
             ErrorLog errors) {
-        this.what = what;
+        this.name = name;
         this.thread = thread;
         this.handler = handler;
-        this.conclusion = conclusion;
+        this.afterBatch = afterBatch;
         this.errors = errors;
     }
 
@@ -58,7 +58,7 @@ public final class Agent<M> {
     }
 
     /** Queues a message. Thread-safe. */
-    public void hear(M message) {
+    public void submit(M message) {
         if (inbox.offer(message) && isReading.compareAndSet(false, true)) {
             execute(this::read);
         }
@@ -82,16 +82,16 @@ public final class Agent<M> {
 
     /** Runs a task now, and then repeatedly with the given delay. */
     @SuppressWarnings("FutureReturnValueIgnored") // the task is cancelled when the executor stops
-    public void repeat(Duration pause, Runnable task) {
-        thread.scheduleWithFixedDelay(() -> guarded(task), 0, pause.toMillis(), TimeUnit.MILLISECONDS);
+    public void repeat(Duration delay, Runnable task) {
+        thread.scheduleWithFixedDelay(() -> guarded(task), 0, delay.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     private void guarded(Runnable task) {
         try {
             task.run();
-            conclusion.run();
+            afterBatch.run();
         } catch (RuntimeException | Error e) { // otherwise a periodic task would never run again
-            errors.record(what, e);
+            errors.record(name, e);
         }
     }
 
@@ -100,10 +100,10 @@ public final class Agent<M> {
     }
 
     /** Stops the agent after the queued tasks have run, waiting for at most the given time. */
-    public void finish(Duration limit) {
+    public void finish(Duration timeout) {
         thread.shutdown();
         try {
-            if (!thread.awaitTermination(limit.toMillis(), TimeUnit.MILLISECONDS)) {
+            if (!thread.awaitTermination(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
                 thread.shutdownNow();
             }
         } catch (InterruptedException e) {

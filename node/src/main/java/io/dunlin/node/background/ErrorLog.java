@@ -13,16 +13,16 @@ import java.util.function.LongSupplier;
 /**
  * Records a node's run-time failures. Each distinct failure is logged once and counted, and recurring or persistent
  * ones are {@linkplain #current() part of the health report}. Thread-safe. Recording never fails: if there is no memory
- * to describe a failure, it is counted under {@value #REST}.
+ * to describe a failure, it is counted under {@value #OVERFLOW_KEY}.
  */
 public final class ErrorLog {
     /** The maximum number of distinct failures. Exceeding it usually means that a message contains a varying value. */
-    private static final int DISTINCT = 64;
+    private static final int MAX_DISTINCT = 64;
 
     /** How long after its last occurrence a repeated failure still counts as current. */
     private static final Duration CURRENT = Duration.ofMinutes(1);
 
-    private static final String REST = "further errors";
+    private static final String OVERFLOW_KEY = "further errors";
     private final String node;
     private final LongSupplier nanoClock;
     private final Map<String, Failure> failures = new LinkedHashMap<>();
@@ -30,7 +30,7 @@ public final class ErrorLog {
     private final AtomicLong unwritten = new AtomicLong();
 
     /** A distinct failure, with the description and time of its last occurrence. */
-    private record Failure(String what, String why, long count, long nanos) {}
+    private record Failure(String subject, String cause, long count, long nanos) {}
 
     public ErrorLog(String node) {
         this(node, System::nanoTime);
@@ -42,34 +42,34 @@ public final class ErrorLog {
     }
 
     /** Records one occurrence of a failure. */
-    public void record(String what, Throwable error) {
+    public void record(String subject, Throwable error) {
         try {
-            write(what, error);
+            write(subject, error);
         } catch (VirtualMachineError e) {
             unwritten.incrementAndGet();
         }
     }
 
-    private void write(String what, Throwable error) {
-        String line = what + ": " + error;
+    private void write(String subject, Throwable error) {
+        String line = subject + ": " + error;
         long now = nanoClock.getAsLong();
         boolean first;
         synchronized (failures) {
-            String key = failures.containsKey(line) || failures.size() < DISTINCT ? line : REST;
+            String key = failures.containsKey(line) || failures.size() < MAX_DISTINCT ? line : OVERFLOW_KEY;
             Failure before = failures.get(key);
             first = before == null;
-            failures.put(key, new Failure(what, describe(error), before == null ? 1 : before.count() + 1, now));
+            failures.put(key, new Failure(subject, describe(error), before == null ? 1 : before.count() + 1, now));
         }
         if (first && error instanceof IOException) {
             LOG.warn(
                     "node {}: {}: {}",
                     node,
-                    what,
+                    subject,
                     // an environmental failure rather than a bug, so the stack trace is only for debugging
                     error.getMessage());
-            LOG.debug("node {}: {}", node, what, error);
+            LOG.debug("node {}: {}", node, subject, error);
         } else if (first) {
-            LOG.warn("node {}: {}", node, what, error);
+            LOG.warn("node {}: {}", node, subject, error);
         }
     }
 
@@ -82,22 +82,22 @@ public final class ErrorLog {
     /**
      * Reports a condition that persists until it is {@linkplain #clear cleared}. It is logged when it begins.
      *
-     * @param what the condition's identifier, which is shown as its subject; must come from a bounded set
+     * @param subject the condition's identifier, which is shown as its subject; must come from a bounded set
      */
-    public void raise(String what, String why) {
+    public void raise(String subject, String cause) {
         boolean isNew;
         synchronized (failures) {
-            isNew = conditions.put(what, why) == null;
+            isNew = conditions.put(subject, cause) == null;
         }
         if (isNew) {
-            LOG.warn("node {}: {}: {}", node, what, why);
+            LOG.warn("node {}: {}: {}", node, subject, cause);
         }
     }
 
     /** Clears a condition. Has no effect if it was not {@linkplain #raise raised}. */
-    public void clear(String what) {
+    public void clear(String subject) {
         synchronized (failures) {
-            conditions.remove(what);
+            conditions.remove(subject);
         }
     }
 
@@ -111,7 +111,8 @@ public final class ErrorLog {
             var current = new LinkedHashMap<>(conditions);
             failures.values().stream()
                     .filter(each -> each.count() > 1 && now - each.nanos() < CURRENT.toNanos())
-                    .forEach(each -> current.putIfAbsent(each.what(), each.why() + " (" + each.count() + " times)"));
+                    .forEach(each ->
+                            current.putIfAbsent(each.subject(), each.cause() + " (" + each.count() + " times)"));
             return current;
         }
     }
@@ -122,7 +123,7 @@ public final class ErrorLog {
             var all = new LinkedHashMap<String, Long>();
             failures.forEach((line, failure) -> all.put(line, failure.count()));
             if (unwritten.get() > 0) {
-                all.merge(REST, unwritten.get(), Long::sum);
+                all.merge(OVERFLOW_KEY, unwritten.get(), Long::sum);
             }
             return Map.copyOf(all);
         }

@@ -18,7 +18,7 @@ public final class FileWarning {
      * @param what a description of the file, for the log
      * @param risk what the owner may have done with the file
      */
-    public static void ifSomebodyElses(String node, String what, Path file, String risk) {
+    public static void warnIfForeignOwner(String node, String what, Path file, String risk) {
         FileOwner.stranger(file)
                 .ifPresent(owner ->
                         LOG.warn("node {}: {} {} belongs to user {}, who may have {}", node, what, file, owner, risk));

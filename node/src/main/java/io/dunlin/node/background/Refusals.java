@@ -18,21 +18,21 @@ import org.jspecify.annotations.Nullable;
 public final class Refusals {
     private final String self;
     private final Map<ClusterStats.Refusal, Long> counts = new EnumMap<>(ClusterStats.Refusal.class);
-    private final SaidOnce said = new SaidOnce();
+    private final LogOnce warned = new LogOnce();
 
     public Refusals(String self) {
         this.self = self;
     }
 
     /** Counts a rejection, and logs the human-readable {@code why} if it is the first for this node and reason. */
-    public void refuse(ClusterStats.Refusal reason, String owner, String why) {
+    public void refuse(ClusterStats.Refusal reason, String owner, String detail) {
         counts.merge(reason, 1L, Long::sum);
-        if (said.isNew(reason + " " + owner)) {
+        if (warned.isNew(reason + " " + owner)) {
             LOG.warn(
                     "node {}: rejected an announcement of node {}: {}; further ones of this kind are only counted",
                     self,
                     owner,
-                    why);
+                    detail);
         }
     }
 

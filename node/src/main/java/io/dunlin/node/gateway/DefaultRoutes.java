@@ -27,12 +27,12 @@ public final class DefaultRoutes {
         var missing = new ArrayList<Cidr>();
         for (var address : endpoint.addresses()) {
             boolean isIpv4 = address.isIpv4();
-            boolean isGiven = endpoint.routes().stream()
+            boolean isConfigured = endpoint.routes().stream()
                     .anyMatch(route -> route.prefix() == 0 && route.base().isIpv4() == isIpv4);
-            boolean isThere = isIpv4 ? hasIpv4 : hasIpv6;
-            if (!isGiven && !isThere) {
+            boolean exists = isIpv4 ? hasIpv4 : hasIpv6;
+            if (!isConfigured && !exists) {
                 missing.addAll(isIpv4 ? IPV4 : IPV6);
-            } else if (!isGiven && !yields) {
+            } else if (!isConfigured && !yields) {
                 missing.addAll(isIpv4 ? IPV4_HALVES : IPV6_HALVES);
             }
         }

@@ -14,5 +14,5 @@ public interface Echo {
      * @return the reply, starting with its ICMP header, or null on timeout
      * @throws IOException if this host cannot send echo requests, or has no route to the destination
      */
-    byte @Nullable [] ask(IpAddress host, byte[] request) throws IOException;
+    byte @Nullable [] ping(IpAddress host, byte[] request) throws IOException;
 }

@@ -27,7 +27,7 @@ record Flow(IpAddress client, int clientPort, IpAddress target, int targetPort) 
     }
 
     /** Returns whether a workload's datagram belongs to this flow. Does not allocate. */
-    boolean has(Memory memory, int ip, int udp) {
+    boolean matches(Memory memory, int ip, int udp) {
         return clientPort == UdpHeader.sourcePort(memory, udp)
                 && targetPort == UdpHeader.destinationPort(memory, udp)
                 && client.low() == IpHeader.sourceLow(memory, ip)

@@ -27,7 +27,7 @@ final class GatewayDevice implements PacketDevice {
     private final MemoryDevice tcp;
 
     private final NetworkGateway gateway;
-    private final Reach reach;
+    private final EgressPolicy policy;
 
     /**
      * Caches the flow of the last datagram, because the next one usually belongs to the same flow. Races between
@@ -35,17 +35,17 @@ final class GatewayDevice implements PacketDevice {
      */
     private @Nullable Flow lastFlow;
 
-    GatewayDevice(MemoryDevice tcp, NetworkGateway gateway, Reach reach) {
+    GatewayDevice(MemoryDevice tcp, NetworkGateway gateway, EgressPolicy policy) {
         this.tcp = tcp;
         this.gateway = gateway;
-        this.reach = reach;
+        this.policy = policy;
     }
 
     @Override
     public void send(PacketBatch batch, int from, int to) {
         for (int i = from; i < to; i++) {
             if (!batch.isDropped(i) && !batch.isPart(i)) {
-                DropReason fault = take(batch, i);
+                DropReason fault = handle(batch, i);
                 if (fault != null) {
                     batch.drop(i, fault);
                 }
@@ -53,12 +53,12 @@ final class GatewayDevice implements PacketDevice {
         }
     }
 
-    private @Nullable DropReason take(PacketBatch batch, int i) {
+    private @Nullable DropReason handle(PacketBatch batch, int i) {
         Memory memory = batch.memory();
         int ip = batch.start(i);
-        Guest guest = gateway.guest(IpHeader.sourceHigh(memory, ip), IpHeader.sourceLow(memory, ip));
-        if (guest == null
-                || reach.isOverlay(IpHeader.destinationHigh(memory, ip), IpHeader.destinationLow(memory, ip))) {
+        GatewayClient client = gateway.guest(IpHeader.sourceHigh(memory, ip), IpHeader.sourceLow(memory, ip));
+        if (client == null
+                || policy.isOverlay(IpHeader.destinationHigh(memory, ip), IpHeader.destinationLow(memory, ip))) {
             return DropReason.UNKNOWN_DESTINATION;
         }
         int transport = batch.transport(i);
@@ -69,9 +69,9 @@ final class GatewayDevice implements PacketDevice {
             return DropReason.OUTSIDE_REFUSED;
         }
         return switch (batch.protocol(i)) {
-            case IpProtocol.TCP -> takeSegment(batch, i, transport);
-            case IpProtocol.UDP -> takeDatagrams(batch, i, guest, transport);
-            case IpProtocol.ICMP, IpProtocol.ICMPV6 -> takeMessage(batch, i, guest, transport);
+            case IpProtocol.TCP -> handleTcp(batch, i, transport);
+            case IpProtocol.UDP -> handleUdp(batch, i, client, transport);
+            case IpProtocol.ICMP, IpProtocol.ICMPV6 -> handleIcmp(batch, i, client, transport);
             default -> refuse(batch, i, transport);
         };
     }
@@ -80,9 +80,9 @@ final class GatewayDevice implements PacketDevice {
      * Passes a segment to the TCP stack. The stack itself resets connections to forbidden destinations, as if the port
      * were closed.
      */
-    private @Nullable DropReason takeSegment(PacketBatch batch, int i, int at) {
-        boolean isBeginning = (TcpHeader.flags(batch.memory(), at) & TcpHeader.FLAG_SYN) != 0;
-        boolean isRefused = isBeginning && !allows(batch, i, at);
+    private @Nullable DropReason handleTcp(PacketBatch batch, int i, int at) {
+        boolean isSyn = (TcpHeader.flags(batch.memory(), at) & TcpHeader.FLAG_SYN) != 0;
+        boolean isRefused = isSyn && !allows(batch, i, at);
         tcp.send(batch, i, i + 1);
         return isRefused ? DropReason.OUTSIDE_REFUSED : null;
     }
@@ -95,10 +95,10 @@ final class GatewayDevice implements PacketDevice {
         Memory memory = batch.memory();
         int ip = batch.start(i);
         int port = UdpHeader.destinationPort(memory, at);
-        return reach.allows(IpHeader.destinationHigh(memory, ip), IpHeader.destinationLow(memory, ip), port);
+        return policy.allows(IpHeader.destinationHigh(memory, ip), IpHeader.destinationLow(memory, ip), port);
     }
 
-    private @Nullable DropReason takeDatagrams(PacketBatch batch, int i, Guest guest, int at) {
+    private @Nullable DropReason handleUdp(PacketBatch batch, int i, GatewayClient client, int at) {
         if (!allows(batch, i, at)) {
             return refuse(batch, i, at);
         }
@@ -106,20 +106,20 @@ final class GatewayDevice implements PacketDevice {
         Flow flow = flow(memory, batch.start(i), at);
         if (!batch.isCut(i)) {
             int length = UdpHeader.datagramLength(memory, at);
-            return isWhole(batch, i, at, length)
-                    ? send(guest, flow, memory, at + UdpHeader.LENGTH, length - UdpHeader.LENGTH)
+            return isValidDatagram(batch, i, at, length)
+                    ? send(client, flow, memory, at + UdpHeader.LENGTH, length - UdpHeader.LENGTH)
                     : DropReason.TRANSPORT_TRUNCATED;
         }
         DropReason fault = null;
         for (int k = 0; k < batch.segments(i); k++) {
-            fault = send(guest, flow, memory, batch.body(i, k), batch.bodyLength(i, k));
+            fault = send(client, flow, memory, batch.body(i, k), batch.bodyLength(i, k));
         }
         return fault;
     }
 
     private Flow flow(Memory memory, int ip, int udp) {
         Flow last = lastFlow;
-        if (last != null && last.has(memory, ip, udp)) {
+        if (last != null && last.matches(memory, ip, udp)) {
             return last;
         }
         Flow next = Flow.of(memory, ip, udp);
@@ -127,27 +127,27 @@ final class GatewayDevice implements PacketDevice {
         return next;
     }
 
-    private static boolean isWhole(PacketBatch batch, int i, int at, int length) {
+    private static boolean isValidDatagram(PacketBatch batch, int i, int at, int length) {
         Memory memory = batch.memory();
         int ip = batch.start(i);
         if (length < UdpHeader.LENGTH || length > ip + batch.length(i) - at) {
             return false;
         }
-        boolean isUnsummed = UdpHeader.checksum(memory, at) == 0 && IpHeader.version(memory, ip) == 4;
-        return isUnsummed
+        boolean hasNoChecksum = UdpHeader.checksum(memory, at) == 0 && IpHeader.version(memory, ip) == 4;
+        return hasNoChecksum
                 || batch.isChecksumPartial(i)
                 || InternetChecksum.isRight(InternetChecksum.pseudoHeader(memory, ip, IpProtocol.UDP, length)
                         + InternetChecksum.sum(memory, at, length));
     }
 
-    private @Nullable DropReason send(Guest guest, Flow flow, Memory memory, int at, int bytes) {
+    private @Nullable DropReason send(GatewayClient client, Flow flow, Memory memory, int at, int bytes) {
         var data = new byte[bytes];
         memory.get(at, data, 0, bytes);
-        return gateway.send(guest, flow, data) ? null : DropReason.DEVICE_FULL;
+        return gateway.send(client, flow, data) ? null : DropReason.DEVICE_FULL;
     }
 
     /** Handles an ICMP message. Errors refer to segments that the TCP stack has sent, and are passed to it. */
-    private @Nullable DropReason takeMessage(PacketBatch batch, int i, Guest guest, int at) {
+    private @Nullable DropReason handleIcmp(PacketBatch batch, int i, GatewayClient client, int at) {
         Memory memory = batch.memory();
         int ip = batch.start(i);
         int type = IcmpHeader.type(memory, at);
@@ -155,12 +155,12 @@ final class GatewayDevice implements PacketDevice {
             tcp.send(batch, i, i + 1);
             return null;
         }
-        if (!reach.allows(IpHeader.destinationHigh(memory, ip), IpHeader.destinationLow(memory, ip))) {
+        if (!policy.allows(IpHeader.destinationHigh(memory, ip), IpHeader.destinationLow(memory, ip))) {
             return refuse(batch, i, at);
         }
         var request = new byte[ip + batch.length(i) - at];
         memory.get(at, request, 0, request.length);
-        return gateway.ping(guest, IpHeader.source(memory, ip), IpHeader.destination(memory, ip), request)
+        return gateway.ping(client, IpHeader.source(memory, ip), IpHeader.destination(memory, ip), request)
                 ? null
                 : DropReason.DEVICE_FULL;
     }
@@ -172,10 +172,10 @@ final class GatewayDevice implements PacketDevice {
     private DropReason refuse(PacketBatch batch, int i, int at) {
         Memory memory = batch.memory();
         int ip = batch.start(i);
-        var beginning = new byte[Math.min(Unreachable.QUOTED, ip + batch.length(i) - at)];
-        memory.get(at, beginning, 0, beginning.length);
-        gateway.answer(Unreachable.PROHIBITED.answer(
-                IpHeader.source(memory, ip), IpHeader.destination(memory, ip), batch.protocol(i), beginning));
+        var quoted = new byte[Math.min(Unreachable.QUOTED, ip + batch.length(i) - at)];
+        memory.get(at, quoted, 0, quoted.length);
+        gateway.sendToWorkload(Unreachable.PROHIBITED.error(
+                IpHeader.source(memory, ip), IpHeader.destination(memory, ip), batch.protocol(i), quoted));
         return DropReason.OUTSIDE_REFUSED;
     }
 

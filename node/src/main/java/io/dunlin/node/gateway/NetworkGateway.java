@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 public final class NetworkGateway {
     private static final int SCOPE = 0;
 
-    private final Reach reach;
+    private final EgressPolicy policy;
     private final HostSockets sockets;
     private final BufferBudget budget;
     private final Pings pings;
@@ -39,27 +39,27 @@ public final class NetworkGateway {
      * The endpoints that may use the gateway, by address, all in one scope. An immutable snapshot that is replaced on
      * each change.
      */
-    private volatile AddressMap<Guest> guests = AddressMap.empty();
+    private volatile AddressMap<GatewayClient> clients = AddressMap.empty();
 
     NetworkGateway(
             String network,
             int mtu,
-            Reach reach,
+            EgressPolicy policy,
             HostSockets sockets,
             BufferBudget budget,
             Pings pings,
             LongSupplier nanoClock,
             RandomGenerator random) {
-        this.reach = reach;
+        this.policy = policy;
         this.sockets = sockets;
         this.budget = budget;
         this.pings = pings;
         this.queue = new MemoryDevice("gateway of " + network, mtu);
         this.fragmenter = new Fragmenter(mtu, random.nextInt());
         this.host = new SocketHost("gateway-" + network, queue, List.of(), _ -> List.of(), nanoClock, random, budget);
-        this.device = new GatewayDevice(queue, this, reach);
+        this.device = new GatewayDevice(queue, this, policy);
         var _ = host.withTcp(tcp -> {
-            tcp.standIn(this::take);
+            tcp.standIn(this::onConnectionRequest);
             return true;
         });
     }
@@ -71,61 +71,65 @@ public final class NetworkGateway {
 
     /** Allows an endpoint to use the gateway. The caller must hold the node's lock. */
     public void admit(List<IpAddress> addresses) {
-        var guest = new Guest();
-        AddressMap.Edit<Guest> edit = guests.edit();
+        var guest = new GatewayClient();
+        AddressMap.Edit<GatewayClient> edit = clients.edit();
         addresses.forEach(address -> edit.put(SCOPE, address.high(), address.low(), guest));
-        guests = edit.commit();
+        clients = edit.commit();
     }
 
     /** Removes an endpoint and closes its connections and flows. The caller must hold the node's lock. */
-    public void dismiss(List<IpAddress> addresses) {
-        AddressMap.Edit<Guest> edit = guests.edit();
+    public void remove(List<IpAddress> addresses) {
+        AddressMap.Edit<GatewayClient> edit = clients.edit();
         for (IpAddress address : addresses) {
-            Guest guest = edit.get(SCOPE, address.high(), address.low());
+            GatewayClient guest = edit.get(SCOPE, address.high(), address.low());
             if (guest != null) {
                 edit.remove(SCOPE, address.high(), address.low());
-                sockets.execute(guest::leave);
+                sockets.execute(guest::detach);
             }
         }
-        guests = edit.commit();
+        clients = edit.commit();
     }
 
     /** Returns the endpoint with the given address, or null if it may not use the gateway. */
     @Nullable
-    Guest guest(long high, long low) {
-        return guests.get(SCOPE, high, low);
+    GatewayClient guest(long high, long low) {
+        return clients.get(SCOPE, high, low);
     }
 
     /** Handles a workload's connection request, on a worker thread. */
-    private void take(TcpRequest request) {
+    private void onConnectionRequest(TcpRequest request) {
         IpAddress client = request.client();
         IpAddress target = request.target();
-        Guest guest = guest(client.high(), client.low());
-        if (guest == null || !reach.allows(target.high(), target.low(), request.targetPort()) || !guest.takePlace()) {
+        GatewayClient guest = guest(client.high(), client.low());
+        if (guest == null
+                || !policy.allows(target.high(), target.low(), request.targetPort())
+                || !guest.tryAcquireConnection()) {
             request.refuse();
-        } else if (!budget.tryReserve(TcpRelay.DIALING_MEMORY)) {
-            guest.givePlaceBack();
+        } else if (!budget.tryReserve(TcpRelay.CONNECTING_MEMORY)) {
+            guest.releaseConnection();
             request.refuse();
         } else {
-            sockets.execute(new TcpRelay(sockets, host, budget, guest, request, this::answer)::dial);
+            sockets.execute(new TcpRelay(sockets, host, budget, guest, request, this::sendToWorkload)::connect);
         }
     }
 
     /** Queues a workload's datagram. Returns false if the queue is full. */
-    boolean send(Guest guest, Flow flow, byte[] data) {
-        return sockets.execute(data.length, () -> UdpFlow.send(sockets, budget, guest, flow, data, this::answer));
+    boolean send(GatewayClient guest, Flow flow, byte[] data) {
+        return sockets.execute(
+                data.length, () -> UdpFlow.send(sockets, budget, guest, flow, data, this::sendToWorkload));
     }
 
     /** Queues a workload's echo request, which starts with its ICMP header. Returns false if the queue is full. */
-    boolean ping(Guest guest, IpAddress workload, IpAddress host, byte[] request) {
-        return sockets.execute(request.length, () -> pings.ask(guest, workload, host, request, this::answer));
+    boolean ping(GatewayClient guest, IpAddress workload, IpAddress host, byte[] request) {
+        return sockets.execute(
+                request.length, () -> pings.forward(guest, workload, host, request, this::sendToWorkload));
     }
 
     /**
      * Sends a packet to a workload, fragmenting it if it exceeds the network's MTU. The packet is dropped if the queue
      * is full.
      */
-    void answer(IpPacket packet) {
+    void sendToWorkload(IpPacket packet) {
         if (!host.isClosed()) {
             fragmenter.cut(packet, queue::write);
         }

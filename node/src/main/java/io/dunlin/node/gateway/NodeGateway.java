@@ -14,7 +14,7 @@ import java.util.random.RandomGenerator;
  * lock.
  */
 public final class NodeGateway {
-    private final Reach reach;
+    private final EgressPolicy policy;
     private final Pings pings;
     private final LongSupplier nanoClock;
     private final RandomGenerator random;
@@ -28,7 +28,7 @@ public final class NodeGateway {
      * @param random an unpredictable random source
      */
     public NodeGateway(GatewayRules rules, Echo echo, LongSupplier nanoClock, RandomGenerator random) {
-        this.reach = new Reach(rules, nanoClock);
+        this.policy = new EgressPolicy(rules, nanoClock);
         this.pings = new Pings(echo);
         this.nanoClock = nanoClock;
         this.random = random;
@@ -36,11 +36,11 @@ public final class NodeGateway {
 
     /** Registers a network of the node, whose subnets must not be reached through any gateway. */
     public void opened(Vni network, List<Cidr> subnets) {
-        reach.opened(network, subnets);
+        policy.opened(network, subnets);
     }
 
     public void closed(Vni network) {
-        reach.closed(network);
+        policy.closed(network);
     }
 
     /**
@@ -51,6 +51,6 @@ public final class NodeGateway {
      * @param budget the memory limit for all connections of the node
      */
     public NetworkGateway open(String network, int mtu, HostSockets sockets, BufferBudget budget) {
-        return new NetworkGateway(network, mtu, reach, sockets, budget, pings, nanoClock, random);
+        return new NetworkGateway(network, mtu, policy, sockets, budget, pings, nanoClock, random);
     }
 }

@@ -25,16 +25,16 @@ import org.jspecify.annotations.Nullable;
  */
 final class Pings {
     /** The maximum number of outstanding requests. Further requests are dropped. */
-    private static final int MOST_WAITING = 64;
+    private static final int MAX_OUTSTANDING = 64;
 
-    private static final int SPARE_SECONDS = 10;
+    private static final int KEEP_ALIVE_SECONDS = 10;
     private static final int EACCES = 13; // errno(3)
 
     private final Echo echo;
     private final Executor threads = new ThreadPoolExecutor(
             0,
-            MOST_WAITING,
-            SPARE_SECONDS,
+            MAX_OUTSTANDING,
+            KEEP_ALIVE_SECONDS,
             TimeUnit.SECONDS,
             new SynchronousQueue<>(),
             task -> Thread.ofPlatform().name("dunlin-ping").daemon().unstarted(task));
@@ -44,8 +44,9 @@ final class Pings {
     }
 
     /** @param request the workload's echo request, starting with its ICMP header */
-    void ask(Guest guest, IpAddress workload, IpAddress host, byte[] request, Consumer<IpPacket> toWorkload) {
-        if (!guest.pings().tryAcquire()) {
+    void forward(
+            GatewayClient client, IpAddress workload, IpAddress host, byte[] request, Consumer<IpPacket> toWorkload) {
+        if (!client.pings().tryAcquire()) {
             return;
         }
         try {
@@ -56,31 +57,31 @@ final class Pings {
                         toWorkload.accept(answer);
                     }
                 } finally {
-                    guest.pings().release();
+                    client.pings().release();
                 }
             });
         } catch (RejectedExecutionException e) {
-            guest.pings().release();
+            client.pings().release();
         }
     }
 
     private @Nullable IpPacket answer(IpAddress workload, IpAddress host, byte[] request) {
         int protocol = host.isIpv4() ? IpProtocol.ICMP : IpProtocol.ICMPV6;
         try {
-            byte[] reply = echo.ask(host, request);
+            byte[] reply = echo.ping(host, request);
             if (reply == null || reply.length < IcmpHeader.LENGTH) {
                 return null;
             }
-            Memory asked = Memory.of(request);
-            Memory answered = Memory.of(reply);
+            Memory requestBytes = Memory.of(request);
+            Memory replyBytes = Memory.of(reply);
             // restore the identifier, which the host's kernel has replaced
-            int identifierAndNumber = asked.i32(IcmpHeader.REST);
-            answered.i32(IcmpHeader.REST, identifierAndNumber);
+            int identifierAndNumber = requestBytes.i32(IcmpHeader.REST);
+            replyBytes.i32(IcmpHeader.REST, identifierAndNumber);
             return new IpPacket(host, workload, protocol, ByteBuffer.wrap(reply));
         } catch (IOException e) {
             boolean isForbidden = e instanceof LinuxException refusal && refusal.errno() == EACCES;
             return (isForbidden ? Unreachable.PROHIBITED : Unreachable.HOST)
-                    .answer(workload, host, protocol, Arrays.copyOf(request, Unreachable.QUOTED));
+                    .error(workload, host, protocol, Arrays.copyOf(request, Unreachable.QUOTED));
         }
     }
 }

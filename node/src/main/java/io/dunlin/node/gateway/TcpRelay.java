@@ -25,20 +25,20 @@ import org.jspecify.annotations.Nullable;
  * then accepts the workload's connection in the user-space stack. Data, half-closes, resets and backpressure are
  * propagated in both directions. Confined to the {@link HostSockets} thread.
  */
-final class TcpRelay implements HostSockets.Owner {
+final class TcpRelay implements HostSockets.Handler {
     /**
      * The heap usage of a connecting relay, including its channel and request, in bytes. Once the target has accepted,
      * the memory is charged to the connection instead.
      */
-    static final int DIALING_MEMORY = 1500;
+    static final int CONNECTING_MEMORY = 1500;
 
     private final HostSockets sockets;
     private final SocketHost host;
     private final BufferBudget budget;
-    private final Guest guest;
+    private final GatewayClient client;
     private final Flow flow;
     private final Consumer<IpPacket> toWorkload;
-    private final AtomicBoolean isCalled = new AtomicBoolean();
+    private final AtomicBoolean isScheduled = new AtomicBoolean();
 
     /** The workload's pending connection request, or null once it has been handled. */
     private @Nullable TcpRequest request;
@@ -55,31 +55,31 @@ final class TcpRelay implements HostSockets.Owner {
     private boolean isEnded;
 
     /**
-     * Creates a relay for a workload that has reserved a {@linkplain Guest#takePlace connection slot}.
+     * Creates a relay for a workload that has reserved a {@linkplain GatewayClient#tryAcquireConnection connection slot}.
      *
      * @param host the user-space stack that received the request
-     * @param budget the budget in which {@link #DIALING_MEMORY} has been reserved; the relay releases it
+     * @param budget the budget in which {@link #CONNECTING_MEMORY} has been reserved; the relay releases it
      */
     TcpRelay(
             HostSockets sockets,
             SocketHost host,
             BufferBudget budget,
-            Guest guest,
+            GatewayClient client,
             TcpRequest request,
             Consumer<IpPacket> toWorkload) {
         this.sockets = sockets;
         this.host = host;
         this.budget = budget;
-        this.guest = guest;
+        this.client = client;
         this.flow = new Flow(request.client(), request.clientPort(), request.target(), request.targetPort());
         this.request = request;
         this.toWorkload = toWorkload;
     }
 
     /** Starts connecting to the target. */
-    void dial() {
-        guest.relays().add(this);
-        if (guest.isGone()) {
+    void connect() {
+        client.relays().add(this);
+        if (client.isDetached()) {
             end();
             return;
         }
@@ -102,12 +102,12 @@ final class TcpRelay implements HostSockets.Owner {
     @Override
     public void ready() {
         SocketChannel channel = outside;
-        SocketRelay between = relay;
-        if (between != null || channel == null) {
-            if (between != null) {
-                between.ready();
+        SocketRelay currentRelay = relay;
+        if (currentRelay != null || channel == null) {
+            if (currentRelay != null) {
+                currentRelay.ready();
             }
-            carry();
+            relay();
             return;
         }
         try {
@@ -124,94 +124,94 @@ final class TcpRelay implements HostSockets.Owner {
      * error as ICMP "host unreachable".
      */
     private void fail(Exception reason) {
-        TcpRequest asked = request;
-        if (asked == null) {
+        TcpRequest pending = request;
+        if (pending == null) {
             end();
             return;
         }
         boolean isRefusal = reason instanceof ConnectException;
-        boolean isSilence = isRefusal && String.valueOf(reason.getMessage()).contains("timed out");
-        if (isRefusal && !isSilence) {
+        boolean isTimeout = isRefusal && String.valueOf(reason.getMessage()).contains("timed out");
+        if (isRefusal && !isTimeout) {
             host.withTcp(_ -> {
-                asked.refuse();
+                pending.refuse();
                 return true;
             });
-        } else if (!isSilence) {
-            toWorkload.accept(Unreachable.HOST.answer(flow, IpProtocol.TCP, asked.sequence()));
+        } else if (!isTimeout) {
+            toWorkload.accept(Unreachable.HOST.error(flow, IpProtocol.TCP, pending.sequence()));
         }
         end();
     }
 
     private void established() {
-        TcpRequest asked = request;
+        TcpRequest pending = request;
         request = null;
-        if (asked != null) {
-            budget.release(DIALING_MEMORY);
+        if (pending != null) {
+            budget.release(CONNECTING_MEMORY);
         }
         SocketChannel channel = outside;
-        if (asked != null && channel != null) {
-            inside = host.withTcp(_ -> accept(asked)).orElse(null);
+        if (pending != null && channel != null) {
+            inside = host.withTcp(_ -> accept(pending)).orElse(null);
             relay = new SocketRelay(host, channel);
         }
         if (inside == null) {
             end();
         } else {
-            carry();
+            relay();
         }
     }
 
-    private Optional<TcpConnection> accept(TcpRequest asked) {
-        TcpConnection begun = asked.accept(this::changed);
-        if (begun != null) {
-            begun.immediate(true);
-            begun.keepAlive(SocketRelay.SILENCE);
+    private Optional<TcpConnection> accept(TcpRequest pending) {
+        TcpConnection accepted = pending.accept(this::onWorkloadChanged);
+        if (accepted != null) {
+            accepted.immediate(true);
+            accepted.keepAlive(SocketRelay.SILENCE);
         }
-        return Optional.ofNullable(begun);
+        return Optional.ofNullable(accepted);
     }
 
     /**
      * Handles a state change of the workload's connection. Called on any thread with the stack's lock held; does not
      * block.
      */
-    private void changed() {
-        SocketRelay between = relay;
+    private void onWorkloadChanged() {
+        SocketRelay currentRelay = relay;
         TcpConnection workload = inside;
-        if (between == null || workload == null || between.isConcerned(workload)) {
-            call();
+        if (currentRelay == null || workload == null || currentRelay.isConcerned(workload)) {
+            schedule();
         }
     }
 
-    private void call() {
-        if (isCalled.compareAndSet(false, true)) {
-            sockets.execute(this::carry);
+    private void schedule() {
+        if (isScheduled.compareAndSet(false, true)) {
+            sockets.execute(this::relay);
         }
     }
 
-    private void carry() {
-        isCalled.set(false); // reset first, so that any later change schedules another run
+    private void relay() {
+        isScheduled.set(false); // reset first, so that any later change schedules another run
         TcpConnection workload = inside;
         SocketChannel channel = outside;
-        SocketRelay between = relay;
-        if (isEnded || workload == null || channel == null || between == null) {
+        SocketRelay currentRelay = relay;
+        if (isEnded || workload == null || channel == null || currentRelay == null) {
             return;
         }
         try {
-            boolean hasMore = between.carry(workload, sockets.buffer());
-            if (between.isOver()) {
+            boolean hasMore = currentRelay.carry(workload, sockets.buffer());
+            if (currentRelay.isOver()) {
                 channel.close(); // only the workload's final ACK is outstanding
-                endOnceClosed(workload);
+                finishIfClosed(workload);
             } else if (key != null) {
-                key.interestOps(between.operations());
+                key.interestOps(currentRelay.operations());
             }
             if (hasMore) {
-                call();
+                schedule();
             }
         } catch (IOException e) {
             end(); // propagate the failure of one side to the other
         }
     }
 
-    private void endOnceClosed(TcpConnection workload) {
+    private void finishIfClosed(TcpConnection workload) {
         boolean isClosed = host.withTcp(_ -> {
             if (workload.state() == TcpState.TIME_WAIT) {
                 workload.abort(); // skips TIME_WAIT without sending anything: a single hop has no delayed segments
@@ -235,13 +235,13 @@ final class TcpRelay implements HostSockets.Owner {
             return;
         }
         isEnded = true;
-        guest.relays().remove(this);
-        guest.givePlaceBack();
+        client.relays().remove(this);
+        client.releaseConnection();
         host.withTcp(_ -> {
             if (request != null) {
                 request.ignore();
                 request = null;
-                budget.release(DIALING_MEMORY);
+                budget.release(CONNECTING_MEMORY);
             }
             if (inside != null) {
                 inside.onChange(() -> {});

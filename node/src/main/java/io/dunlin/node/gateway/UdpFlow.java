@@ -20,13 +20,13 @@ import jdk.net.ExtendedSocketOptions;
  * Proxies a UDP flow between a workload and an external host. The host socket is connected to the target, so the kernel
  * filters out other senders and reports closed ports. Confined to the {@link HostSockets} thread.
  */
-final class UdpFlow implements HostSockets.Owner {
+final class UdpFlow implements HostSockets.Handler {
     // The idle timeouts of Linux's NAT: nf_conntrack_udp_timeout, and nf_conntrack_udp_timeout_stream after a reply.
-    private static final long UNANSWERED = Duration.ofSeconds(30).toNanos();
-    private static final long ANSWERED = Duration.ofMinutes(2).toNanos();
+    private static final long UNREPLIED_TIMEOUT = Duration.ofSeconds(30).toNanos();
+    private static final long REPLIED_TIMEOUT = Duration.ofMinutes(2).toNanos();
 
     /** The maximum number of datagrams to forward before yielding to other sockets. */
-    private static final int MOST_AT_ONCE = 64;
+    private static final int MAX_BURST = 64;
 
     /** The second word of the UDP header quoted in an ICMP error: a length of 8 and no checksum. */
     private static final int LENGTH_IN_QUOTE = 8 << 16;
@@ -36,23 +36,23 @@ final class UdpFlow implements HostSockets.Owner {
 
     private final HostSockets sockets;
     private final BufferBudget budget;
-    private final Guest guest;
+    private final GatewayClient client;
     private final Flow flow;
     private final Consumer<IpPacket> toWorkload;
     private final DatagramChannel channel;
-    private boolean isAnswered;
+    private boolean hasReply;
     private long lastUsed;
 
     private UdpFlow(
             HostSockets sockets,
             BufferBudget budget,
-            Guest guest,
+            GatewayClient client,
             Flow flow,
             Consumer<IpPacket> toWorkload,
             DatagramChannel channel) {
         this.sockets = sockets;
         this.budget = budget;
-        this.guest = guest;
+        this.client = client;
         this.flow = flow;
         this.toWorkload = toWorkload;
         this.channel = channel;
@@ -62,32 +62,32 @@ final class UdpFlow implements HostSockets.Owner {
     static void send(
             HostSockets sockets,
             BufferBudget budget,
-            Guest guest,
+            GatewayClient client,
             Flow flow,
             byte[] data,
             Consumer<IpPacket> toWorkload) {
-        if (guest.isGone()) {
+        if (client.isDetached()) {
             return;
         }
-        UdpFlow known = guest.flows().get(flow);
+        UdpFlow known = client.flows().get(flow);
         try {
-            (known == null ? open(sockets, budget, guest, flow, toWorkload) : known).send(data);
+            (known == null ? open(sockets, budget, client, flow, toWorkload) : known).send(data);
             // a RuntimeException means that the host does not support this IP version
         } catch (IOException | RuntimeException e) {
-            toWorkload.accept(Unreachable.HOST.answer(flow, IpProtocol.UDP, LENGTH_IN_QUOTE));
+            toWorkload.accept(Unreachable.HOST.error(flow, IpProtocol.UDP, LENGTH_IN_QUOTE));
         }
     }
 
     private static UdpFlow open(
-            HostSockets sockets, BufferBudget budget, Guest guest, Flow flow, Consumer<IpPacket> toWorkload)
+            HostSockets sockets, BufferBudget budget, GatewayClient client, Flow flow, Consumer<IpPacket> toWorkload)
             throws IOException {
-        if (guest.flows().size() >= Guest.MOST_FLOWS) {
-            guest.flows().values().iterator().next().end();
+        if (client.flows().size() >= GatewayClient.MAX_FLOWS) {
+            client.flows().values().iterator().next().end();
         }
         DatagramChannel channel = DatagramChannel.open(
                 flow.target().isIpv4() ? StandardProtocolFamily.INET : StandardProtocolFamily.INET6);
         try {
-            var opened = new UdpFlow(sockets, budget, guest, flow, toWorkload, channel);
+            var opened = new UdpFlow(sockets, budget, client, flow, toWorkload, channel);
             if (channel.supportedOptions().contains(ExtendedSocketOptions.IP_DONTFRAGMENT)) {
                 // Let routers fragment the datagram if the path MTU is below the overlay's, because the workload would
                 // not see the ICMP error.
@@ -98,7 +98,7 @@ final class UdpFlow implements HostSockets.Owner {
             if (!budget.tryReserveFlow(MEMORY)) {
                 throw new IOException("no memory for another flow");
             }
-            guest.flows().put(flow, opened);
+            client.flows().put(flow, opened);
             return opened;
         } catch (IOException | RuntimeException e) {
             channel.close();
@@ -122,12 +122,12 @@ final class UdpFlow implements HostSockets.Owner {
             return; // closed earlier in this selector round
         }
         try {
-            for (int i = 0; i < MOST_AT_ONCE; i++) {
+            for (int i = 0; i < MAX_BURST; i++) {
                 ByteBuffer into = ByteBuffer.wrap(buffer);
                 if (channel.receive(into) == null) {
                     return;
                 }
-                isAnswered = true;
+                hasReply = true;
                 lastUsed = sockets.now();
                 toWorkload.accept(IpPacket.udp(
                         flow.target(),
@@ -139,24 +139,24 @@ final class UdpFlow implements HostSockets.Owner {
         } catch (PortUnreachableException e) {
             refused();
         } catch (IOException e) {
-            toWorkload.accept(Unreachable.HOST.answer(flow, IpProtocol.UDP, LENGTH_IN_QUOTE));
+            toWorkload.accept(Unreachable.HOST.error(flow, IpProtocol.UDP, LENGTH_IN_QUOTE));
         }
     }
 
     private void refused() {
-        toWorkload.accept(Unreachable.PORT.answer(flow, IpProtocol.UDP, LENGTH_IN_QUOTE));
+        toWorkload.accept(Unreachable.PORT.error(flow, IpProtocol.UDP, LENGTH_IN_QUOTE));
     }
 
     @Override
     public void sweep(long nowNanos) {
-        if (nowNanos - lastUsed > (isAnswered ? ANSWERED : UNANSWERED)) {
+        if (nowNanos - lastUsed > (hasReply ? REPLIED_TIMEOUT : UNREPLIED_TIMEOUT)) {
             end();
         }
     }
 
     @Override
     public void end() {
-        if (guest.flows().remove(flow, this)) {
+        if (client.flows().remove(flow, this)) {
             budget.release(MEMORY);
         }
         try {

@@ -27,10 +27,10 @@ enum Unreachable {
     /**
      * Builds the ICMP error for the sender of a packet, with the packet's destination as the source address.
      *
-     * @param beginning the first bytes after the packet's IP header
+     * @param transportStart the first bytes after the packet's IP header
      */
-    IpPacket answer(IpAddress client, IpAddress target, int protocol, byte[] beginning) {
-        ByteBuffer quoted = new IpPacket(client, target, protocol, ByteBuffer.wrap(beginning)).bytes();
+    IpPacket error(IpAddress client, IpAddress target, int protocol, byte[] transportStart) {
+        ByteBuffer quoted = new IpPacket(client, target, protocol, ByteBuffer.wrap(transportStart)).bytes();
         Memory message = Memory.of(new byte[IcmpHeader.LENGTH + quoted.remaining()]);
         boolean isIpv4 = client.isIpv4();
         int type = isIpv4 ? IcmpHeader.UNREACHABLE : IcmpHeader.V6_UNREACHABLE;
@@ -41,12 +41,12 @@ enum Unreachable {
     }
 
     /** Builds the ICMP error for a UDP datagram or a TCP segment. A TCP sender validates the quoted sequence number. */
-    IpPacket answer(Flow flow, int protocol, int sequence) {
+    IpPacket error(Flow flow, int protocol, int sequence) {
         byte[] ports = ByteBuffer.allocate(QUOTED)
                 .putShort((short) flow.clientPort())
                 .putShort((short) flow.targetPort())
                 .putInt(sequence)
                 .array();
-        return answer(flow.client(), flow.target(), protocol, ports);
+        return error(flow.client(), flow.target(), protocol, ports);
     }
 }

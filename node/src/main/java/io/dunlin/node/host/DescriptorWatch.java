@@ -16,12 +16,12 @@ import java.util.concurrent.ConcurrentLinkedQueue;
  * {@link HostSockets} thread, which also calls all methods of this class.
  */
 final class DescriptorWatch {
-    private static final int FOR_EVER = -1;
+    private static final int NO_TIMEOUT = -1;
 
     private final HostSockets sockets;
     private final ErrorLog errors;
     private final Poller poller;
-    private final Map<Pollable, HostSockets.Owner> owners = new LinkedHashMap<>();
+    private final Map<Pollable, HostSockets.Handler> owners = new LinkedHashMap<>();
 
     /** Pending changes, which the polling thread applies. */
     private final Queue<Change> changes = new ConcurrentLinkedQueue<>();
@@ -48,7 +48,7 @@ final class DescriptorWatch {
         return started;
     }
 
-    void add(Pollable socket, HostSockets.Owner owner) {
+    void add(Pollable socket, HostSockets.Handler owner) {
         owners.put(socket, owner);
         change(() -> poller.add(socket, _ -> serve(owner)));
     }
@@ -71,12 +71,12 @@ final class DescriptorWatch {
         poller.raise();
     }
 
-    List<HostSockets.Owner> owners() {
+    List<HostSockets.Handler> owners() {
         return List.copyOf(owners.values());
     }
 
     /** Blocks until the socket has been served, because it would otherwise be reported as ready again immediately. */
-    private int serve(HostSockets.Owner owner) throws IOException {
+    private int serve(HostSockets.Handler owner) throws IOException {
         return sockets.call(() -> {
             owner.ready();
             return 1;
@@ -89,7 +89,7 @@ final class DescriptorWatch {
                 guarded(next);
             }
             guarded(() -> {
-                int ready = isClosed ? 0 : poller.poll(FOR_EVER);
+                int ready = isClosed ? 0 : poller.poll(NO_TIMEOUT);
                 for (int i = 0; i < ready; i++) {
                     int _ = poller.ready(i).run(sockets.now());
                 }

@@ -32,25 +32,25 @@ import org.jspecify.annotations.Nullable;
  */
 public final class HostSockets implements Runnable, AutoCloseable {
     /** The interval between sweeps for idle flows, in nanoseconds. */
-    private static final long SWEEP = Duration.ofSeconds(5).toNanos();
+    private static final long SWEEP_INTERVAL = Duration.ofSeconds(5).toNanos();
 
-    private static final long ADDRESSES_LAST = Duration.ofSeconds(1).toNanos();
+    private static final long ADDRESS_CACHE_NANOS = Duration.ofSeconds(1).toNanos();
 
     /** The maximum number of bytes of queued datagrams. Further datagrams are dropped. */
-    private static final int MOST_WAITING = 4 << 20;
+    private static final int MAX_QUEUED_BYTES = 4 << 20;
 
     /** The overhead charged for each queued datagram, in bytes. */
-    private static final int EACH = 64;
+    private static final int DATAGRAM_OVERHEAD = 64;
 
     /** The maximum number of bytes to read or write at once. */
-    private static final int BUFFER = 1 << 17;
+    private static final int BUFFER_SIZE = 1 << 17;
 
     private final Selector selector;
     private final LongSupplier nanoClock;
     private final ErrorLog errors;
     private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
-    private final AtomicBoolean isCalled = new AtomicBoolean();
-    private final AtomicInteger waitingBytes = new AtomicInteger();
+    private final AtomicBoolean isWakeupPending = new AtomicBoolean();
+    private final AtomicInteger queuedBytes = new AtomicInteger();
     private volatile boolean isClosed;
     private volatile boolean isAsleep;
 
@@ -61,16 +61,16 @@ public final class HostSockets implements Runnable, AutoCloseable {
     private volatile @Nullable DescriptorWatch descriptors;
 
     // Confined to the event loop's thread.
-    private final byte[] buffer = new byte[BUFFER];
-    private final Queue<Later> later = new PriorityQueue<>(Comparator.comparingLong(Later::nanos));
+    private final byte[] buffer = new byte[BUFFER_SIZE];
+    private final Queue<TimerTask> timers = new PriorityQueue<>(Comparator.comparingLong(TimerTask::nanos));
 
     private List<InetAddress> addresses = List.of();
     private long addressesRead;
 
-    private record Later(long nanos, Runnable task) {}
+    private record TimerTask(long nanos, Runnable task) {}
 
     /** The handler of a registered socket. All methods are called on the event loop's thread. */
-    public interface Owner {
+    public interface Handler {
         /** Called when the socket is ready for an operation of interest. */
         void ready();
 
@@ -86,9 +86,9 @@ public final class HostSockets implements Runnable, AutoCloseable {
      * namespace.
      */
     @FunctionalInterface
-    public interface Inside {
+    public interface NamespaceRunner {
         /** Runs code in the namespace of the calling thread. */
-        Inside HERE = new Inside() {
+        NamespaceRunner CURRENT = new NamespaceRunner() {
             @Override
             public <T> T call(Callable<T> code) throws IOException {
                 return NetworkNamespace.current().call(code);
@@ -106,7 +106,7 @@ public final class HostSockets implements Runnable, AutoCloseable {
     }
 
     /** Creates an event loop and starts its thread. */
-    public static HostSockets start(String node, Inside inside, LongSupplier nanoClock, ErrorLog errors)
+    public static HostSockets start(String node, NamespaceRunner inside, LongSupplier nanoClock, ErrorLog errors)
             throws IOException {
         var sockets = new HostSockets(nanoClock, errors);
         var thread = Thread.ofPlatform().name("dunlin-host-" + node).daemon().unstarted(sockets);
@@ -133,7 +133,7 @@ public final class HostSockets implements Runnable, AutoCloseable {
      */
     public void execute(Runnable task) {
         tasks.add(task);
-        if (!Thread.currentThread().equals(thread) && isCalled.compareAndSet(false, true)) {
+        if (!Thread.currentThread().equals(thread) && isWakeupPending.compareAndSet(false, true)) {
             selector.wakeup();
         }
     }
@@ -144,13 +144,13 @@ public final class HostSockets implements Runnable, AutoCloseable {
      * @return false if too many bytes are already queued
      */
     public boolean execute(int bytes, Runnable task) {
-        int cost = bytes + EACH;
-        if (waitingBytes.addAndGet(cost) > MOST_WAITING) {
-            waitingBytes.addAndGet(-cost);
+        int cost = bytes + DATAGRAM_OVERHEAD;
+        if (queuedBytes.addAndGet(cost) > MAX_QUEUED_BYTES) {
+            queuedBytes.addAndGet(-cost);
             return false;
         }
         execute(() -> {
-            waitingBytes.addAndGet(-cost);
+            queuedBytes.addAndGet(-cost);
             task.run();
         });
         return true;
@@ -179,12 +179,12 @@ public final class HostSockets implements Runnable, AutoCloseable {
     }
 
     /** Schedules a task to run after a delay. Must be called on the event loop's thread. */
-    public void after(Duration time, Runnable task) {
-        later.add(new Later(now() + time.toNanos(), task));
+    public void schedule(Duration time, Runnable task) {
+        timers.add(new TimerTask(now() + time.toNanos(), task));
     }
 
     /** Registers a channel. Must be called on the event loop's thread. */
-    public SelectionKey register(SelectableChannel channel, int operations, Owner owner) throws IOException {
+    public SelectionKey register(SelectableChannel channel, int operations, Handler owner) throws IOException {
         channel.configureBlocking(false);
         return channel.register(selector, operations, owner);
     }
@@ -193,7 +193,7 @@ public final class HostSockets implements Runnable, AutoCloseable {
      * Registers a socket for which the JDK has no channel, until it is {@linkplain #release released}. Must be called
      * on the event loop's thread.
      */
-    public void register(Pollable socket, Owner owner) throws IOException {
+    public void register(Pollable socket, Handler owner) throws IOException {
         DescriptorWatch watch = descriptors;
         if (watch == null) {
             watch = DescriptorWatch.start(this, errors);
@@ -220,7 +220,7 @@ public final class HostSockets implements Runnable, AutoCloseable {
 
     /** Returns the addresses of this host, cached for at most a second. Must be called on the event loop's thread. */
     public List<InetAddress> addresses() throws SocketException {
-        if (addresses.isEmpty() || now() - addressesRead > ADDRESSES_LAST) {
+        if (addresses.isEmpty() || now() - addressesRead > ADDRESS_CACHE_NANOS) {
             addresses = NetworkInterface.networkInterfaces()
                     .flatMap(NetworkInterface::inetAddresses)
                     .distinct()
@@ -236,7 +236,7 @@ public final class HostSockets implements Runnable, AutoCloseable {
 
     @Override
     public void run() {
-        after(Duration.ofNanos(SWEEP), this::sweep);
+        schedule(Duration.ofNanos(SWEEP_INTERVAL), this::sweep);
         while (!isClosed) {
             try {
                 select();
@@ -244,10 +244,10 @@ public final class HostSockets implements Runnable, AutoCloseable {
                 errors.record("host sockets", e);
             }
             isAsleep = false;
-            isCalled.set(false); // reset first, so that any later task wakes the selector again
+            isWakeupPending.set(false); // reset first, so that any later task wakes the selector again
             runTasks();
-            while (!later.isEmpty() && later.element().nanos() - now() <= 0) {
-                guarded(later.remove().task());
+            while (!timers.isEmpty() && timers.element().nanos() - now() <= 0) {
+                guarded(timers.remove().task());
             }
         }
         owners().forEach(owner -> guarded(owner::end));
@@ -277,7 +277,7 @@ public final class HostSockets implements Runnable, AutoCloseable {
             isAsleep = true;
             selector.select(
                     this::ready,
-                    Math.max(1, TimeUnit.NANOSECONDS.toMillis(later.element().nanos() - now())));
+                    Math.max(1, TimeUnit.NANOSECONDS.toMillis(timers.element().nanos() - now())));
         } else {
             selector.selectNow(this::ready);
         }
@@ -285,19 +285,19 @@ public final class HostSockets implements Runnable, AutoCloseable {
 
     private void ready(SelectionKey key) {
         isAsleep = false;
-        guarded(((Owner) key.attachment())::ready);
+        guarded(((Handler) key.attachment())::ready);
     }
 
     private void sweep() {
-        after(Duration.ofNanos(SWEEP), this::sweep);
+        schedule(Duration.ofNanos(SWEEP_INTERVAL), this::sweep);
         long now = now();
         owners().forEach(owner -> guarded(() -> owner.sweep(now)));
     }
 
-    private List<Owner> owners() {
+    private List<Handler> owners() {
         DescriptorWatch watch = descriptors;
         return Stream.concat(
-                        selector.keys().stream().filter(SelectionKey::isValid).map(key -> (Owner) key.attachment()),
+                        selector.keys().stream().filter(SelectionKey::isValid).map(key -> (Handler) key.attachment()),
                         watch == null ? Stream.empty() : watch.owners().stream())
                 .toList();
     }
@@ -318,15 +318,15 @@ public final class HostSockets implements Runnable, AutoCloseable {
         selector.wakeup();
         Thread running = thread;
         boolean isInterrupted = false;
-        boolean hasEnded = false;
-        while (running != null && !hasEnded) {
+        boolean hasExited = false;
+        while (running != null && !hasExited) {
             try {
                 running.join();
                 DescriptorWatch watch = descriptors;
                 if (watch != null) {
                     watch.join();
                 }
-                hasEnded = true;
+                hasExited = true;
             } catch (InterruptedException e) {
                 isInterrupted = true;
             }

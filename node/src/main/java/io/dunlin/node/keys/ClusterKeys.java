@@ -88,7 +88,7 @@ public final class ClusterKeys {
         void send(String name, Bytes message);
 
         /** Installs the keys that gossip uses with the members that also have them. */
-        void turnGossipKeys(List<byte[]> newestFirst);
+        void installGossipKeys(List<byte[]> newestFirst);
 
         /** Returns the number of messages that gossip has encrypted with the newest key. */
         long sealedByGossipKey();
@@ -109,10 +109,10 @@ public final class ClusterKeys {
 
     // Confined to the agent's thread.
     private final Set<String> known = new HashSet<>();
-    private List<Member> told = List.of();
+    private List<Member> members = List.of();
     private AssociationTable table = AssociationTable.EMPTY;
-    private SecurityAssociations given = SecurityAssociations.NONE;
-    private boolean isRingKept = true;
+    private SecurityAssociations installed = SecurityAssociations.NONE;
+    private boolean isRingSaved = true;
     private final GenerationWatch generation = new GenerationWatch(CLOCK_STEP);
 
     /** The live nodes for which there is no outbound association yet. */
@@ -144,7 +144,7 @@ public final class ClusterKeys {
         this.errors = errors;
         this.file = config.ringFile() == null ? null : new KeyRingFile(config.ringFile());
         if (config.ringFile() != null) {
-            FileWarning.ifSomebodyElses(
+            FileWarning.warnIfForeignOwner(
                     name,
                     "key ring",
                     config.ringFile(),
@@ -152,7 +152,13 @@ public final class ClusterKeys {
         }
         KeyRing ring = file == null ? KeyRing.EMPTY : read(file);
         this.rotation = new Rotation(
-                name, BootId.random(random), ring, config.rotation(), LeaderRule.LONGEST_LIVED, random, new Outside());
+                name,
+                BootId.random(random),
+                ring,
+                config.rotation(),
+                LeaderRule.LONGEST_LIVED,
+                random,
+                new RotationEffects());
         this.agent = new Agent<>("keys", thread, this::receive, () -> rotation.settle(nanoClock.getAsLong()), errors);
     }
 
@@ -171,15 +177,15 @@ public final class ClusterKeys {
     }
 
     public void start() {
-        turnGossipKeys(rotation.ring()); // the keys loaded from the file
+        installGossipKeys(rotation.ring()); // the keys loaded from the file
         agent.repeat(TICK, this::tick);
     }
 
     /** Handles a gossip user message, ignoring those of other protocols or for other nodes. Thread-safe. */
-    public void heard(Bytes message) {
+    public void onMessage(Bytes message) {
         KeyMessage parsed = KeyMessage.decode(message);
         if (parsed != null && parsed.to().equals(name)) {
-            agent.hear(parsed);
+            agent.submit(parsed);
         }
     }
 
@@ -206,22 +212,22 @@ public final class ClusterKeys {
     }
 
     private void tick() {
-        watchForSetBack();
+        detectRollback();
         // read first, so that the member list passed next is at least as recent
         boolean areAllKnown = node.knowsAllNodes();
-        tellMembers();
+        updateMembers();
         if (areAllKnown) {
             rotation.knowsAllMembers();
         }
-        if (node.sealedByGossipKey() >= MAX_GOSSIP_SEALED / Math.max(1, told.size())) {
+        if (node.sealedByGossipKey() >= MAX_GOSSIP_SEALED / Math.max(1, members.size())) {
             rotation.rotate();
         }
         rotation.tick(nanoClock.getAsLong(), wallClock.getAsLong());
-        give();
-        if (!isRingKept) {
-            keep(rotation.ring());
+        installAssociations();
+        if (!isRingSaved) {
+            saveRing(rotation.ring());
         }
-        unkeyed = told.stream()
+        unkeyed = members.stream()
                 .map(Member::name)
                 .filter(each -> !each.equals(name) && !table.outbound().containsKey(each) && node.vtepOf(each) != null)
                 .toList();
@@ -242,7 +248,7 @@ public final class ClusterKeys {
      * Detects that the machine was restored from a snapshot. The hypervisor's generation ID is not read; the evidence
      * is a clock jump, or peers that remember state which this node has lost.
      */
-    private void watchForSetBack() {
+    private void detectRollback() {
         long now = nanoClock.getAsLong();
         if (generation.isSetBack(now, wallClock.getAsLong(), NO_GENERATION) || rotation.isSetBack()) {
             LOG.info(
@@ -252,7 +258,7 @@ public final class ClusterKeys {
         }
     }
 
-    private void tellMembers() {
+    private void updateMembers() {
         var living = new ArrayList<Member>();
         for (Row row : node.nodes()) {
             if (row.key().equals(row.owner())) {
@@ -260,13 +266,13 @@ public final class ClusterKeys {
             }
         }
         living.sort(Comparator.comparing(Member::name));
-        if (!living.equals(told)) {
-            told = List.copyOf(living);
-            rotation.members(told);
-            told.forEach(member -> known.add(member.name()));
+        if (!living.equals(members)) {
+            members = List.copyOf(living);
+            rotation.members(members);
+            members.forEach(member -> known.add(member.name()));
         }
         var alive = new HashSet<String>();
-        told.forEach(member -> alive.add(member.name()));
+        members.forEach(member -> alive.add(member.name()));
         known.removeIf(member -> {
             boolean isGone = !alive.contains(member) && node.isGone(member);
             if (isGone) {
@@ -277,7 +283,7 @@ public final class ClusterKeys {
     }
 
     /** Maps the associations from node names to the VTEPs known so far, and installs them in the data path. */
-    private void give() {
+    private void installAssociations() {
         Map<IpAddress, SecurityAssociations.Outbound> outbound = new LinkedHashMap<>();
         for (Map.Entry<String, OutboundSa> each : sorted(table.outbound())) {
             IpAddress vtep = node.vtepOf(each.getKey());
@@ -295,10 +301,10 @@ public final class ClusterKeys {
                     }
                 });
         var next = new SecurityAssociations(List.copyOf(outbound.values()), inbound);
-        if (!next.equals(given)) {
+        if (!next.equals(installed)) {
             try {
                 node.associate(next);
-                given = next;
+                installed = next;
             } catch (IOException | IllegalStateException e) {
                 errors.record(
                         "cannot install new security associations in the data path", e); // retried on the next tick
@@ -310,21 +316,21 @@ public final class ClusterKeys {
      * Writes the key ring to its file. A failed write is retried on the next tick, because the file still contains
      * retired keys.
      */
-    private void keep(KeyRing ring) {
+    private void saveRing(KeyRing ring) {
         if (file != null) {
             try {
                 file.write(ring);
-                isRingKept = true;
+                isRingSaved = true;
             } catch (IOException e) {
-                isRingKept = false;
+                isRingSaved = false;
                 errors.record("cannot save the key ring", e);
             }
         }
     }
 
-    private void turnGossipKeys(KeyRing ring) {
+    private void installGossipKeys(KeyRing ring) {
         List<byte[]> keys = ring.derived(GOSSIP);
-        node.turnGossipKeys(keys);
+        node.installGossipKeys(keys);
         keys.forEach(key -> Arrays.fill(key, (byte) 0));
     }
 
@@ -335,7 +341,7 @@ public final class ClusterKeys {
     }
 
     /** Carries out the effects of the rotation protocol. */
-    private final class Outside implements Outlet {
+    private final class RotationEffects implements Outlet {
         @Override
         public void send(String to, byte[] message) {
             node.send(to, new KeyMessage(name, to, Bytes.wrap(message)).encode());
@@ -343,14 +349,14 @@ public final class ClusterKeys {
 
         @Override
         public void store(KeyRing ring) {
-            turnGossipKeys(ring);
-            keep(ring);
+            installGossipKeys(ring);
+            saveRing(ring);
         }
 
         @Override
         public void publish(AssociationTable next) {
             table = next;
-            give();
+            installAssociations();
         }
     }
 

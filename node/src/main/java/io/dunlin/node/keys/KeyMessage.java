@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param content a message of {@link io.dunlin.ipsec.rotation.Rotation}
  */
 public record KeyMessage(String from, String to, Bytes content) {
-    private static final short MARK = 0x646b;
+    private static final short MAGIC = 0x646b;
     private static final byte VERSION = 1;
     private static final int HEADER = 3;
     private static final int MAX_NAME = 255;
@@ -33,7 +33,7 @@ public record KeyMessage(String from, String to, Bytes content) {
         byte[] receiver = to.getBytes(UTF_8);
         byte[] message = content.array();
         var bytes = ByteBuffer.allocate(HEADER + 2 + sender.length + receiver.length + message.length);
-        bytes.putShort(MARK).put(VERSION);
+        bytes.putShort(MAGIC).put(VERSION);
         bytes.put((byte) sender.length).put(sender);
         bytes.put((byte) receiver.length).put(receiver);
         return Bytes.wrap(bytes.put(message).array());
@@ -44,7 +44,7 @@ public record KeyMessage(String from, String to, Bytes content) {
         var bytes = ByteBuffer.wrap(message.array());
         if (bytes.remaining() > MAX_LENGTH
                 || bytes.remaining() < HEADER
-                || bytes.getShort() != MARK
+                || bytes.getShort() != MAGIC
                 || bytes.get() != VERSION) {
             return null;
         }

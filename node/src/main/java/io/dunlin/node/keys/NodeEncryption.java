@@ -24,7 +24,7 @@ public final class NodeEncryption {
     private final DataPaths dataPaths;
     private final BooleanSupplier isNeeded;
 
-    private SecurityAssociations byHand = SecurityAssociations.NONE;
+    private SecurityAssociations configured = SecurityAssociations.NONE;
     private SecurityAssociations derived = SecurityAssociations.NONE;
     private @Nullable AeadEngine engine;
 
@@ -42,7 +42,7 @@ public final class NodeEncryption {
 
     /** Replaces the static associations. When this method returns, no worker holds the previous ones. */
     public void associate(SecurityAssociations associations) throws IOException {
-        byHand = associations;
+        configured = associations;
         adopt();
     }
 
@@ -67,7 +67,7 @@ public final class NodeEncryption {
     }
 
     private SecurityAssociations associations() {
-        return isNeeded.getAsBoolean() ? byHand.and(derived) : byHand;
+        return isNeeded.getAsBoolean() ? configured.and(derived) : configured;
     }
 
     /** Returns the associations in use, including their keys, as rows of Wireshark's ESP SA table. */

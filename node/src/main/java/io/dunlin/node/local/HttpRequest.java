@@ -17,20 +17,20 @@ import java.util.regex.Pattern;
 public record HttpRequest(String method, String target, Map<String, String> headers, String body) {
     private static final Pattern REQUEST_LINE = Pattern.compile("([A-Z]+) (\\S+) HTTP/1\\.[01]\r?");
     private static final Pattern LENGTH = Pattern.compile("\\d{1,9}");
-    private static final int MOST_HEADERS = 100;
+    private static final int MAX_HEADERS = 100;
 
     /**
      * The maximum total length of the headers, in characters, which is several times what browsers and scrapers send.
      * Without this limit, a connection could use a hundred times as much memory.
      */
-    private static final int LONGEST_HEADERS = 1 << 16;
+    private static final int MAX_HEADER_CHARS = 1 << 16;
 
     public HttpRequest {
         headers = Map.copyOf(headers);
     }
 
     /** Returns whether the first line of a connection is an HTTP request line. */
-    public static boolean isSpoken(String first) {
+    public static boolean isRequestLine(String first) {
         return REQUEST_LINE.matcher(first).matches();
     }
 
@@ -39,24 +39,24 @@ public record HttpRequest(String method, String target, Map<String, String> head
      *
      * @param first the first line of the connection
      * @param lines the rest of the connection, with a line limit large enough for the body
-     * @param longestBody the maximum body length, in bytes
+     * @param maxBodyLength the maximum body length, in bytes
      * @throws IllegalArgumentException if the request is malformed or unsupported. An oversized body has been consumed
      *     completely by then
      */
-    public static HttpRequest read(String first, LineChannel lines, int longestBody) throws IOException {
+    public static HttpRequest read(String first, LineChannel lines, int maxBodyLength) throws IOException {
         Matcher line = REQUEST_LINE.matcher(first);
         if (!line.matches()) {
             throw new IllegalArgumentException("not an HTTP/1.1 request");
         }
         Map<String, String> headers = headers(lines);
-        int length = bodyLength(headers, lines, longestBody);
+        int length = bodyLength(headers, lines, maxBodyLength);
         return new HttpRequest(line.group(1), line.group(2), headers, length == 0 ? "" : lines.read(length));
     }
 
     private static Map<String, String> headers(LineChannel lines) throws IOException {
         var headers = new HashMap<String, String>();
         int length = 0;
-        for (int i = 0; i <= MOST_HEADERS; i++) {
+        for (int i = 0; i <= MAX_HEADERS; i++) {
             String header = lines.read()
                     .orElseThrow(() -> new IOException("the connection was closed in the middle of a request"))
                     .stripTrailing();
@@ -64,8 +64,8 @@ public record HttpRequest(String method, String target, Map<String, String> head
                 return headers;
             }
             length += header.length();
-            if (length > LONGEST_HEADERS) {
-                throw new IllegalArgumentException("the request headers exceed " + LONGEST_HEADERS + " characters");
+            if (length > MAX_HEADER_CHARS) {
+                throw new IllegalArgumentException("the request headers exceed " + MAX_HEADER_CHARS + " characters");
             }
             int colon = header.indexOf(':');
             if (colon < 1) {
@@ -76,19 +76,20 @@ public record HttpRequest(String method, String target, Map<String, String> head
                     header.substring(colon + 1).strip(),
                     (one, other) -> one + "," + other);
         }
-        throw new IllegalArgumentException("the request has more than " + MOST_HEADERS + " headers");
+        throw new IllegalArgumentException("the request has more than " + MAX_HEADERS + " headers");
     }
 
-    private static int bodyLength(Map<String, String> headers, LineChannel lines, int longestBody) throws IOException {
+    private static int bodyLength(Map<String, String> headers, LineChannel lines, int maxBodyLength)
+            throws IOException {
         String length = headers.getOrDefault("content-length", "0");
         if (headers.containsKey("transfer-encoding") || !LENGTH.matcher(length).matches()) {
-            throw new IllegalArgumentException("expected a Content-Length of at most " + longestBody);
+            throw new IllegalArgumentException("expected a Content-Length of at most " + maxBodyLength);
         }
         int bytes = Integer.parseInt(length);
-        if (bytes > longestBody) {
+        if (bytes > maxBodyLength) {
             lines.skip(bytes);
             throw new IllegalArgumentException(
-                    "the request is too large: its body has " + bytes + " bytes, and the maximum is " + longestBody);
+                    "the request is too large: its body has " + bytes + " bytes, and the maximum is " + maxBodyLength);
         }
         return bytes;
     }

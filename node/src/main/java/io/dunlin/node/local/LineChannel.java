@@ -15,14 +15,14 @@ public final class LineChannel implements AutoCloseable {
     private static final int INITIAL_CAPACITY = 4096;
 
     private final SocketChannel channel;
-    private final int longestLine;
+    private final int maxLineLength;
     private ByteBuffer received;
 
-    public LineChannel(SocketChannel channel, int longestLine) {
+    public LineChannel(SocketChannel channel, int maxLineLength) {
         this.channel = channel;
-        this.longestLine = longestLine;
+        this.maxLineLength = maxLineLength;
         this.received =
-                ByteBuffer.allocate(Math.min(longestLine, INITIAL_CAPACITY)).limit(0);
+                ByteBuffer.allocate(Math.min(maxLineLength, INITIAL_CAPACITY)).limit(0);
     }
 
     /**
@@ -53,11 +53,11 @@ public final class LineChannel implements AutoCloseable {
 
     /** Reads more bytes into the buffer. Returns false at the end of the stream. */
     private boolean receive() throws IOException {
-        if (received.remaining() == longestLine) {
-            throw new LineTooLongException(longestLine);
+        if (received.remaining() == maxLineLength) {
+            throw new LineTooLongException(maxLineLength);
         }
         if (received.remaining() == received.capacity()) {
-            received = ByteBuffer.allocate((int) Math.min(longestLine, 2L * received.capacity()))
+            received = ByteBuffer.allocate((int) Math.min(maxLineLength, 2L * received.capacity()))
                     .put(received);
         } else {
             received.compact();

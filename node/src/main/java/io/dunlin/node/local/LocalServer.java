@@ -27,10 +27,10 @@ import java.util.random.RandomGenerator;
  * connection that has waited a second for its client is evicted.
  */
 public final class LocalServer implements AutoCloseable {
-    private static final Duration AFTER_FAILURE = Duration.ofMillis(100);
+    private static final Duration ACCEPT_BACKOFF = Duration.ofMillis(100);
 
     /** The time after which a step counts as stalled. A healthy client on a busy host is faster than this. */
-    private static final Duration STALLED = Duration.ofSeconds(1);
+    private static final Duration STALL_THRESHOLD = Duration.ofSeconds(1);
 
     /**
      * The listen backlog, which Linux caps at net.core.somaxconn. When it is full, a non-blocking connect(2) to a Unix
@@ -41,10 +41,10 @@ public final class LocalServer implements AutoCloseable {
     private final String name;
     private final Closeable address;
     private final ServerSocketChannel listener;
-    private final Duration patience;
+    private final Duration stepTimeout;
     private final Service service;
     private final Connections connections;
-    private final ScheduledThreadPoolExecutor limits;
+    private final ScheduledThreadPoolExecutor timers;
 
     /** Handles one connection, which is closed afterwards. */
     @FunctionalInterface
@@ -62,18 +62,18 @@ public final class LocalServer implements AutoCloseable {
             String name,
             Closeable address,
             ServerSocketChannel listener,
-            int mostConnections,
-            Duration patience,
+            int maxConnections,
+            Duration stepTimeout,
             Service service) {
         this.name = name;
         this.address = address;
         this.listener = listener;
-        this.connections = new Connections(mostConnections);
-        this.patience = patience;
+        this.connections = new Connections(maxConnections);
+        this.stepTimeout = stepTimeout;
         this.service = service;
-        this.limits = new ScheduledThreadPoolExecutor(
+        this.timers = new ScheduledThreadPoolExecutor(
                 1, Thread.ofPlatform().daemon().name(name + "-limits").factory());
-        limits.setRemoveOnCancelPolicy(true);
+        timers.setRemoveOnCancelPolicy(true);
     }
 
     /**
@@ -81,8 +81,8 @@ public final class LocalServer implements AutoCloseable {
      *
      * @param name the name of the server's threads
      * @param random the random source for {@link SocketFile#bind}
-     * @param mostConnections the maximum number of concurrent connections; further ones wait
-     * @param patience the timeout for each step of a connection
+     * @param maxConnections the maximum number of concurrent connections; further ones wait
+     * @param stepTimeout the timeout for each step of a connection
      * @throws SocketTakenException as for {@link SocketFile#bind}
      */
     public static LocalServer start(
@@ -90,15 +90,15 @@ public final class LocalServer implements AutoCloseable {
             Path path,
             SocketFile.Purpose purpose,
             RandomGenerator random,
-            int mostConnections,
-            Duration patience,
+            int maxConnections,
+            Duration stepTimeout,
             Service service)
             throws IOException {
         var listener = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
         try {
             var file = SocketFile.bind(
                     path, purpose, random, temporary -> listener.bind(UnixDomainSocketAddress.of(temporary), BACKLOG));
-            var server = new LocalServer(name, file::close, listener, mostConnections, patience, service);
+            var server = new LocalServer(name, file::close, listener, maxConnections, stepTimeout, service);
             Thread.ofPlatform().daemon().name(name).start(server::accept);
             return server;
         } catch (IOException | RuntimeException e) {
@@ -112,11 +112,11 @@ public final class LocalServer implements AutoCloseable {
      *
      * @param name the name of the server's threads
      * @param listen the address to bind; port 0 selects an ephemeral port
-     * @param mostConnections the maximum number of concurrent connections; further ones wait
-     * @param patience the timeout for each step of a connection
+     * @param maxConnections the maximum number of concurrent connections; further ones wait
+     * @param stepTimeout the timeout for each step of a connection
      */
     public static LocalServer start(
-            String name, InetSocketAddress listen, int mostConnections, Duration patience, Service service)
+            String name, InetSocketAddress listen, int maxConnections, Duration stepTimeout, Service service)
             throws IOException {
         var listener = ServerSocketChannel.open();
         try {
@@ -126,7 +126,7 @@ public final class LocalServer implements AutoCloseable {
             listener.close();
             throw e;
         }
-        var server = new LocalServer(name, () -> {}, listener, mostConnections, patience, service);
+        var server = new LocalServer(name, () -> {}, listener, maxConnections, stepTimeout, service);
         Thread.ofPlatform().daemon().name(name).start(server::accept);
         return server;
     }
@@ -145,7 +145,7 @@ public final class LocalServer implements AutoCloseable {
             } catch (IOException | OutOfMemoryError e) {
                 if (listener.isOpen()) {
                     // Probably out of file descriptors or memory: back off instead of spinning.
-                    LockSupport.parkNanos(AFTER_FAILURE.toNanos());
+                    LockSupport.parkNanos(ACCEPT_BACKOFF.toNanos());
                 }
             }
         }
@@ -182,13 +182,13 @@ public final class LocalServer implements AutoCloseable {
         ScheduledFuture<?> stall;
         ScheduledFuture<?> limit;
         try {
-            stall = limits.schedule(wait::stall, STALLED.toMillis(), TimeUnit.MILLISECONDS);
-            limit = limits.schedule(
+            stall = timers.schedule(wait::stall, STALL_THRESHOLD.toMillis(), TimeUnit.MILLISECONDS);
+            limit = timers.schedule(
                     () -> {
                         connection.close();
                         return null;
                     },
-                    patience.toMillis(),
+                    stepTimeout.toMillis(),
                     TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException e) {
             throw new IOException("the node is shutting down", e);
@@ -217,7 +217,7 @@ public final class LocalServer implements AutoCloseable {
     public void close() throws IOException {
         address.close();
         listener.close();
-        limits.shutdownNow();
+        timers.shutdownNow();
         connections.close();
     }
 }

@@ -28,14 +28,14 @@ public final class PrivateFile {
 
     private final Path file;
     private final Path temporary;
-    private final int longest;
+    private final int maxLength;
 
     /**
      * @param file the path, in an existing directory that only the node's user can write to
-     * @param longest the maximum file size, in bytes
+     * @param maxLength the maximum file size, in bytes
      */
-    public PrivateFile(Path file, int longest) {
-        this.longest = longest;
+    public PrivateFile(Path file, int maxLength) {
+        this.maxLength = maxLength;
         this.file = file.toAbsolutePath();
         this.temporary = this.file.resolveSibling(this.file.getFileName() + ".new");
     }
@@ -64,9 +64,9 @@ public final class PrivateFile {
                     + ", expected rw-------: other users may have changed it (if they have not, run chmod 600)");
         }
         try (var in = Files.newInputStream(file, READ, NOFOLLOW_LINKS)) {
-            byte[] content = in.readNBytes(longest + 1);
-            if (content.length > longest) {
-                throw new IOException("larger than the maximum of " + longest + " bytes");
+            byte[] content = in.readNBytes(maxLength + 1);
+            if (content.length > maxLength) {
+                throw new IOException("larger than the maximum of " + maxLength + " bytes");
             }
             return Optional.of(content);
         }

@@ -29,7 +29,7 @@ public final class SocketFile implements AutoCloseable {
      * The most bytes by which the temporary path, which ends in "/.12345678/s", exceeds the final path, which ends in
      * at least "/a".
      */
-    public static final int HIDDEN_PLACE_LENGTH = 10;
+    public static final int TEMPORARY_PATH_OVERHEAD = 10;
 
     private final Path path;
     private final @Nullable Object key;
@@ -69,26 +69,26 @@ public final class SocketFile implements AutoCloseable {
                     purpose.name() + " path " + path + " is a directory: specify a file in it", null);
         }
         var ownerOnly = PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"));
-        Path nursery;
+        Path temporaryDirectory;
         try {
             Files.createDirectories(directory, ownerOnly);
-            nursery = Files.createDirectory(directory.resolve(hiddenName(random)), ownerOnly);
+            temporaryDirectory = Files.createDirectory(directory.resolve(hiddenName(random)), ownerOnly);
         } catch (IOException e) {
             throw new SocketTakenException(
                     "cannot create the " + purpose.name() + " " + path + ": " + reason(e)
                             + ": specify a writable location (" + purpose.setting() + ")",
                     e);
         }
-        Path made = nursery.resolve("s");
+        Path temporary = temporaryDirectory.resolve("s");
         try {
-            binding.bind(made);
-            Files.setPosixFilePermissions(made, PosixFilePermissions.fromString("rw-------"));
-            var file = new SocketFile(path, key(made));
-            Files.move(made, path, StandardCopyOption.ATOMIC_MOVE);
+            binding.bind(temporary);
+            Files.setPosixFilePermissions(temporary, PosixFilePermissions.fromString("rw-------"));
+            var file = new SocketFile(path, key(temporary));
+            Files.move(temporary, path, StandardCopyOption.ATOMIC_MOVE);
             return file;
         } finally {
-            Files.deleteIfExists(made);
-            Files.delete(nursery);
+            Files.deleteIfExists(temporary);
+            Files.delete(temporaryDirectory);
         }
     }
 
@@ -123,7 +123,7 @@ public final class SocketFile implements AutoCloseable {
     }
 
     /** Returns whether a socket file exists but refuses connections, as happens after its node was killed. */
-    public static boolean isDead(Path socket) {
+    public static boolean isStale(Path socket) {
         try (var probe = SocketChannel.open(StandardProtocolFamily.UNIX)) {
             probe.connect(UnixDomainSocketAddress.of(socket));
             return false;

@@ -3,7 +3,7 @@ package io.dunlin.node.managers;
 import io.dunlin.gossip.Row;
 import io.dunlin.gossip.RowChange;
 import io.dunlin.gossip.RowChange.Cause;
-import io.dunlin.node.peers.ClusterMember.News;
+import io.dunlin.node.peers.ClusterMember.Update;
 import io.dunlin.node.records.EndpointRecord;
 import io.dunlin.node.records.ServiceRecord;
 import io.dunlin.node.records.ServiceRole;
@@ -64,23 +64,23 @@ final class AllocationFilter {
     }
 
     /** Returns the updates of a gossip batch that may be passed to the node. */
-    List<News> filter(List<News> batch, long nowNanos) {
-        var passed = new ArrayList<News>(batch.size());
-        for (News news : batch) {
-            switch (news) {
-                case News.Changed(RowChange change) when !isChecked(change.row()) -> passed.add(news);
-                case News.Changed(RowChange.Removed(Row row, Cause cause)) -> {
+    List<Update> filter(List<Update> batch, long nowNanos) {
+        var passed = new ArrayList<Update>(batch.size());
+        for (Update update : batch) {
+            switch (update) {
+                case Update.Changed(RowChange change) when !isChecked(change.row()) -> passed.add(update);
+                case Update.Changed(RowChange.Removed(Row row, Cause cause)) -> {
                     remove(RowId.of(row), cause);
-                    passed.add(news);
+                    passed.add(update);
                 }
-                case News.Changed(RowChange change) ->
+                case Update.Changed(RowChange change) ->
                     put(new Entry(change.row(), check(change.row()), false), nowNanos, passed);
-                case News.Forgot(String table, String owner) -> {
+                case Update.Forgotten(String table, String owner) -> {
                     rows.values()
                             .removeIf(entry -> entry.isHeld()
                                     && entry.row().owner().equals(owner)
                                     && entry.row().table().equals(table));
-                    passed.add(news);
+                    passed.add(update);
                 }
             }
         }
@@ -88,10 +88,10 @@ final class AllocationFilter {
     }
 
     /** Replaces the allocations, and returns the resulting updates for the node. */
-    List<News> update(Allocations latest, long nowNanos) {
+    List<Update> update(Allocations latest, long nowNanos) {
         allocations = latest;
-        var changes = new ArrayList<News>();
-        var additions = new ArrayList<News>();
+        var changes = new ArrayList<Update>();
+        var additions = new ArrayList<Update>();
         for (Entry entry : List.copyOf(rows.values())) {
             Verdict verdict = check(entry.row());
             if (!verdict.equals(entry.verdict())) {
@@ -122,7 +122,7 @@ final class AllocationFilter {
                 && (row.table().equals(EndpointRecord.TABLE) || row.table().equals(ServiceRecord.TABLE));
     }
 
-    private void put(Entry entry, long nowNanos, List<News> changes) {
+    private void put(Entry entry, long nowNanos, List<Update> changes) {
         RowId id = RowId.of(entry.row());
         Entry before = rows.put(id, entry);
         Verdict verdict = entry.verdict();
@@ -135,12 +135,12 @@ final class AllocationFilter {
         }
         Row admitted = verdict.admitted();
         if (admitted != null) {
-            changes.add(new News.Changed(new RowChange.Added(admitted)));
+            changes.add(new Update.Changed(new RowChange.Added(admitted)));
             if (entry.isHeld()) {
-                changes.add(new News.Changed(new RowChange.Removed(admitted, Cause.OWNER_FAILED)));
+                changes.add(new Update.Changed(new RowChange.Removed(admitted, Cause.OWNER_FAILED)));
             }
         } else if (before != null && before.verdict().admitted() != null) {
-            changes.add(new News.Changed(new RowChange.Removed(before.row(), Cause.REMOVED)));
+            changes.add(new Update.Changed(new RowChange.Removed(before.row(), Cause.REMOVED)));
         }
     }
 
@@ -199,8 +199,8 @@ final class AllocationFilter {
     private static EndpointRecord backendOf(List<String> services, EndpointRecord endpoint) {
         ServiceRole role = endpoint.role();
         return role == null || services.isEmpty()
-                ? endpoint.behind(null, List.of())
-                : endpoint.behind(
+                ? endpoint.withServices(null, List.of())
+                : endpoint.withServices(
                         new ServiceRole(services.getFirst(), role.weight(), role.state(), role.drain()),
                         services.subList(1, services.size()));
     }

@@ -1,7 +1,7 @@
 package io.dunlin.node.managers;
 
 import io.dunlin.node.background.ErrorLog;
-import io.dunlin.node.peers.ClusterMember.News;
+import io.dunlin.node.peers.ClusterMember.Update;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Semaphore;
@@ -21,7 +21,7 @@ public final class CheckedGossip {
     private static final Duration REPORT_INTERVAL = Duration.ofSeconds(2);
 
     private final Managers managers;
-    private final Consumer<List<News>> node;
+    private final Consumer<List<Update>> node;
     private final BiConsumer<String, String> refused;
     private final LongSupplier nanoClock;
     private final ErrorLog errors;
@@ -33,7 +33,7 @@ public final class CheckedGossip {
     private CheckedGossip(
             String self,
             Managers managers,
-            Consumer<List<News>> node,
+            Consumer<List<Update>> node,
             BiConsumer<String, String> refused,
             LongSupplier nanoClock,
             ErrorLog errors) {
@@ -57,7 +57,7 @@ public final class CheckedGossip {
     public static CheckedGossip start(
             String self,
             Managers managers,
-            Consumer<List<News>> node,
+            Consumer<List<Update>> node,
             BiConsumer<String, String> refused,
             LongSupplier nanoClock,
             ErrorLog errors) {
@@ -67,11 +67,11 @@ public final class CheckedGossip {
     }
 
     /** Delivers the permitted updates of a gossip batch to the node. */
-    public synchronized void learn(List<News> batch) {
+    public synchronized void learn(List<Update> batch) {
         deliver(filter.filter(batch, nanoClock.getAsLong()));
     }
 
-    private void deliver(List<News> changes) {
+    private void deliver(List<Update> changes) {
         if (!changes.isEmpty()) {
             node.accept(changes);
         }

@@ -35,7 +35,7 @@ public interface Managers {
     /**
      * Registers the action to run when the swarm needs an immediate key rotation and this node is responsible for it.
      */
-    void turnKeysBy(Runnable turn);
+    void onKeyRotationRequested(Runnable rotate);
 
     /** Stops sending requests to the managers. The node's allocations remain in the swarm's state. Idempotent. */
     void stop();

@@ -13,27 +13,27 @@ import org.jspecify.annotations.Nullable;
  * A connection from a trusted load balancer whose PROXY protocol header has not been read completely. The connection is
  * reset if the header is malformed or late. Confined to the {@link HostSockets} thread.
  */
-final class BalancerConnection implements HostSockets.Owner {
+final class BalancerConnection implements HostSockets.Handler {
     /** The maximum heap usage of one instance including its channel, in bytes. */
-    static final int MEMORY = ProxyHeader.MOST + 1024;
+    static final int MEMORY = ProxyHeader.MAX_LENGTH + 1024;
 
-    private static final Duration PATIENCE = Duration.ofSeconds(5);
+    private static final Duration HEADER_TIMEOUT = Duration.ofSeconds(5);
 
     /** Takes the connection over when its header is complete. */
-    interface Next {
+    interface Forwarder {
         /**
          * Forwards the client's connection to a backend.
          *
-         * @param begun the bytes that were read after the header
+         * @param earlyData the bytes that were read after the header
          */
-        void lead(SocketChannel client, Caller caller, byte[] begun);
+        void forward(SocketChannel client, ClientAddresses caller, byte[] earlyData);
     }
 
     private final HostSockets sockets;
     private final SocketChannel socket;
-    private final Caller balancer;
-    private final Next next;
-    private final Consumer<HostSockets.Owner> ended;
+    private final ClientAddresses balancer;
+    private final Forwarder forwarder;
+    private final Consumer<HostSockets.Handler> onDone;
 
     /**
      * The header decoder. It is cleared once the connection is forwarded or reset, because the timer may keep this
@@ -45,18 +45,22 @@ final class BalancerConnection implements HostSockets.Owner {
      * Starts waiting for the header.
      *
      * @param balancer the load balancer's addresses, which are used if the header identifies no client
-     * @param ended called when the connection is forwarded or reset
+     * @param onDone called when the connection is forwarded or reset
      */
     BalancerConnection(
-            HostSockets sockets, SocketChannel socket, Caller balancer, Next next, Consumer<HostSockets.Owner> ended)
+            HostSockets sockets,
+            SocketChannel socket,
+            ClientAddresses balancer,
+            Forwarder forwarder,
+            Consumer<HostSockets.Handler> onDone)
             throws IOException {
         this.sockets = sockets;
         this.socket = socket;
         this.balancer = balancer;
-        this.next = next;
-        this.ended = ended;
+        this.forwarder = forwarder;
+        this.onDone = onDone;
         var _ = sockets.register(socket, SelectionKey.OP_READ, this);
-        sockets.after(PATIENCE, this::end);
+        sockets.schedule(HEADER_TIMEOUT, this::end);
     }
 
     @Override
@@ -66,14 +70,14 @@ final class BalancerConnection implements HostSockets.Owner {
             return;
         }
         try {
-            var data = ByteBuffer.wrap(sockets.buffer(), 0, ProxyHeader.MOST);
+            var data = ByteBuffer.wrap(sockets.buffer(), 0, ProxyHeader.MAX_LENGTH);
             if (socket.read(data) < 0) {
                 end();
-            } else if (reading.take(data.flip())) {
-                var begun = new byte[data.remaining()];
-                data.get(begun);
-                forget();
-                next.lead(socket, reading.caller().orElse(balancer), begun);
+            } else if (reading.consume(data.flip())) {
+                var earlyData = new byte[data.remaining()];
+                data.get(earlyData);
+                finish();
+                forwarder.forward(socket, reading.caller().orElse(balancer), earlyData);
             }
         } catch (IOException e) {
             end();
@@ -83,13 +87,13 @@ final class BalancerConnection implements HostSockets.Owner {
     @Override
     public void end() {
         if (header != null) {
-            forget();
-            TcpClient.refuse(socket);
+            finish();
+            TcpClient.reset(socket);
         }
     }
 
-    private void forget() {
+    private void finish() {
         header = null;
-        ended.accept(this);
+        onDone.accept(this);
     }
 }

@@ -13,14 +13,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A host port that forwards to a service. While it has no targets it does not listen, so the kernel refuses clients
- * immediately. Confined to the {@link HostSockets} thread, except for {@link #become} and {@link #trouble}.
+ * immediately. Confined to the {@link HostSockets} thread, except for {@link #setTargets} and {@link #error}.
  */
 public abstract sealed class HostPort permits TcpPort, UdpPort {
     final HostSockets sockets;
-    final Entrance entrance;
+    final IngressEndpoint ingress;
     final PublishedPort port;
     private boolean isClosed;
-    private int turn;
+    private int nextIndex;
 
     /** The bound port number, or 0 if the kernel has not assigned one yet. */
     private volatile int number;
@@ -29,9 +29,9 @@ public abstract sealed class HostPort permits TcpPort, UdpPort {
      * The current targets. They are replaced atomically, so a client is not dropped when its target only moves between
      * the two collections.
      */
-    private volatile Leads leads = new Leads(List.of(), Set.of());
+    private volatile Targets targets = new Targets(List.of(), Set.of());
 
-    private volatile @Nullable String trouble;
+    private volatile @Nullable String error;
 
     /**
      * The targets of a port.
@@ -39,21 +39,21 @@ public abstract sealed class HostPort permits TcpPort, UdpPort {
      * @param next the targets for new clients, in round-robin order
      * @param all the targets that existing clients may keep; a set, because it is queried for every packet
      */
-    private record Leads(List<Target> next, Set<Target> all) {}
+    private record Targets(List<Target> next, Set<Target> all) {}
 
     /** Creates a port that is not yet open. */
-    HostPort(HostSockets sockets, Entrance entrance, PublishedPort port) {
+    HostPort(HostSockets sockets, IngressEndpoint ingress, PublishedPort port) {
         this.sockets = sockets;
-        this.entrance = entrance;
+        this.ingress = ingress;
         this.port = port;
         this.number = port.published();
     }
 
     /** Creates an unopened port of the subclass that handles the given protocol. */
-    public static HostPort of(HostSockets sockets, Entrance entrance, PublishedPort port) {
+    public static HostPort of(HostSockets sockets, IngressEndpoint ingress, PublishedPort port) {
         return port.protocol() == IpProtocol.TCP
-                ? new TcpPort(sockets, entrance, port)
-                : new UdpPort(sockets, entrance, port);
+                ? new TcpPort(sockets, ingress, port)
+                : new UdpPort(sockets, ingress, port);
     }
 
     /**
@@ -77,8 +77,8 @@ public abstract sealed class HostPort permits TcpPort, UdpPort {
     }
 
     /** Replaces the targets. With no targets, the port stops listening until it has some again. Thread-safe. */
-    public final void become(List<Target> now) {
-        become(now, List.of());
+    public final void setTargets(List<Target> newTargets) {
+        setTargets(newTargets, List.of());
     }
 
     /**
@@ -86,25 +86,25 @@ public abstract sealed class HostPort permits TcpPort, UdpPort {
      *
      * @param kept the targets, in addition to {@code now}, that existing clients may keep using
      */
-    public final void become(List<Target> now, List<Target> kept) {
-        var all = new HashSet<>(now);
+    public final void setTargets(List<Target> newTargets, List<Target> kept) {
+        var all = new HashSet<>(newTargets);
         all.addAll(kept);
-        leads = new Leads(List.copyOf(now), Set.copyOf(all));
-        sockets.execute(this::settle);
+        targets = new Targets(List.copyOf(newTargets), Set.copyOf(all));
+        sockets.execute(this::reconcile);
     }
 
     /** Returns the error that requires the port to be reopened, or empty if it works. Thread-safe. */
-    public final Optional<String> trouble() {
-        return Optional.ofNullable(trouble);
+    public final Optional<String> error() {
+        return Optional.ofNullable(error);
     }
 
     final void fail(IOException reason) {
-        trouble = String.valueOf(reason.getMessage());
+        error = String.valueOf(reason.getMessage());
     }
 
-    private void settle() {
+    private void reconcile() {
         try {
-            if (leads.all().isEmpty()) {
+            if (targets.all().isEmpty()) {
                 stopListening();
             } else {
                 open();
@@ -114,8 +114,8 @@ public abstract sealed class HostPort permits TcpPort, UdpPort {
         }
     }
 
-    final boolean leadsTo(Target target) {
-        return leads.all().contains(target);
+    final boolean hasTarget(Target target) {
+        return targets.all().contains(target);
     }
 
     /**
@@ -123,11 +123,11 @@ public abstract sealed class HostPort permits TcpPort, UdpPort {
      * targets.
      */
     final @Nullable Target next(boolean isIpv4) {
-        List<Target> all = leads.next();
+        List<Target> all = targets.next();
         if (all.isEmpty()) {
             return null;
         }
-        int first = turn++ & Integer.MAX_VALUE;
+        int first = nextIndex++ & Integer.MAX_VALUE;
         for (int i = 0; i < all.size(); i++) {
             Target target = all.get((first + i) % all.size());
             if (target.address().isIpv4() == isIpv4) {
@@ -141,7 +141,7 @@ public abstract sealed class HostPort permits TcpPort, UdpPort {
     public final void close() throws IOException {
         isClosed = true;
         stopListening();
-        endClients();
+        closeClients();
     }
 
     /** Closes the port and ignores failures, for callers that cannot handle them. */
@@ -166,5 +166,5 @@ public abstract sealed class HostPort permits TcpPort, UdpPort {
 
     abstract void stopListening() throws IOException;
 
-    abstract void endClients();
+    abstract void closeClients();
 }

@@ -48,7 +48,7 @@ public final class MeshWarmUp implements AutoCloseable {
     private static final int BYTES = 200;
 
     /** The number of requests after which a client reconnects. */
-    private static final int QUESTIONS = 16;
+    private static final int REQUESTS_PER_CONNECTION = 16;
 
     /**
      * The number of round trips, as in the data path's warm-up. Code that runs less often does not reach the optimizing
@@ -56,10 +56,10 @@ public final class MeshWarmUp implements AutoCloseable {
      */
     private static final int ROUNDS = 20_000;
 
-    private static final int LOOK = 512;
+    private static final int STOP_CHECK_ROUNDS = 512;
 
     /** How long to park when idle, in nanoseconds, so that the port's own thread gets a processor. */
-    private static final long NAP = 20_000;
+    private static final long PARK_NANOS = 20_000;
 
     private static final int IDLE_PASSES = 64;
 
@@ -69,7 +69,7 @@ public final class MeshWarmUp implements AutoCloseable {
     private final byte[] buffer = new byte[BYTES];
     private final List<TcpConnection> served = new ArrayList<>();
     private final @Nullable SocketChannel[] clients = new @Nullable SocketChannel[CLIENTS];
-    private final int[] asked = new int[CLIENTS];
+    private final int[] requestCounts = new int[CLIENTS];
     private final SocketHost near;
     private final SocketHost far;
     private final HostSockets sockets;
@@ -81,14 +81,16 @@ public final class MeshWarmUp implements AutoCloseable {
         near = new SocketHost("warm-up", nearDevice, List.of(NEAR), _ -> List.of(), nanoClock, random);
         far = new SocketHost("warm-up", farDevice, List.of(FAR), _ -> List.of(), nanoClock, random);
         backend = far.withTcp(tcp -> Objects.requireNonNull(tcp.listen(null, PORT, CLIENTS, () -> {})));
-        sockets = HostSockets.start("warm-up", HostSockets.Inside.HERE, nanoClock, errors);
+        sockets = HostSockets.start("warm-up", HostSockets.NamespaceRunner.CURRENT, nanoClock, errors);
         port = HostPort.of(
-                sockets, new Entrance(near, List.of()), new PublishedPort(IpProtocol.TCP, LOOPBACK, 0, PORT, true));
+                sockets,
+                new IngressEndpoint(near, List.of()),
+                new PublishedPort(IpProtocol.TCP, LOOPBACK, 0, PORT, true));
         sockets.call(() -> {
             port.open();
             return true;
         });
-        port.become(List.of(new Target(FAR, PORT)));
+        port.setTargets(List.of(new Target(FAR, PORT)));
     }
 
     /**
@@ -97,21 +99,21 @@ public final class MeshWarmUp implements AutoCloseable {
      * @return whether it ran to completion
      */
     public boolean run(BooleanSupplier stop) throws IOException {
-        int answers = 0;
+        int responses = 0;
         int idle = 0;
-        while (answers < ROUNDS) {
-            int before = answers;
+        while (responses < ROUNDS) {
+            int before = responses;
             int passed = pass(nearDevice, farDevice) + pass(farDevice, nearDevice);
             far.withTcp(this::serve);
             for (int i = 0; i < CLIENTS; i++) {
-                answers += ask(i);
+                responses += request(i);
             }
-            if (answers / LOOK > before / LOOK && stop.getAsBoolean()) {
+            if (responses / STOP_CHECK_ROUNDS > before / STOP_CHECK_ROUNDS && stop.getAsBoolean()) {
                 return false;
             }
-            idle = passed > 0 || answers > before ? 0 : idle + 1;
+            idle = passed > 0 || responses > before ? 0 : idle + 1;
             if (idle > IDLE_PASSES) {
-                LockSupport.parkNanos(NAP);
+                LockSupport.parkNanos(PARK_NANOS);
             }
         }
         return true;
@@ -125,9 +127,9 @@ public final class MeshWarmUp implements AutoCloseable {
     }
 
     private boolean serve(TcpStack tcp) {
-        for (TcpConnection begun = backend.accept(); begun != null; begun = backend.accept()) {
-            begun.immediate(true);
-            served.add(begun);
+        for (TcpConnection accepted = backend.accept(); accepted != null; accepted = backend.accept()) {
+            accepted.immediate(true);
+            served.add(accepted);
         }
         served.removeIf(connection -> {
             int bytes = connection.read(buffer, 0, buffer.length);
@@ -144,17 +146,17 @@ public final class MeshWarmUp implements AutoCloseable {
     /**
      * Makes a client read a response and send its next request. Returns 1 if the client made progress, and otherwise 0.
      */
-    private int ask(int client) throws IOException {
+    private int request(int client) throws IOException {
         SocketChannel open = clients[client];
         if (open == null) {
             open = SocketChannel.open(new InetSocketAddress(LOOPBACK.toInetAddress(), port.number()));
             open.configureBlocking(false);
             clients[client] = open;
-            asked[client] = 0;
+            requestCounts[client] = 0;
         } else if (open.read(ByteBuffer.allocate(BYTES)) <= 0) {
             return 0;
         }
-        if (asked[client]++ == QUESTIONS) {
+        if (requestCounts[client]++ == REQUESTS_PER_CONNECTION) {
             open.close();
             clients[client] = null;
         } else {

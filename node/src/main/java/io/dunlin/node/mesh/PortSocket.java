@@ -19,7 +19,7 @@ interface PortSocket {
      * @throws BindException if another process has bound the port, or binding it requires root
      */
     static @Nullable PortSocket open(
-            HostSockets sockets, int protocol, InetAddress address, int number, HostSockets.Owner owner)
+            HostSockets sockets, int protocol, InetAddress address, int number, HostSockets.Handler owner)
             throws IOException {
         return protocol == IpProtocol.SCTP
                 ? SctpPortSocket.open(sockets, address, number, owner)
@@ -44,7 +44,7 @@ interface PortSocket {
      * Returns whether a backend's reply indicates an established flow, as opposed to a packet whose source address may
      * have been spoofed.
      */
-    boolean isFromFlow(ByteBuffer answer);
+    boolean isFromFlow(ByteBuffer reply);
 
     /**
      * Checks that no later change on this host prevents clients from being served.

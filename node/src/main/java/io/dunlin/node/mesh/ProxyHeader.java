@@ -34,10 +34,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class ProxyHeader {
     /** The maximum length of a version 1 header, including the line terminator. */
-    private static final int MOST_V1 = 107;
+    private static final int MAX_V1_LENGTH = 107;
 
     /** The maximum length of a version 2 header, which leaves space for a client certificate after the addresses. */
-    static final int MOST = 4096;
+    static final int MAX_LENGTH = 4096;
 
     /**
      * The length that Netty's decoder allows in addition to the TLVs: the fixed part and the longest addresses, which
@@ -50,10 +50,10 @@ final class ProxyHeader {
 
     private final EmbeddedChannel channel =
             // the decoder works only inside a pipeline
-            channel(new KeepOpen(), new HAProxyMessageDecoder(MOST - ADDRESSES));
+            channel(new KeepOpen(), new HAProxyMessageDecoder(MAX_LENGTH - ADDRESSES));
 
-    private int taken;
-    private @Nullable Caller named;
+    private int consumed;
+    private @Nullable ClientAddresses addresses;
 
     /**
      * Keeps the channel open. The decoder closes it on a malformed header, and would then try to decode the remaining
@@ -79,10 +79,10 @@ final class ProxyHeader {
      * @return whether the header is complete
      * @throws ProtocolException if the header is malformed or too long
      */
-    boolean take(ByteBuffer data) throws ProtocolException {
+    boolean consume(ByteBuffer data) throws ProtocolException {
         var piece = new byte[data.remaining()];
         data.get(piece);
-        taken += piece.length;
+        consumed += piece.length;
         try {
             channel.writeInbound(Unpooled.wrappedBuffer(piece));
             HAProxyMessage message = channel.readInbound();
@@ -90,7 +90,7 @@ final class ProxyHeader {
                 return false;
             }
             try {
-                end(data, message);
+                complete(data, message);
             } finally {
                 message.release();
             }
@@ -102,22 +102,22 @@ final class ProxyHeader {
         }
     }
 
-    private void end(ByteBuffer data, HAProxyMessage message) throws ProtocolException {
+    private void complete(ByteBuffer data, HAProxyMessage message) throws ProtocolException {
         ByteBuf rest = channel.readInbound();
-        int behind = rest == null ? 0 : rest.readableBytes();
-        data.position(data.position() - behind);
-        if (message.protocolVersion() == HAProxyProtocolVersion.V1 && taken - behind > MOST_V1) {
-            throw new ProtocolException(
-                    "PROXY header of " + (taken - behind) + " bytes is too long: expected at most " + MOST_V1);
+        int trailing = rest == null ? 0 : rest.readableBytes();
+        data.position(data.position() - trailing);
+        if (message.protocolVersion() == HAProxyProtocolVersion.V1 && consumed - trailing > MAX_V1_LENGTH) {
+            throw new ProtocolException("PROXY header of " + (consumed - trailing)
+                    + " bytes is too long: expected at most " + MAX_V1_LENGTH);
         }
-        named = caller(message);
+        addresses = caller(message);
     }
 
-    private static @Nullable Caller caller(HAProxyMessage message) {
+    private static @Nullable ClientAddresses caller(HAProxyMessage message) {
         HAProxyProxiedProtocol protocol = message.proxiedProtocol();
         boolean isTcp = protocol == HAProxyProxiedProtocol.TCP4 || protocol == HAProxyProxiedProtocol.TCP6;
         return message.command() == HAProxyCommand.PROXY && isTcp
-                ? new Caller(
+                ? new ClientAddresses(
                         address(message.sourceAddress(), message.sourcePort()),
                         address(message.destinationAddress(), message.destinationPort()))
                 : null;
@@ -131,27 +131,27 @@ final class ProxyHeader {
      * Returns the addresses from the complete header. Returns empty if the load balancer connected on its own behalf,
      * as for a health check, or for a client without an IP address.
      */
-    Optional<Caller> caller() {
-        return Optional.ofNullable(named);
+    Optional<ClientAddresses> caller() {
+        return Optional.ofNullable(addresses);
     }
 
     /** Encodes a header. */
-    static byte[] of(PortOptions.Proxy version, Caller caller) {
+    static byte[] of(PortOptions.Proxy version, ClientAddresses caller) {
         if (version == PortOptions.Proxy.NONE) {
             return new byte[0];
         }
         InetAddress client = caller.client().getAddress();
-        InetAddress called = caller.called().getAddress();
-        boolean isIpv4 = client instanceof Inet4Address && called instanceof Inet4Address;
+        InetAddress destination = caller.destination().getAddress();
+        boolean isIpv4 = client instanceof Inet4Address && destination instanceof Inet4Address;
         var encoder = channel(HAProxyMessageEncoder.INSTANCE);
         encoder.writeOutbound(new HAProxyMessage(
                 version == PortOptions.Proxy.V1 ? HAProxyProtocolVersion.V1 : HAProxyProtocolVersion.V2,
                 HAProxyCommand.PROXY,
                 isIpv4 ? HAProxyProxiedProtocol.TCP4 : HAProxyProxiedProtocol.TCP6,
                 text(client, isIpv4),
-                text(called, isIpv4),
+                text(destination, isIpv4),
                 caller.client().getPort(),
-                caller.called().getPort()));
+                caller.destination().getPort()));
         ByteBuf header = encoder.readOutbound();
         try {
             return ByteBufUtil.getBytes(header);

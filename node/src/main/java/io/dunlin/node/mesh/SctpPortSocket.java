@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SctpPortSocket implements PortSocket {
     /** The maximum number of corrupt packets to skip in one call. */
-    private static final int MOST_DAMAGED = 64;
+    private static final int MAX_CORRUPT_PER_CALL = 64;
 
     private final HostSockets sockets;
     private final SctpSocket socket;
@@ -31,11 +31,11 @@ final class SctpPortSocket implements PortSocket {
         this.number = number;
     }
 
-    static @Nullable SctpPortSocket open(HostSockets sockets, InetAddress address, int number, HostSockets.Owner owner)
-            throws IOException {
-        Optional<String> obstacle = Linux.unavailableReason();
-        if (obstacle.isPresent()) {
-            throw new IOException("port " + number + "/sctp requires Linux raw sockets: " + obstacle.get());
+    static @Nullable SctpPortSocket open(
+            HostSockets sockets, InetAddress address, int number, HostSockets.Handler owner) throws IOException {
+        Optional<String> unavailableReason = Linux.unavailableReason();
+        if (unavailableReason.isPresent()) {
+            throw new IOException("port " + number + "/sctp requires Linux raw sockets: " + unavailableReason.get());
         }
         if (address.isLinkLocalAddress()) {
             return null;
@@ -60,7 +60,7 @@ final class SctpPortSocket implements PortSocket {
 
     @Override
     public @Nullable InetSocketAddress receive(ByteBuffer into) throws IOException {
-        for (int i = 0; i < MOST_DAMAGED; i++) {
+        for (int i = 0; i < MAX_CORRUPT_PER_CALL; i++) {
             IpAddress from = socket.receive(into.clear());
             if (from == null) {
                 return null;
@@ -81,8 +81,8 @@ final class SctpPortSocket implements PortSocket {
     }
 
     @Override
-    public boolean isFromFlow(ByteBuffer answer) {
-        return answer.remaining() >= SctpPacket.LENGTH && !SctpPacket.isOfNone(SctpPacket.chunkType(answer));
+    public boolean isFromFlow(ByteBuffer reply) {
+        return reply.remaining() >= SctpPacket.LENGTH && !SctpPacket.isOfNone(SctpPacket.chunkType(reply));
     }
 
     /**

@@ -20,19 +20,19 @@ public record SctpTargets(List<Target> next, List<Target> kept) {
      * @param port the port on the backends
      */
     public static SctpTargets of(
-            List<BackendStatus> backends, boolean prefersLocal, Predicate<BackendStatus> isHere, int port) {
+            List<BackendStatus> backends, boolean prefersLocal, Predicate<BackendStatus> isLocal, int port) {
         List<BackendStatus> healthy = backends.stream()
                 .filter(backend -> backend.state() == Backend.State.HEALTHY)
                 .toList();
-        List<BackendStatus> local = healthy.stream().filter(isHere).toList();
+        List<BackendStatus> local = healthy.stream().filter(isLocal).toList();
         List<Target> kept = backends.stream()
                 .filter(backend -> backend.state() != Backend.State.UNHEALTHY)
                 .flatMap(backend -> targets(backend, port).stream())
                 .toList();
-        return new SctpTargets(inTurn(prefersLocal && !local.isEmpty() ? local : healthy, port), kept);
+        return new SctpTargets(weightedRoundRobin(prefersLocal && !local.isEmpty() ? local : healthy, port), kept);
     }
 
-    private static List<Target> inTurn(List<BackendStatus> backends, int port) {
+    private static List<Target> weightedRoundRobin(List<BackendStatus> backends, int port) {
         int unit = backends.stream().mapToInt(BackendStatus::weight).reduce(0, SctpTargets::commonDivisor);
         var targets = new ArrayList<Target>();
         for (int round = 1; round <= Backend.MAX_WEIGHT; round++) { // interleave the backends until each has its share

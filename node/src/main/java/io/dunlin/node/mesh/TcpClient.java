@@ -18,83 +18,88 @@ import org.jspecify.annotations.Nullable;
  * Proxies one client connection to a backend connection. A reset on either side is propagated to the other. Confined to
  * the {@link HostSockets} thread.
  */
-final class TcpClient implements HostSockets.Owner {
+final class TcpClient implements HostSockets.Handler {
     /**
      * How long to wait for a backend to respond to the client's own address. It may never respond if its node runs an
      * earlier release, or if its host has that address itself.
      */
-    private static final Duration SILENCE = Duration.ofSeconds(1);
+    private static final Duration CONNECT_FALLBACK_TIMEOUT = Duration.ofSeconds(1);
 
-    private final Passage passage;
+    private final RelayContext context;
     private final SocketChannel client;
-    private final Consumer<TcpClient> ended;
+    private final Consumer<TcpClient> onClosed;
     private final SelectionKey key;
     private final SocketRelay relay;
-    private final AtomicBoolean isCalled = new AtomicBoolean();
+    private final AtomicBoolean isScheduled = new AtomicBoolean();
 
     /** Whether a thread is currently using the relay. */
-    private final AtomicBoolean isCarrying = new AtomicBoolean();
+    private final AtomicBoolean isRelaying = new AtomicBoolean();
 
     private volatile TcpConnection backend;
-    private @Nullable Redial redial;
+    private @Nullable ReconnectTask reconnectTask;
     private boolean isKeptAlive;
-    private boolean isEnded;
+    private boolean isClosed;
 
     /**
      * Starts relaying.
      *
-     * @param first the bytes to send to the backend before any further client data
+     * @param prefix the bytes to send to the backend before any further client data
      * @param backend the backend connection, whose handshake is in progress
-     * @param ended called when the connection has closed
+     * @param onClosed called when the connection has closed
      */
-    TcpClient(Passage passage, SocketChannel client, byte[] first, TcpConnection backend, Consumer<TcpClient> ended)
+    TcpClient(
+            RelayContext context,
+            SocketChannel client,
+            byte[] prefix,
+            TcpConnection backend,
+            Consumer<TcpClient> onClosed)
             throws IOException {
-        this.passage = passage;
+        this.context = context;
         this.client = client;
         this.backend = backend;
-        this.ended = ended;
-        this.relay = new SocketRelay(passage.overlay(), client, first);
-        this.key = passage.sockets().register(client, 0, this);
+        this.onClosed = onClosed;
+        this.relay = new SocketRelay(context.overlay(), client, prefix);
+        this.key = context.sockets().register(client, 0, this);
         // the original sender has already decided when to flush
         client.setOption(StandardSocketOptions.TCP_NODELAY, true);
-        listen();
+        watchBackend();
     }
 
-    private void listen() {
-        passage.overlay().withTcp(_ -> {
+    private void watchBackend() {
+        context.overlay().withTcp(_ -> {
             backend.immediate(true);
             backend.keepAlive(SocketRelay.SILENCE);
-            backend.onChange(this::changed);
+            backend.onChange(this::onBackendChanged);
             return true;
         });
-        call(); // the state may have changed before the callback was set
+        schedule(); // the state may have changed before the callback was set
     }
 
     /**
      * Reconnects from the ingress endpoint's own address if the backend does not respond to the client's address in
      * time.
      */
-    void dialAgainIfSilent(Entrance entrance, Target target) {
-        var retry = new Redial();
+    void reconnectOnTimeout(IngressEndpoint ingress, Target target) {
+        var retry = new ReconnectTask();
         retry.action = () -> {
-            boolean isSilent = passage.overlay().withTcp(_ -> backend.state() == TcpState.SYN_SENT);
-            Optional<TcpConnection> other = isSilent ? entrance.dial(target) : Optional.empty();
+            boolean isUnanswered = context.overlay().withTcp(_ -> backend.state() == TcpState.SYN_SENT);
+            Optional<TcpConnection> other = isUnanswered ? ingress.connect(target) : Optional.empty();
             if (other.isPresent()) {
-                abort(passage, backend);
+                abort(context, backend);
                 backend = other.get();
                 relay.begin();
-                listen();
+                watchBackend();
             }
         };
-        redial = retry;
-        passage.sockets().after(SILENCE, retry);
+        reconnectTask = retry;
+        context.sockets().schedule(CONNECT_FALLBACK_TIMEOUT, retry);
     }
 
     /**
      * A timer task whose reference to the client can be cleared. Most clients close before it runs, and their memory is
      * then not counted in the budget.
      */
-    private static final class Redial implements Runnable {
+    private static final class ReconnectTask implements Runnable {
         private @Nullable Runnable action;
 
         @Override
@@ -108,9 +113,9 @@ final class TcpClient implements HostSockets.Owner {
     }
 
     /** Handles a state change of the backend connection. Called on any thread, with the overlay's lock held. */
-    private void changed() {
-        if (relay.isConcerned(backend) && !answer()) {
-            call();
+    private void onBackendChanged() {
+        if (relay.isConcerned(backend) && !tryRespondInline()) {
+            schedule();
         }
     }
 
@@ -118,36 +123,36 @@ final class TcpClient implements HostSockets.Owner {
      * Tries to write a short response to the client directly, which avoids waking the event loop. If the loop is
      * already awake, leaving the work to it is cheaper. Returns whether nothing remains to be relayed.
      */
-    private boolean answer() {
-        if (!passage.sockets().isAsleep() || !isCarrying.compareAndSet(false, true)) {
+    private boolean tryRespondInline() {
+        if (!context.sockets().isAsleep() || !isRelaying.compareAndSet(false, true)) {
             return false;
         }
         try {
-            return relay.answer(backend, passage.answers().array());
+            return relay.answer(backend, context.responseBuffer().array());
         } finally {
-            isCarrying.set(false);
+            isRelaying.set(false);
         }
     }
 
-    private void call() {
-        if (!isCalled.getAndSet(true)) {
-            passage.sockets().execute(this::carry);
+    private void schedule() {
+        if (!isScheduled.getAndSet(true)) {
+            context.sockets().execute(this::relay);
         }
     }
 
     @Override
     public void ready() {
         relay.ready();
-        carry();
+        relay();
     }
 
-    private void carry() {
-        isCalled.set(false); // reset first, so that any later change schedules another run
-        if (isEnded) {
+    private void relay() {
+        isScheduled.set(false); // reset first, so that any later change schedules another run
+        if (isClosed) {
             return;
         }
-        if (!isCarrying.compareAndSet(false, true)) {
-            call(); // a worker is writing a response right now
+        if (!isRelaying.compareAndSet(false, true)) {
+            schedule(); // a worker is writing a response right now
             return;
         }
         try {
@@ -160,7 +165,7 @@ final class TcpClient implements HostSockets.Owner {
                 key.interestOps(relay.operations());
             }
             if (hasMore) {
-                call();
+                schedule();
             }
         } catch (IOException e) {
             end(); // propagate the failure of one side to the other
@@ -169,15 +174,15 @@ final class TcpClient implements HostSockets.Owner {
 
     private boolean relayed() throws IOException {
         try {
-            return relay.carry(backend, passage.sockets().buffer());
+            return relay.carry(backend, context.sockets().buffer());
         } finally {
-            isCarrying.set(false);
+            isRelaying.set(false);
         }
     }
 
     private void close() throws IOException {
-        forget();
-        passage.overlay().withTcp(_ -> {
+        unregister();
+        context.overlay().withTcp(_ -> {
             backend.onChange(() -> {});
             backend.close();
             return true;
@@ -188,16 +193,16 @@ final class TcpClient implements HostSockets.Owner {
     /** Resets both connections, so that neither peer mistakes a truncated stream for a complete one. */
     @Override
     public void end() {
-        if (!isEnded) {
-            forget();
-            abort(passage, backend);
-            refuse(client);
+        if (!isClosed) {
+            unregister();
+            abort(context, backend);
+            reset(client);
         }
     }
 
     /** Resets a backend connection without notifying its owner. */
-    static void abort(Passage passage, TcpConnection backend) {
-        passage.overlay().withTcp(_ -> {
+    static void abort(RelayContext context, TcpConnection backend) {
+        context.overlay().withTcp(_ -> {
             backend.onChange(() -> {});
             backend.abort();
             return true;
@@ -217,17 +222,17 @@ final class TcpClient implements HostSockets.Owner {
         }
     }
 
-    private void forget() {
-        isEnded = true;
-        if (redial != null) {
-            redial.action = null;
+    private void unregister() {
+        isClosed = true;
+        if (reconnectTask != null) {
+            reconnectTask.action = null;
         }
         key.cancel();
-        ended.accept(this);
+        onClosed.accept(this);
     }
 
     /** Closes a client connection with a reset. */
-    static void refuse(SocketChannel client) {
+    static void reset(SocketChannel client) {
         try (client) {
             client.setOption(StandardSocketOptions.SO_LINGER, 0);
         } catch (IOException e) {

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  *       service's virtual IPs in ingress mode, or the local backends in host mode.
  *   <li>This class accepts the connection on a kernel socket. If it comes from a trusted load balancer, a
  *       {@link BalancerConnection} first reads the client's address from the PROXY protocol header.
- *   <li>{@link Entrance} opens a second connection to the next target, through the user-space TCP stack of the node's
+ *   <li>{@link IngressEndpoint} opens a second connection to the next target, through the user-space TCP stack of the node's
  *       ingress endpoint. Its source is the client's own address and port, unless the port uses SNAT or that address is
  *       unusable in the overlay; then it is the ingress endpoint's address.
  *   <li>{@link TcpClient} copies bytes between the two connections with a {@link io.dunlin.tcp.sockets.SocketRelay},
@@ -45,29 +45,29 @@ import org.jspecify.annotations.Nullable;
  * <p>A connection from the ingress endpoint's own address is ordinary overlay traffic, and does not need
  * {@code ClientStage}. This class is confined to the {@link HostSockets} thread.
  */
-final class TcpPort extends HostPort implements HostSockets.Owner {
+final class TcpPort extends HostPort implements HostSockets.Handler {
     private static final int BACKLOG = 1024;
 
     /**
      * The maximum number of concurrent connections per port, each of which uses a file descriptor. Further clients wait
      * in the backlog. The node's memory budget may refuse clients earlier.
      */
-    private static final int MOST_CONNECTIONS = 50_000;
+    private static final int MAX_CONNECTIONS = 50_000;
 
     /**
      * How long the port stops accepting after it has reached the connection limit, or run out of memory or file
      * descriptors.
      */
-    private static final Duration PAUSE = Duration.ofMillis(100);
+    private static final Duration ACCEPT_PAUSE = Duration.ofMillis(100);
 
-    private final Set<HostSockets.Owner> clients = new HashSet<>();
-    private final Passage passage;
+    private final Set<HostSockets.Handler> clients = new HashSet<>();
+    private final RelayContext context;
     private @Nullable ServerSocketChannel listener;
     private @Nullable SelectionKey key;
 
-    TcpPort(HostSockets sockets, Entrance entrance, PublishedPort port) {
-        super(sockets, entrance, port);
-        this.passage = new Passage(sockets, entrance.overlay());
+    TcpPort(HostSockets sockets, IngressEndpoint ingress, PublishedPort port) {
+        super(sockets, ingress, port);
+        this.context = new RelayContext(sockets, ingress.overlay());
     }
 
     @Override
@@ -107,106 +107,110 @@ final class TcpPort extends HostPort implements HostSockets.Owner {
             return;
         }
         try {
-            while (clients.size() < MOST_CONNECTIONS) {
+            while (clients.size() < MAX_CONNECTIONS) {
                 SocketChannel client = open.accept();
                 if (client == null) {
                     return;
                 }
-                lead(client);
+                forward(client);
             }
         } catch (IOException e) {
             sockets.errors().record("accepting at published port " + number(), e); // usually out of descriptors
         }
-        rest();
+        pauseAccepting();
     }
 
-    private void rest() {
-        SelectionKey resting = key;
-        if (resting != null && resting.isValid()) {
-            resting.interestOps(0);
-            sockets.after(PAUSE, () -> {
-                if (resting.isValid()) {
-                    resting.interestOps(SelectionKey.OP_ACCEPT);
+    private void pauseAccepting() {
+        SelectionKey acceptKey = key;
+        if (acceptKey != null && acceptKey.isValid()) {
+            acceptKey.interestOps(0);
+            sockets.schedule(ACCEPT_PAUSE, () -> {
+                if (acceptKey.isValid()) {
+                    acceptKey.interestOps(SelectionKey.OP_ACCEPT);
                 }
             });
         }
     }
 
-    private void lead(SocketChannel client) {
+    private void forward(SocketChannel client) {
         try {
-            var caller = new Caller(
+            var caller = new ClientAddresses(
                     (InetSocketAddress) client.getRemoteAddress(), (InetSocketAddress) client.getLocalAddress());
             if (port.options().trusts(IpAddress.of(caller.client().getAddress()))) {
                 awaitHeader(client, caller);
             } else {
-                lead(client, caller, new byte[0]);
+                forward(client, caller, new byte[0]);
             }
         } catch (IOException e) {
-            TcpClient.refuse(client);
+            TcpClient.reset(client);
         }
     }
 
-    private void awaitHeader(SocketChannel client, Caller balancer) throws IOException {
-        if (!passage.budget().tryReserve(BalancerConnection.MEMORY)) {
-            TcpClient.refuse(client);
+    private void awaitHeader(SocketChannel client, ClientAddresses balancer) throws IOException {
+        if (!context.budget().tryReserve(BalancerConnection.MEMORY)) {
+            TcpClient.reset(client);
             return;
         }
         try {
-            clients.add(new BalancerConnection(sockets, client, balancer, this::leadBalanced, this::headerEnded));
+            clients.add(
+                    new BalancerConnection(sockets, client, balancer, this::forwardAfterHeader, this::onHeaderDone));
         } catch (IOException | RuntimeException e) {
-            passage.budget().release(BalancerConnection.MEMORY);
+            context.budget().release(BalancerConnection.MEMORY);
             throw e;
         }
     }
 
-    private void headerEnded(HostSockets.Owner balancer) {
+    private void onHeaderDone(HostSockets.Handler balancer) {
         clients.remove(balancer);
-        passage.budget().release(BalancerConnection.MEMORY);
+        context.budget().release(BalancerConnection.MEMORY);
     }
 
-    private void leadBalanced(SocketChannel client, Caller caller, byte[] begun) {
+    private void forwardAfterHeader(SocketChannel client, ClientAddresses caller, byte[] earlyData) {
         try {
-            lead(client, caller, begun);
+            forward(client, caller, earlyData);
         } catch (IOException e) {
-            TcpClient.refuse(client);
+            TcpClient.reset(client);
         }
     }
 
     /** Forwards a client connection, including any bytes that have already been read from it. */
-    private void lead(SocketChannel client, Caller caller, byte[] begun) throws IOException {
+    private void forward(SocketChannel client, ClientAddresses caller, byte[] earlyData) throws IOException {
         Target target = next(IpAddress.of(caller.client().getAddress()).isIpv4());
         byte[] header = ProxyHeader.of(port.options().proxy(), caller);
-        byte[] first = Arrays.copyOf(header, header.length + begun.length);
-        System.arraycopy(begun, 0, first, header.length, begun.length);
-        if (target == null || !passage.budget().admitsConnection() || !lead(client, caller.client(), first, target)) {
-            TcpClient.refuse(client);
+        byte[] prefix = Arrays.copyOf(header, header.length + earlyData.length);
+        System.arraycopy(earlyData, 0, prefix, header.length, earlyData.length);
+        if (target == null
+                || !context.budget().admitsConnection()
+                || !forward(client, caller.client(), prefix, target)) {
+            TcpClient.reset(client);
         }
     }
 
     /** Connects to the target and starts relaying. Returns false if no local port is free. */
-    private boolean lead(SocketChannel client, InetSocketAddress from, byte[] first, Target target) throws IOException {
-        boolean isShown = !port.options().snat() && entrance.canShow(from, target);
-        Optional<TcpConnection> asClient = isShown ? entrance.dialAs(from, target) : Optional.empty();
-        Optional<TcpConnection> backend = asClient.or(() -> entrance.dial(target));
+    private boolean forward(SocketChannel client, InetSocketAddress from, byte[] prefix, Target target)
+            throws IOException {
+        boolean preservesSource = !port.options().snat() && ingress.canPreserveSource(from, target);
+        Optional<TcpConnection> asClient = preservesSource ? ingress.connectAs(from, target) : Optional.empty();
+        Optional<TcpConnection> backend = asClient.or(() -> ingress.connect(target));
         if (backend.isEmpty()) {
             return false;
         }
-        TcpClient led;
+        TcpClient proxied;
         try {
-            led = new TcpClient(passage, client, first, backend.get(), clients::remove);
+            proxied = new TcpClient(context, client, prefix, backend.get(), clients::remove);
         } catch (IOException | RuntimeException e) {
-            TcpClient.abort(passage, backend.get()); // otherwise the backend connection would leak
+            TcpClient.abort(context, backend.get()); // otherwise the backend connection would leak
             throw e;
         }
-        clients.add(led);
+        clients.add(proxied);
         if (asClient.isPresent()) {
-            led.dialAgainIfSilent(entrance, target);
+            proxied.reconnectOnTimeout(ingress, target);
         }
         return true;
     }
 
     @Override
-    void endClients() {
-        Set.copyOf(clients).forEach(HostSockets.Owner::end);
+    void closeClients() {
+        Set.copyOf(clients).forEach(HostSockets.Handler::end);
     }
 }

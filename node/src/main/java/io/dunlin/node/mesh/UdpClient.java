@@ -14,15 +14,15 @@ import org.jspecify.annotations.Nullable;
 /** One client's UDP flow or SCTP association with one backend. Confined to the {@link HostSockets} thread. */
 final class UdpClient {
     /** The maximum number of replies to send before yielding to other sockets. */
-    private static final int MOST_AT_ONCE = 64;
+    private static final int MAX_BURST = 64;
 
     private final UdpPort port;
     private final InetSocketAddress client;
     private final Target target;
     private final UdpListener listener;
-    private final AtomicBoolean isCalled = new AtomicBoolean();
+    private final AtomicBoolean isScheduled = new AtomicBoolean();
     private @Nullable UdpFlow flow;
-    private boolean isAnswered;
+    private boolean hasReply;
     private long lastUsed;
 
     private UdpClient(UdpPort port, InetSocketAddress client, Target target, UdpListener listener) {
@@ -36,39 +36,39 @@ final class UdpClient {
      * Selects a backend for a new client and opens a flow to it. Returns null if there is no backend or no free local
      * port.
      */
-    static @Nullable UdpClient begin(UdpPort port, InetSocketAddress client, UdpListener listener) {
+    static @Nullable UdpClient create(UdpPort port, InetSocketAddress client, UdpListener listener) {
         Target target = port.next(IpAddress.of(client.getAddress()).isIpv4());
         if (target == null) {
             return null;
         }
-        var begun = new UdpClient(port, client, target, listener);
-        boolean isShown = port.entrance.canShow(client, target);
-        SocketHost overlay = port.entrance.overlay();
+        var created = new UdpClient(port, client, target, listener);
+        boolean preservesSource = port.ingress.canPreserveSource(client, target);
+        SocketHost overlay = port.ingress.overlay();
         UdpFlow flow = port.port.protocol() == IpProtocol.SCTP
-                ? overlay.withSctp(sctp -> begun.open(sctp, isShown))
-                : overlay.withUdp(udp -> begun.open(udp, isShown));
-        begun.flow = flow;
-        return flow == null ? null : begun;
+                ? overlay.withSctp(sctp -> created.open(sctp, preservesSource))
+                : overlay.withUdp(udp -> created.open(udp, preservesSource));
+        created.flow = flow;
+        return flow == null ? null : created;
     }
 
-    private @Nullable UdpFlow open(Flows flows, boolean isShown) {
-        UdpFlow own = isShown
+    private @Nullable UdpFlow open(Flows flows, boolean preservesSource) {
+        UdpFlow own = preservesSource
                 ? flows.openFrom(
                         IpAddress.of(client.getAddress()),
                         client.getPort(),
                         target.address(),
                         target.port(),
-                        this::call)
+                        this::schedule)
                 : null;
-        return own == null ? flows.connect(target.address(), target.port(), this::call) : own;
+        return own == null ? flows.connect(target.address(), target.port(), this::schedule) : own;
     }
 
     /** Returns whether this client's target is still one of the port's targets. */
-    boolean isLedWell() {
-        return port.leadsTo(target);
+    boolean hasValidTarget() {
+        return port.hasTarget(target);
     }
 
-    long silence(long nowNanos) {
+    long idleNanos(long nowNanos) {
         return nowNanos - lastUsed;
     }
 
@@ -76,40 +76,40 @@ final class UdpClient {
         UdpFlow open = flow;
         if (open != null) {
             lastUsed = port.sockets.now();
-            boolean _ = port.entrance.overlay().withUdp(_ -> open.send(data));
+            boolean _ = port.ingress.overlay().withUdp(_ -> open.send(data));
         }
     }
 
     /** Schedules the delivery of replies that have arrived. Thread-safe. */
-    private void call() {
-        if (isCalled.compareAndSet(false, true)) {
-            port.sockets.execute(this::answer);
+    private void schedule() {
+        if (isScheduled.compareAndSet(false, true)) {
+            port.sockets.execute(this::sendReplies);
         }
     }
 
-    private void answer() {
-        isCalled.set(false); // reset first, so that any later reply schedules another run
-        for (int i = 0; i < MOST_AT_ONCE; i++) {
+    private void sendReplies() {
+        isScheduled.set(false); // reset first, so that any later reply schedules another run
+        for (int i = 0; i < MAX_BURST; i++) {
             UdpFlow open = flow;
-            byte[] data = open == null ? null : port.entrance.overlay().<byte @Nullable []>withUdp(_ -> open.poll());
+            byte[] data = open == null ? null : port.ingress.overlay().<byte @Nullable []>withUdp(_ -> open.poll());
             if (data == null) {
                 return;
             }
             lastUsed = port.sockets.now();
-            if (listener.answer(client, data) && !isAnswered) {
-                isAnswered = true;
-                listener.settle(client, this);
+            if (listener.reply(client, data) && !hasReply) {
+                hasReply = true;
+                listener.markEstablished(client, this);
             }
         }
-        call();
+        schedule();
     }
 
-    void end() {
+    void close() {
         UdpFlow open = flow;
         flow = null;
-        listener.forget(client);
+        listener.remove(client);
         if (open != null) {
-            var _ = port.entrance.overlay().withUdp(_ -> {
+            var _ = port.ingress.overlay().withUdp(_ -> {
                 open.close();
                 return true;
             });

@@ -17,25 +17,25 @@ import org.jspecify.annotations.Nullable;
  * A UDP or SCTP port on one address of the host, and the flows of its clients. Confined to the {@link HostSockets}
  * thread.
  */
-final class UdpListener implements HostSockets.Owner {
+final class UdpListener implements HostSockets.Handler {
     // The idle timeouts of Linux's NAT: nf_conntrack_udp_timeout, and nf_conntrack_udp_timeout_stream after a reply.
-    private static final long UNANSWERED = Duration.ofSeconds(30).toNanos();
-    private static final long ANSWERED = Duration.ofMinutes(2).toNanos();
+    private static final long UNREPLIED_TIMEOUT = Duration.ofSeconds(30).toNanos();
+    private static final long REPLIED_TIMEOUT = Duration.ofMinutes(2).toNanos();
 
     /**
      * The idle timeout of SCTP associations. SCTP sends a heartbeat every 30 seconds (RFC 9260 section 16) and gives up
      * after several attempts.
      */
-    private static final long ASSOCIATED = Duration.ofMinutes(5).toNanos();
+    private static final long SCTP_TIMEOUT = Duration.ofMinutes(5).toNanos();
 
     /**
      * The maximum number of replied flows per address, and separately of unreplied flows. When it is reached, the least
      * recently used flow is evicted.
      */
-    private static final int MOST_CLIENTS = 10_000;
+    private static final int MAX_CLIENTS = 10_000;
 
     /** The maximum number of datagrams to forward before yielding to other sockets. */
-    private static final int MOST_AT_ONCE = 64;
+    private static final int MAX_BURST = 64;
 
     private final UdpPort port;
 
@@ -43,8 +43,8 @@ final class UdpListener implements HostSockets.Owner {
     private @Nullable PortSocket socket;
 
     // In least-recently-used order. There are two maps, so that a flood of new flows cannot evict established ones.
-    private final Map<InetSocketAddress, UdpClient> beginning = new LinkedHashMap<>(16, 0.75f, true);
-    private final Map<InetSocketAddress, UdpClient> answered = new LinkedHashMap<>(16, 0.75f, true);
+    private final Map<InetSocketAddress, UdpClient> unreplied = new LinkedHashMap<>(16, 0.75f, true);
+    private final Map<InetSocketAddress, UdpClient> replied = new LinkedHashMap<>(16, 0.75f, true);
 
     private UdpListener(UdpPort port) {
         this.port = port;
@@ -78,7 +78,7 @@ final class UdpListener implements HostSockets.Owner {
     public void ready() {
         PortSocket open = socket;
         try {
-            for (int i = 0; i < MOST_AT_ONCE && open != null && open.isOpen(); i++) {
+            for (int i = 0; i < MAX_BURST && open != null && open.isOpen(); i++) {
                 ByteBuffer data = ByteBuffer.wrap(port.sockets.buffer());
                 InetSocketAddress from = open.receive(data);
                 if (from == null) {
@@ -96,33 +96,33 @@ final class UdpListener implements HostSockets.Owner {
 
     /** Returns the flow of the given client, creating it if necessary, or null if it cannot be forwarded. */
     private @Nullable UdpClient client(InetSocketAddress from) {
-        UdpClient known = answered.get(from);
-        known = known == null ? beginning.get(from) : known;
-        if (known != null && known.isLedWell()) {
+        UdpClient known = replied.get(from);
+        known = known == null ? unreplied.get(from) : known;
+        if (known != null && known.hasValidTarget()) {
             return known;
         }
         if (known != null) {
-            known.end(); // its backend is gone
+            known.close(); // its backend is gone
         }
-        UdpClient begun = UdpClient.begin(port, from, this);
-        if (begun != null) {
-            makeRoom(beginning);
-            beginning.put(from, begun);
+        UdpClient created = UdpClient.create(port, from, this);
+        if (created != null) {
+            evictIfFull(unreplied);
+            unreplied.put(from, created);
         }
-        return begun;
+        return created;
     }
 
-    private static void makeRoom(Map<InetSocketAddress, UdpClient> clients) {
-        if (clients.size() >= MOST_CLIENTS) {
-            clients.values().iterator().next().end();
+    private static void evictIfFull(Map<InetSocketAddress, UdpClient> clients) {
+        if (clients.size() >= MAX_CLIENTS) {
+            clients.values().iterator().next().close();
         }
     }
 
     /** Marks a flow as established after its first reply. */
-    void settle(InetSocketAddress from, UdpClient client) {
-        if (beginning.remove(from, client)) {
-            makeRoom(answered);
-            answered.put(from, client);
+    void markEstablished(InetSocketAddress from, UdpClient client) {
+        if (unreplied.remove(from, client)) {
+            evictIfFull(replied);
+            replied.put(from, client);
         }
     }
 
@@ -131,44 +131,44 @@ final class UdpListener implements HostSockets.Owner {
      *
      * @return whether the reply indicates an established flow
      */
-    boolean answer(InetSocketAddress client, byte[] data) {
+    boolean reply(InetSocketAddress client, byte[] data) {
         PortSocket open = socket;
         if (open == null) {
             return false;
         }
-        ByteBuffer answer = ByteBuffer.wrap(data);
-        boolean isFromFlow = open.isFromFlow(answer);
+        ByteBuffer reply = ByteBuffer.wrap(data);
+        boolean isFromFlow = open.isFromFlow(reply);
         try {
-            open.send(answer, client);
+            open.send(reply, client);
         } catch (IOException e) {
             // the client is currently unreachable
         }
         return isFromFlow;
     }
 
-    void forget(InetSocketAddress client) {
-        beginning.remove(client);
-        answered.remove(client);
+    void remove(InetSocketAddress client) {
+        unreplied.remove(client);
+        replied.remove(client);
     }
 
     @Override
     public void sweep(long nowNanos) {
-        endSilent(beginning, UNANSWERED, nowNanos);
-        endSilent(answered, port.port.protocol() == IpProtocol.SCTP ? ASSOCIATED : ANSWERED, nowNanos);
+        expireIdle(unreplied, UNREPLIED_TIMEOUT, nowNanos);
+        expireIdle(replied, port.port.protocol() == IpProtocol.SCTP ? SCTP_TIMEOUT : REPLIED_TIMEOUT, nowNanos);
     }
 
-    private static void endSilent(Map<InetSocketAddress, UdpClient> clients, long patience, long nowNanos) {
+    private static void expireIdle(Map<InetSocketAddress, UdpClient> clients, long timeoutNanos, long nowNanos) {
         for (UdpClient client : List.copyOf(clients.values())) {
-            if (client.silence(nowNanos) > patience) {
-                client.end();
+            if (client.idleNanos(nowNanos) > timeoutNanos) {
+                client.close();
             }
         }
     }
 
     @Override
     public void end() {
-        List.copyOf(beginning.values()).forEach(UdpClient::end);
-        List.copyOf(answered.values()).forEach(UdpClient::end);
+        List.copyOf(unreplied.values()).forEach(UdpClient::close);
+        List.copyOf(replied.values()).forEach(UdpClient::close);
         PortSocket open = socket;
         try {
             if (open != null) {

@@ -18,13 +18,13 @@ import java.util.Set;
  */
 final class UdpPort extends HostPort {
     /** How often the port checks for added and removed host addresses. */
-    private static final Duration LOOK = Duration.ofSeconds(5);
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(5);
 
     /** The number of attempts to bind an ephemeral port, which may be free on one address but in use on another. */
-    private static final int TRIES = 16;
+    private static final int BIND_ATTEMPTS = 16;
 
     private final Map<InetAddress, UdpListener> listeners = new HashMap<>();
-    private boolean isLooking;
+    private boolean isPolling;
 
     /**
      * Whether the port should be open. It may not have a socket yet, because IPv6 duplicate address detection delays a
@@ -32,15 +32,15 @@ final class UdpPort extends HostPort {
      */
     private boolean isListening;
 
-    UdpPort(HostSockets sockets, Entrance entrance, PublishedPort port) {
-        super(sockets, entrance, port);
+    UdpPort(HostSockets sockets, IngressEndpoint ingress, PublishedPort port) {
+        super(sockets, ingress, port);
     }
 
     @Override
     void listen() throws IOException {
-        for (int left = TRIES; ; left--) {
+        for (int left = BIND_ATTEMPTS; ; left--) {
             try {
-                follow();
+                syncAddresses();
                 break;
             } catch (BindException e) {
                 stopListening();
@@ -51,16 +51,16 @@ final class UdpPort extends HostPort {
             }
         }
         isListening = true;
-        if (!isLooking) {
-            isLooking = true;
-            sockets.after(LOOK, this::look);
+        if (!isPolling) {
+            isPolling = true;
+            sockets.schedule(POLL_INTERVAL, this::poll);
         }
     }
 
-    private void look() {
-        isLooking = isListening;
-        if (isLooking) {
-            sockets.after(LOOK, this::look);
+    private void poll() {
+        isPolling = isListening;
+        if (isPolling) {
+            sockets.schedule(POLL_INTERVAL, this::poll);
             try {
                 open();
             } catch (IOException e) {
@@ -70,7 +70,7 @@ final class UdpPort extends HostPort {
     }
 
     /** Opens and closes sockets to match the host's current addresses. */
-    private void follow() throws IOException {
+    private void syncAddresses() throws IOException {
         IpAddress only = port.address();
         Set<InetAddress> now = only == null ? new HashSet<>(sockets.addresses()) : Set.of(only.toInetAddress());
         listeners.entrySet().removeIf(each -> {
@@ -101,7 +101,7 @@ final class UdpPort extends HostPort {
     }
 
     @Override
-    void endClients() {
+    void closeClients() {
         // the flows are closed together with their sockets
     }
 }

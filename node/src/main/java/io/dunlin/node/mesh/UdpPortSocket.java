@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A {@link PortSocket} backed by a kernel UDP socket. */
 record UdpPortSocket(DatagramChannel channel, int number) implements PortSocket {
-    static @Nullable UdpPortSocket open(HostSockets sockets, InetAddress address, int number, HostSockets.Owner owner)
+    static @Nullable UdpPortSocket open(HostSockets sockets, InetAddress address, int number, HostSockets.Handler owner)
             throws IOException {
         DatagramChannel channel = DatagramChannel.open(
                 address instanceof Inet4Address ? StandardProtocolFamily.INET : StandardProtocolFamily.INET6);
@@ -48,7 +48,7 @@ record UdpPortSocket(DatagramChannel channel, int number) implements PortSocket 
     }
 
     @Override
-    public boolean isFromFlow(ByteBuffer answer) {
+    public boolean isFromFlow(ByteBuffer reply) {
         return true;
     }
 

@@ -29,14 +29,14 @@ final class HostResolvConf {
     private final String node;
 
     /** An immutable snapshot. Threads that detect the same change may each reread the file. */
-    private volatile Seen seen;
+    private volatile Snapshot snapshot;
 
     /** The attributes that change when a file is replaced or modified. */
     private record Stamp(
             FileTime modified, long bytes, @Nullable Object key) {}
 
     /** @param stamp the file's attributes, or null if they could not be read */
-    private record Seen(@Nullable Stamp stamp, String text, UpstreamConfig upstream, List<String> search) {}
+    private record Snapshot(@Nullable Stamp stamp, String text, UpstreamConfig upstream, List<String> search) {}
 
     /**
      * Reads the file for the first time.
@@ -46,12 +46,12 @@ final class HostResolvConf {
     HostResolvConf(Path file, String node) {
         this.file = file;
         this.node = node;
-        this.seen = look(stamp(), "");
+        this.snapshot = read(stamp(), "");
     }
 
     /** Returns the upstream servers and their timeouts. */
     UpstreamConfig upstream() {
-        Seen now = current();
+        Snapshot now = current();
         // An interface may appear after the line that names it, or reappear with another index.
         return now.text().contains("%")
                 ? ResolvConf.upstream(now.text(), HostResolvConf::interfaceIndex, _ -> {})
@@ -63,12 +63,12 @@ final class HostResolvConf {
         return current().search();
     }
 
-    private Seen current() {
-        Seen last = seen;
+    private Snapshot current() {
+        Snapshot last = snapshot;
         Stamp now = stamp();
         if (!Objects.equals(now, last.stamp())) {
-            last = look(now, last.text());
-            seen = last;
+            last = read(now, last.text());
+            snapshot = last;
         }
         return last;
     }
@@ -94,7 +94,7 @@ final class HostResolvConf {
     /**
      * @param now the attributes from before the read, so that a concurrent modification is detected on the next access
      */
-    private Seen look(@Nullable Stamp now, String before) {
+    private Snapshot read(@Nullable Stamp now, String before) {
         String text = before;
         try (var in = Files.newInputStream(file)) {
             text = new String(in.readNBytes(MAX_BYTES), StandardCharsets.UTF_8);
@@ -106,6 +106,6 @@ final class HostResolvConf {
                 HostResolvConf::interfaceIndex,
                 line -> LOG.info("node {}: {}: ignoring \"{}\"", node, file, line));
         LOG.info("node {}: forwarding external DNS queries to {}", node, upstream.servers());
-        return new Seen(now, text, upstream, ResolvConf.parse(text, _ -> {}).search());
+        return new Snapshot(now, text, upstream, ResolvConf.parse(text, _ -> {}).search());
     }
 }

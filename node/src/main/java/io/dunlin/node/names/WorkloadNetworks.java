@@ -25,29 +25,29 @@ public final class WorkloadNetworks {
      * The other networks of each such workload, indexed by network and address. An immutable snapshot that is replaced
      * on each change.
      */
-    private volatile AddressMap<Further> others = AddressMap.empty();
+    private volatile AddressMap<OtherNetworks> others = AddressMap.empty();
 
     /**
      * A workload's other networks, and the combined zone of all its networks, which is cached per directory snapshot.
      */
-    private static final class Further {
+    private static final class OtherNetworks {
         private final List<Vni> networks;
         private volatile @Nullable Known known;
 
         private record Known(ServiceDirectory directory, Zone zone) {}
 
-        Further(List<Vni> networks) {
+        OtherNetworks(List<Vni> networks) {
             this.networks = networks;
         }
 
-        Zone zone(ServiceDirectory now, Zone asked) {
+        Zone zone(ServiceDirectory now, Zone primary) {
             Known last = known;
             if (last == null || last.directory != now) {
                 List<Zone> further = networks.stream()
                         .map(network -> now.zone(network.value()))
                         .filter(Objects::nonNull)
                         .toList();
-                last = new Known(now, asked.beside(further));
+                last = new Known(now, primary.beside(further));
                 known = last;
             }
             return last.zone;
@@ -60,7 +60,7 @@ public final class WorkloadNetworks {
         if (!(endpoint.place() instanceof EndpointSpec.Place.InMemory)) { // in-memory endpoints share no namespace
             List<Attached> here = byPlace.computeIfAbsent(endpoint.place(), _ -> new ArrayList<>());
             here.add(new Attached(network, endpoint.name(), endpoint.addresses()));
-            revise(here, others.edit());
+            reindex(here, others.edit());
         }
     }
 
@@ -68,16 +68,16 @@ public final class WorkloadNetworks {
         List<Attached> here = byPlace.get(endpoint.place());
         var gone = new Attached(network, endpoint.name(), endpoint.addresses());
         if (here != null && here.remove(gone)) {
-            AddressMap.Edit<Further> edit = others.edit();
+            AddressMap.Edit<OtherNetworks> edit = others.edit();
             gone.addresses().forEach(address -> edit.remove(network.value(), address.high(), address.low()));
-            revise(here, edit);
+            reindex(here, edit);
             if (here.isEmpty()) {
                 byPlace.remove(endpoint.place());
             }
         }
     }
 
-    private void revise(List<Attached> here, AddressMap.Edit<Further> edit) {
+    private void reindex(List<Attached> here, AddressMap.Edit<OtherNetworks> edit) {
         List<Vni> all = here.stream().map(Attached::network).distinct().toList();
         for (Attached each : here) {
             List<Vni> further = all.stream()
@@ -87,7 +87,7 @@ public final class WorkloadNetworks {
                 if (further.isEmpty()) {
                     edit.remove(each.network().value(), address.high(), address.low());
                 } else {
-                    edit.put(each.network().value(), address.high(), address.low(), new Further(further));
+                    edit.put(each.network().value(), address.high(), address.low(), new OtherNetworks(further));
                 }
             }
         }
@@ -100,8 +100,8 @@ public final class WorkloadNetworks {
     }
 
     /** Returns the other networks of the workload with this address, in attachment order. Thread-safe. */
-    List<Vni> besides(Vni network, IpAddress address) {
-        Further further = others.get(network.value(), address.high(), address.low());
+    List<Vni> otherNetworks(Vni network, IpAddress address) {
+        OtherNetworks further = others.get(network.value(), address.high(), address.low());
         return further == null ? List.of() : further.networks;
     }
 
@@ -109,10 +109,10 @@ public final class WorkloadNetworks {
      * Returns the zone with all names that a workload can resolve. Thread-safe; allocates only after the directory has
      * changed.
      *
-     * @param asked the zone of the network in which the query was received
+     * @param primary the zone of the network in which the query was received
      */
-    Zone zoneOf(IpAddress workload, int vni, Zone asked, ServiceDirectory now) {
-        Further further = others.get(vni, workload.high(), workload.low());
-        return further == null ? asked : further.zone(now, asked);
+    Zone zoneOf(IpAddress workload, int vni, Zone primary, ServiceDirectory now) {
+        OtherNetworks further = others.get(vni, workload.high(), workload.low());
+        return further == null ? primary : further.zone(now, primary);
     }
 }

@@ -16,38 +16,38 @@ import org.jspecify.annotations.Nullable;
  */
 final class ClientFlows {
     private static final int SHARDS = 16;
-    private static final int FIRST = 64;
+    private static final int INITIAL_SLOTS = 64;
 
     /** The maximum number of slots per shard: a million in total, of which three quarters can be used. */
-    private static final int MOST = 1 << 16;
+    private static final int MAX_SLOTS = 1 << 16;
 
     private static final int NONE = -1;
 
     // The layout of a record, in longs: the key, then the last-seen time (32 bits) and the state (32 bits).
-    private static final int ENDS = ClientKey.WORDS - 1;
-    private static final int USE = ClientKey.WORDS;
-    private static final int WORDS = USE + 1;
+    private static final int PORTS_WORD = ClientKey.WORDS - 1;
+    private static final int STATE_WORD = ClientKey.WORDS;
+    private static final int WORDS = STATE_WORD + 1;
 
     // State bits.
-    private static final int ANSWERED = 1;
-    private static final int CLIENT_ENDED = 2;
-    private static final int BACKEND_ENDED = 4;
+    private static final int REPLIED = 1;
+    private static final int CLIENT_FIN = 2;
+    private static final int BACKEND_FIN = 4;
     private static final int RESET = 8;
 
     // Idle timeouts in seconds, the same as the balancer's.
-    private static final int OPENING = 30;
-    private static final int OPEN = 7500;
-    private static final int OVER = 10;
-    private static final int UDP = 300;
+    private static final int OPENING_TIMEOUT = 30;
+    private static final int ESTABLISHED_TIMEOUT = 7500;
+    private static final int CLOSED_TIMEOUT = 10;
+    private static final int UDP_TIMEOUT = 300;
 
     /** The idle timeout of SCTP, whose peers send a heartbeat every 30 seconds (RFC 9260 section 16). */
-    private static final int SCTP = 300;
+    private static final int SCTP_TIMEOUT = 300;
 
     /**
      * The UDP idle timeout while a shard is more than half full, as happens when clients use a new port for each
      * request. It equals Linux's timeout for flows of few datagrams.
      */
-    private static final int UDP_IF_CROWDED = 30;
+    private static final int UDP_TIMEOUT_UNDER_LOAD = 30;
 
     private final long seed;
     private final Shard[] shards = new Shard[SHARDS];
@@ -63,30 +63,30 @@ final class ClientFlows {
     /**
      * Records a packet from a client.
      *
-     * @param way the route to the VTEP that the packet came from
+     * @param route the route to the VTEP that the packet came from
      * @param flags the TCP flags or their equivalent; 0 for UDP
      * @param now the monotonic time in seconds
      * @return false if the flow is bound to another VTEP, or the table is full
      */
-    boolean fromClient(ClientKey key, Route.Remote way, int flags, int now) {
+    boolean fromClient(ClientKey key, Route.Remote route, int flags, int now) {
         int hash = key.hash(seed);
         Shard shard = shards[hash >>> 28];
         synchronized (shard) {
             int at = shard.find(key, hash);
             if (at == NONE) {
-                at = shard.take(key, hash, now, seed);
+                at = shard.allocate(key, hash, now, seed);
                 if (at == NONE) {
                     return false;
                 }
-                shard.begin(at, way);
-            } else if (shard.isForgotten(at, now)) {
-                shard.begin(at, way);
-            } else if (!way.equals(shard.ways[at])) {
+                shard.begin(at, route);
+            } else if (shard.isExpired(at, now)) {
+                shard.begin(at, route);
+            } else if (!route.equals(shard.routes[at])) {
                 return false;
-            } else if ((flags & TcpHeader.FLAG_SYN) != 0 && shard.isOver(at)) {
-                shard.begin(at, way); // the client has reused the port
+            } else if ((flags & TcpHeader.FLAG_SYN) != 0 && shard.isClosed(at)) {
+                shard.begin(at, route); // the client has reused the port
             }
-            shard.note(at, flags, CLIENT_ENDED, 0, now);
+            shard.update(at, flags, CLIENT_FIN, 0, now);
             return true;
         }
     }
@@ -102,11 +102,11 @@ final class ClientFlows {
         Shard shard = shards[hash >>> 28];
         synchronized (shard) {
             int at = shard.find(key, hash);
-            if (at == NONE || shard.isForgotten(at, now)) {
+            if (at == NONE || shard.isExpired(at, now)) {
                 return null;
             }
-            shard.note(at, flags, BACKEND_ENDED, ANSWERED, now);
-            return shard.ways[at];
+            shard.update(at, flags, BACKEND_FIN, REPLIED, now);
+            return shard.routes[at];
         }
     }
 
@@ -114,12 +114,12 @@ final class ClientFlows {
      * Returns the route to a flow's ingress VTEP without updating the flow. Used for ICMP errors that refer to the
      * flow.
      */
-    Route.@Nullable Remote wayOf(ClientKey key, int now) {
+    Route.@Nullable Remote routeOf(ClientKey key, int now) {
         int hash = key.hash(seed);
         Shard shard = shards[hash >>> 28];
         synchronized (shard) {
             int at = shard.find(key, hash);
-            return at == NONE || shard.isForgotten(at, now) ? null : shard.ways[at];
+            return at == NONE || shard.isExpired(at, now) ? null : shard.routes[at];
         }
     }
 
@@ -128,20 +128,20 @@ final class ClientFlows {
      */
     private static final class Shard {
         private long[] words = {};
-        private Route.@Nullable Remote[] ways = {};
+        private Route.@Nullable Remote[] routes = {};
         private int used;
         private int rebuilt = Integer.MIN_VALUE;
 
         /** The current idle timeout of UDP flows, in seconds. */
-        private int udp = UDP;
+        private int udp = UDP_TIMEOUT;
 
         int find(ClientKey key, int hash) {
-            int mask = ways.length - 1;
+            int mask = routes.length - 1;
             if (mask < 0) {
                 return NONE;
             }
-            for (int at = hash & mask; ways[at] != null; at = at + 1 & mask) {
-                if (key.isSame(words, at * WORDS)) {
+            for (int at = hash & mask; routes[at] != null; at = at + 1 & mask) {
+                if (key.matches(words, at * WORDS)) {
                     return at;
                 }
             }
@@ -149,22 +149,22 @@ final class ClientFlows {
         }
 
         /** Allocates a slot for a new flow. */
-        int take(ClientKey key, int hash, int now, long seed) {
-            if ((used + 1) * 4 > ways.length * 3) {
-                if (rebuilt == now && ways.length == MOST) {
+        int allocate(ClientKey key, int hash, int now, long seed) {
+            if ((used + 1) * 4 > routes.length * 3) {
+                if (rebuilt == now && routes.length == MAX_SLOTS) {
                     return NONE; // the shard is full, and is rebuilt at most once a second
                 }
                 rebuild(now, seed);
-                if ((used + 1) * 4 > ways.length * 3) {
+                if ((used + 1) * 4 > routes.length * 3) {
                     return NONE;
                 }
             }
-            int mask = ways.length - 1;
+            int mask = routes.length - 1;
             int at = hash & mask;
-            while (ways[at] != null && !isForgotten(at, now)) {
+            while (routes[at] != null && !isExpired(at, now)) {
                 at = at + 1 & mask;
             }
-            used += ways[at] == null ? 1 : 0;
+            used += routes[at] == null ? 1 : 0;
             key.write(words, at * WORDS);
             return at;
         }
@@ -172,28 +172,28 @@ final class ClientFlows {
         /** Removes expired flows, and grows the table if it is still more than half full. */
         private void rebuild(int now, long seed) {
             long[] oldWords = words;
-            Route.@Nullable Remote[] oldWays = ways;
-            udp = UDP;
+            Route.@Nullable Remote[] oldRoutes = routes;
+            udp = UDP_TIMEOUT;
             int alive = alive(now);
-            if (alive * 2 > MOST) {
-                udp = UDP_IF_CROWDED;
+            if (alive * 2 > MAX_SLOTS) {
+                udp = UDP_TIMEOUT_UNDER_LOAD;
                 alive = alive(now);
             }
-            int places = Math.max(FIRST, oldWays.length);
-            places = alive * 2 >= places && places < MOST ? places * 2 : places;
-            words = new long[places * WORDS];
-            ways = new Route.Remote[places];
+            int slots = Math.max(INITIAL_SLOTS, oldRoutes.length);
+            slots = alive * 2 >= slots && slots < MAX_SLOTS ? slots * 2 : slots;
+            words = new long[slots * WORDS];
+            routes = new Route.Remote[slots];
             used = alive;
             var key = new ClientKey();
-            for (int old = 0; old < oldWays.length; old++) {
+            for (int old = 0; old < oldRoutes.length; old++) {
                 int from = old * WORDS;
-                if (oldWays[old] != null && !isStale(oldWords, from, now)) {
+                if (oldRoutes[old] != null && !isStale(oldWords, from, now)) {
                     key.read(oldWords, from);
-                    int at = key.hash(seed) & places - 1;
-                    while (ways[at] != null) {
-                        at = at + 1 & places - 1;
+                    int at = key.hash(seed) & slots - 1;
+                    while (routes[at] != null) {
+                        at = at + 1 & slots - 1;
                     }
-                    ways[at] = oldWays[old];
+                    routes[at] = oldRoutes[old];
                     System.arraycopy(oldWords, from, words, at * WORDS, WORDS);
                 }
             }
@@ -202,50 +202,50 @@ final class ClientFlows {
 
         private int alive(int now) {
             int alive = 0;
-            for (int at = 0; at < ways.length; at++) {
-                alive += ways[at] != null && !isForgotten(at, now) ? 1 : 0;
+            for (int at = 0; at < routes.length; at++) {
+                alive += routes[at] != null && !isExpired(at, now) ? 1 : 0;
             }
             return alive;
         }
 
-        void begin(int at, Route.Remote way) {
-            ways[at] = way;
-            words[at * WORDS + USE] = 0;
+        void begin(int at, Route.Remote route) {
+            routes[at] = route;
+            words[at * WORDS + STATE_WORD] = 0;
         }
 
-        /** @param end the state bit that a FIN in this direction sets */
-        void note(int at, int flags, int end, int other, int now) {
-            int state = (int) words[at * WORDS + USE] & ~RESET | other;
-            state |= (flags & TcpHeader.FLAG_FIN) != 0 ? end : 0;
+        /** @param finBit the state bit that a FIN in this direction sets */
+        void update(int at, int flags, int finBit, int other, int now) {
+            int state = (int) words[at * WORDS + STATE_WORD] & ~RESET | other;
+            state |= (flags & TcpHeader.FLAG_FIN) != 0 ? finBit : 0;
             // a later packet clears the bit, because it shows that the RST was ignored
             state |= (flags & TcpHeader.FLAG_RST) != 0 ? RESET : 0;
-            words[at * WORDS + USE] = (long) now << 32 | state;
+            words[at * WORDS + STATE_WORD] = (long) now << 32 | state;
         }
 
-        boolean isOver(int at) {
-            return hasEnded((int) words[at * WORDS + USE]);
+        boolean isClosed(int at) {
+            return hasEnded((int) words[at * WORDS + STATE_WORD]);
         }
 
         private static boolean hasEnded(int state) {
-            return (state & RESET) != 0 || (state & (CLIENT_ENDED | BACKEND_ENDED)) == (CLIENT_ENDED | BACKEND_ENDED);
+            return (state & RESET) != 0 || (state & (CLIENT_FIN | BACKEND_FIN)) == (CLIENT_FIN | BACKEND_FIN);
         }
 
-        boolean isForgotten(int at, int now) {
+        boolean isExpired(int at, int now) {
             return isStale(words, at * WORDS, now);
         }
 
         private boolean isStale(long[] records, int record, int now) {
-            long use = records[record + USE];
-            int limit = switch (ClientKey.protocol(records[record + ENDS])) {
+            long use = records[record + STATE_WORD];
+            int limit = switch (ClientKey.protocol(records[record + PORTS_WORD])) {
                 case IpProtocol.UDP -> udp;
-                case IpProtocol.SCTP -> Math.min(limit((int) use), SCTP);
+                case IpProtocol.SCTP -> Math.min(limit((int) use), SCTP_TIMEOUT);
                 default -> limit((int) use);
             };
             return now - (int) (use >> 32) > limit;
         }
 
         private static int limit(int state) {
-            return hasEnded(state) ? OVER : (state & ANSWERED) == 0 ? OPENING : OPEN;
+            return hasEnded(state) ? CLOSED_TIMEOUT : (state & REPLIED) == 0 ? OPENING_TIMEOUT : ESTABLISHED_TIMEOUT;
         }
     }
 }

@@ -9,14 +9,14 @@ import org.jspecify.annotations.Nullable;
  * lost. Thread-safe; one lock suffices because fragments are rare.
  */
 final class ClientFragments {
-    private static final int PLACES = 1024;
+    private static final int SLOTS = 1024;
 
     /** The reassembly timeout of a host (RFC 8200 section 4.5), in seconds. */
     private static final int LIFETIME = 60;
 
     private final long seed;
     private long[] keys = {}; // allocated on the first fragment
-    private Route.@Nullable Remote[] ways = {};
+    private Route.@Nullable Remote[] routes = {};
     private int[] seen = {};
 
     /** @param seed a secret hash seed, so that attackers cannot choose colliding packets */
@@ -30,23 +30,23 @@ final class ClientFragments {
      * @param key the key with the packet's {@linkplain ClientKey#fragment identification}
      * @param now the monotonic time in seconds
      */
-    synchronized void lead(ClientKey key, Route.Remote way, int now) {
-        if (ways.length == 0) {
-            keys = new long[PLACES * ClientKey.WORDS];
-            ways = new Route.Remote[PLACES];
-            seen = new int[PLACES];
+    synchronized void put(ClientKey key, Route.Remote route, int now) {
+        if (routes.length == 0) {
+            keys = new long[SLOTS * ClientKey.WORDS];
+            routes = new Route.Remote[SLOTS];
+            seen = new int[SLOTS];
         }
-        int at = key.hash(seed) & PLACES - 1;
+        int at = key.hash(seed) & SLOTS - 1;
         key.write(keys, at * ClientKey.WORDS);
-        ways[at] = way;
+        routes[at] = route;
         seen[at] = now;
     }
 
     /** Returns the route of the packet's first fragment, or null if that fragment has not been seen. */
-    synchronized Route.@Nullable Remote follow(ClientKey key, int now) {
-        int at = key.hash(seed) & PLACES - 1;
-        return ways.length == 0 || now - seen[at] > LIFETIME || !key.isSame(keys, at * ClientKey.WORDS)
+    synchronized Route.@Nullable Remote get(ClientKey key, int now) {
+        int at = key.hash(seed) & SLOTS - 1;
+        return routes.length == 0 || now - seen[at] > LIFETIME || !key.matches(keys, at * ClientKey.WORDS)
                 ? null
-                : ways[at];
+                : routes[at];
     }
 }

@@ -7,7 +7,7 @@ import io.dunlin.vxlan.wire.IpProtocol;
  * an instance for every packet.
  */
 final class ClientKey {
-    /** The number of longs that {@link #write} stores; the last one is {@link #ends}. */
+    /** The number of longs that {@link #write} stores; the last one is {@link #ports}. */
     static final int WORDS = 5;
 
     long clientHigh;
@@ -16,40 +16,40 @@ final class ClientKey {
     long backendLow;
 
     /** The client's port (16 bits), the backend's port (16), the protocol (8) and the VNI (24). */
-    long ends;
+    long ports;
 
     /** Sets the ports, protocol and VNI. */
-    void ends(int clientPort, int backendPort, int protocol, int vni) {
-        ends = (long) clientPort << 48 | (long) backendPort << 32 | (long) protocol << 24 | vni;
+    void ports(int clientPort, int backendPort, int protocol, int vni) {
+        ports = (long) clientPort << 48 | (long) backendPort << 32 | (long) protocol << 24 | vni;
     }
 
     /**
      * Sets the IP identification, which takes the place of the ports for fragments. The direction is part of the key,
      * because each side numbers its packets independently.
      */
-    void fragment(long identification, boolean isAnswer, int vni) {
-        ends = identification << 32 | (isAnswer ? 1 << 24 : 0) | vni;
+    void fragment(long identification, boolean isReply, int vni) {
+        ports = identification << 32 | (isReply ? 1 << 24 : 0) | vni;
     }
 
     int backendPort() {
-        return (int) (ends >>> 32) & 0xffff;
+        return (int) (ports >>> 32) & 0xffff;
     }
 
-    static boolean isUdp(long ends) {
-        return protocol(ends) == IpProtocol.UDP;
+    static boolean isUdp(long ports) {
+        return protocol(ports) == IpProtocol.UDP;
     }
 
-    static int protocol(long ends) {
-        return (int) ends >>> 24;
+    static int protocol(long ports) {
+        return (int) ports >>> 24;
     }
 
     int vni() {
-        return (int) ends & 0xff_ffff;
+        return (int) ports & 0xff_ffff;
     }
 
-    boolean isSame(long[] words, int at) {
+    boolean matches(long[] words, int at) {
         return words[at + 1] == clientLow
-                && words[at + 4] == ends
+                && words[at + 4] == ports
                 && words[at + 3] == backendLow
                 && words[at] == clientHigh
                 && words[at + 2] == backendHigh;
@@ -60,7 +60,7 @@ final class ClientKey {
         words[at + 1] = clientLow;
         words[at + 2] = backendHigh;
         words[at + 3] = backendLow;
-        words[at + 4] = ends;
+        words[at + 4] = ports;
     }
 
     void read(long[] words, int at) {
@@ -68,11 +68,11 @@ final class ClientKey {
         clientLow = words[at + 1];
         backendHigh = words[at + 2];
         backendLow = words[at + 3];
-        ends = words[at + 4];
+        ports = words[at + 4];
     }
 
     int hash(long seed) {
-        long hash = mix(mix(mix(mix(mix(seed, clientHigh), clientLow), backendHigh), backendLow), ends);
+        long hash = mix(mix(mix(mix(mix(seed, clientHigh), clientLow), backendHigh), backendLow), ports);
         // A multiplication carries bits only upward, and the client's port is in the top bits of the last word. One
         // more
         // round spreads it over the low bits, which select the slot.

@@ -17,27 +17,27 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The stage that both paths consult for an address that is not assigned in the network, and may therefore belong to an
- * {@linkplain OutsideClients external client}. Each worker has its own instance. Does not allocate.
+ * {@linkplain ExternalClients external client}. Each worker has its own instance. Does not allocate.
  */
 final class ClientStage {
     private static final long NANOS_PER_SECOND = 1_000_000_000L;
 
     /** Represents this node's own ingress endpoint in place of a remote VTEP. */
-    private static final Route.Remote HERE = new Route.Remote(IpAddress.parse("0.0.0.0"));
+    private static final Route.Remote LOCAL_INGRESS = new Route.Remote(IpAddress.parse("0.0.0.0"));
 
-    private final OutsideClients clients;
+    private final ExternalClients clients;
     private final AtomicReference<ServiceTable> services;
     private final ClientKey key = new ClientKey();
 
     /** @param services the service table, read with acquire semantics for each client packet */
-    ClientStage(OutsideClients clients, AtomicReference<ServiceTable> services) {
+    ClientStage(ExternalClients clients, AtomicReference<ServiceTable> services) {
         this.clients = clients;
         this.services = services;
     }
 
-    /** Delegates to {@link OutsideClients#entrance}. */
-    Route.@Nullable Local entrance(int vni) {
-        return clients.entrance(vni);
+    /** Delegates to {@link ExternalClients#ingress}. */
+    Route.@Nullable Local ingress(int vni) {
+        return clients.ingress(vni);
     }
 
     /**
@@ -45,19 +45,19 @@ final class ClientStage {
      * backend. The sending VTEP must be attached to the network.
      */
     boolean isFromClient(PacketBatch batch, int index, int vni, ForwardingTable table, long nowNanos) {
-        Route.Remote way = table.vtep(vni, batch.peerHigh(index), batch.peerLow(index));
-        return way != null && isFromClient(batch, index, vni, way, nowNanos);
+        Route.Remote route = table.vtep(vni, batch.peerHigh(index), batch.peerLow(index));
+        return route != null && isFromClient(batch, index, vni, route, nowNanos);
     }
 
     /**
      * Returns whether the local ingress endpoint may send a client's packet to a local backend. The packet has bypassed
      * the balancer, so its flow is recorded here to route the replies.
      */
-    boolean isFromEntrance(PacketBatch batch, int index, int vni, long nowNanos) {
-        return isFromClient(batch, index, vni, HERE, nowNanos);
+    boolean isFromIngress(PacketBatch batch, int index, int vni, long nowNanos) {
+        return isFromClient(batch, index, vni, LOCAL_INGRESS, nowNanos);
     }
 
-    private boolean isFromClient(PacketBatch batch, int index, int vni, Route.Remote way, long nowNanos) {
+    private boolean isFromClient(PacketBatch batch, int index, int vni, Route.Remote route, long nowNanos) {
         Memory memory = batch.memory();
         int ip = batch.start(index);
         key.clientHigh = IpHeader.sourceHigh(memory, ip);
@@ -67,17 +67,17 @@ final class ClientStage {
         int now = seconds(nowNanos);
         int transport = batch.transport(index);
         if (transport == PacketBatch.NO_TRANSPORT) {
-            return way.equals(follow(batch, index, false, vni, now));
+            return route.equals(fragmentRoute(batch, index, false, vni, now));
         }
         int protocol = batch.protocol(index);
         if (!hasPorts(batch, index)) {
             return false;
         }
-        key.ends(UdpHeader.sourcePort(memory, transport), UdpHeader.destinationPort(memory, transport), protocol, vni);
+        key.ports(UdpHeader.sourcePort(memory, transport), UdpHeader.destinationPort(memory, transport), protocol, vni);
         boolean isAccepted = clients.mayReach(key, services.getAcquire())
-                && clients.flows().fromClient(key, way, flags(memory, transport, protocol), now);
+                && clients.flows().fromClient(key, route, flags(memory, transport, protocol), now);
         if (isAccepted) {
-            lead(batch, index, false, vni, way, now);
+            recordFirstFragment(batch, index, false, vni, route, now);
         }
         return isAccepted;
     }
@@ -91,45 +91,46 @@ final class ClientStage {
         key.clientLow = IpHeader.destinationLow(memory, ip);
         key.backendHigh = IpHeader.sourceHigh(memory, ip);
         key.backendLow = IpHeader.sourceLow(memory, ip);
-        Route.Remote way = wayToClient(batch, index, vni, seconds(nowNanos));
-        if (HERE.equals(way)) {
-            return clients.entrance(vni);
+        Route.Remote route = routeToClient(batch, index, vni, seconds(nowNanos));
+        if (LOCAL_INGRESS.equals(route)) {
+            return clients.ingress(vni);
         }
-        boolean isMember =
-                way != null && table.isVtep(vni, way.vtep().high(), way.vtep().low());
-        return isMember ? way : null;
+        boolean isMember = route != null
+                && table.isVtep(vni, route.vtep().high(), route.vtep().low());
+        return isMember ? route : null;
     }
 
-    private Route.@Nullable Remote wayToClient(PacketBatch batch, int index, int vni, int now) {
+    private Route.@Nullable Remote routeToClient(PacketBatch batch, int index, int vni, int now) {
         Memory memory = batch.memory();
         int transport = batch.transport(index);
         if (transport == PacketBatch.NO_TRANSPORT) {
-            return follow(batch, index, true, vni, now);
+            return fragmentRoute(batch, index, true, vni, now);
         }
         int protocol = batch.protocol(index);
         if (!hasPorts(batch, index)) {
-            return QuotedClient.read(batch, index, key, vni) ? clients.flows().wayOf(key, now) : null;
+            return QuotedClient.read(batch, index, key, vni) ? clients.flows().routeOf(key, now) : null;
         }
-        key.ends(UdpHeader.destinationPort(memory, transport), UdpHeader.sourcePort(memory, transport), protocol, vni);
-        Route.Remote way = clients.flows().toClient(key, flags(memory, transport, protocol), now);
-        if (way != null) {
-            lead(batch, index, true, vni, way, now);
+        key.ports(UdpHeader.destinationPort(memory, transport), UdpHeader.sourcePort(memory, transport), protocol, vni);
+        Route.Remote route = clients.flows().toClient(key, flags(memory, transport, protocol), now);
+        if (route != null) {
+            recordFirstFragment(batch, index, true, vni, route, now);
         }
-        return way;
+        return route;
     }
 
     /** Records the route of a first fragment, so that the remaining fragments follow it. */
-    private void lead(PacketBatch batch, int index, boolean isAnswer, int vni, Route.Remote way, int now) {
+    private void recordFirstFragment(
+            PacketBatch batch, int index, boolean isReply, int vni, Route.Remote route, int now) {
         long fragment = FragmentId.of(batch, index);
         if (fragment != FragmentId.NONE) {
-            key.fragment(fragment, isAnswer, vni);
-            clients.fragments().lead(key, way, now);
+            key.fragment(fragment, isReply, vni);
+            clients.fragments().put(key, route, now);
         }
     }
 
-    private Route.@Nullable Remote follow(PacketBatch batch, int index, boolean isAnswer, int vni, int now) {
-        key.fragment(FragmentId.of(batch, index), isAnswer, vni);
-        return clients.fragments().follow(key, now);
+    private Route.@Nullable Remote fragmentRoute(PacketBatch batch, int index, boolean isReply, int vni, int now) {
+        key.fragment(FragmentId.of(batch, index), isReply, vni);
+        return clients.fragments().get(key, now);
     }
 
     /**

@@ -18,9 +18,9 @@ import org.jspecify.annotations.Nullable;
  * consecutive packets with the same destination, and updates the counters. Confined to the worker's thread.
  */
 final class Egress {
-    private static final byte LEAVES = 0;
-    private static final byte WAITS = 1;
-    private static final byte USED_UP = 2;
+    private static final byte SEND = 0;
+    private static final byte HELD = 1;
+    private static final byte CONSUMED = 2;
     private static final byte AWAITS_FIRST = 3;
 
     private final int worker;
@@ -33,46 +33,46 @@ final class Egress {
      * every store into an array of an interface type is type-checked. C2 speculates wrongly on that check, and compiles
      * the whole path twice.
      */
-    private final Route.@Nullable Local[] goal;
+    private final Route.@Nullable Local[] destination;
 
     private boolean hadTooBig;
 
     /** The disposition of each packet. Packets that are held or consumed are neither sent nor counted as dropped. */
-    private final byte[] fate;
+    private final byte[] disposition;
 
     Egress(int worker, UdpBatchSocket underlay, EspOutbound esp, Counters counters, int capacity) {
         this.worker = worker;
         this.underlay = underlay;
         this.esp = esp;
         this.counters = counters;
-        this.goal = new Route.Local[capacity];
-        this.fate = new byte[capacity];
+        this.destination = new Route.Local[capacity];
+        this.disposition = new byte[capacity];
     }
 
     void toDevice(int index, Route.Local endpoint) {
-        goal[index] = endpoint;
-        fate[index] = LEAVES;
+        destination[index] = endpoint;
+        disposition[index] = SEND;
     }
 
     /** Marks the packet as consumed by the node itself. */
-    void useUp(int index) {
-        goal[index] = null;
-        fate[index] = USED_UP;
+    void consume(int index) {
+        destination[index] = null;
+        disposition[index] = CONSUMED;
     }
 
     /** Marks the packet as a fragment that the balancer holds until the first fragment arrives. */
     void awaitFirst(int index) {
-        goal[index] = null;
-        fate[index] = AWAITS_FIRST;
+        destination[index] = null;
+        disposition[index] = AWAITS_FIRST;
     }
 
     /**
      * Sends the packet to the underlay unencrypted. Called directly only for probes and their responses, which belong
      * to no network.
      */
-    void toUnderlayInTheClear(int index) {
-        goal[index] = null;
-        fate[index] = LEAVES;
+    void toUnderlayUnencrypted(int index) {
+        destination[index] = null;
+        disposition[index] = SEND;
     }
 
     /**
@@ -83,29 +83,29 @@ final class Egress {
         if (network.isEncrypted()) {
             sealToUnderlay(batch, index, nowNanos);
         } else {
-            toUnderlayInTheClear(index);
+            toUnderlayUnencrypted(index);
         }
     }
 
     /** Sends a packet to the underlay that is known to belong to an encrypted network. */
     void sealToUnderlay(PacketBatch batch, int index, long nowNanos) {
-        goal[index] = null;
-        fate[index] = esp.seal(batch, index, nowNanos) ? LEAVES : WAITS;
+        destination[index] = null;
+        disposition[index] = esp.seal(batch, index, nowNanos) ? SEND : HELD;
     }
 
     /** Returns whether the packet is waiting for a security association. */
     boolean isHeld(int index) {
-        return fate[index] == WAITS;
+        return disposition[index] == HELD;
     }
 
     /** Returns whether the packet is a fragment that is waiting for the first fragment. */
     boolean awaitsFirst(int index) {
-        return fate[index] == AWAITS_FIRST;
+        return disposition[index] == AWAITS_FIRST;
     }
 
     /** Returns whether the node itself consumed the packet without producing a reply. */
-    boolean isUsedUp(int index) {
-        return fate[index] == USED_UP;
+    boolean isConsumed(int index) {
+        return disposition[index] == CONSUMED;
     }
 
     /** Sends all packets that were not dropped, and counts all packets. */
@@ -113,13 +113,14 @@ final class Egress {
         int count = batch.count();
         int from = 0;
         while (from < count) {
-            if (batch.isDropped(from) || batch.isPart(from) || fate[from] != LEAVES) {
+            if (batch.isDropped(from) || batch.isPart(from) || disposition[from] != SEND) {
                 from++;
                 continue;
             }
-            Route.Local endpoint = goal[from];
+            Route.Local endpoint = destination[from];
             int to = from + 1;
-            while (to < count && (batch.isDropped(to) || fate[to] == LEAVES && isSame(goal[to], endpoint))) {
+            while (to < count
+                    && (batch.isDropped(to) || disposition[to] == SEND && isSame(destination[to], endpoint))) {
                 to++; // coalesced segments follow their first segment
             }
             if (endpoint == null) {
@@ -166,30 +167,30 @@ final class Egress {
         long deviceBytes = 0;
         long underlayPackets = 0;
         long underlayBytes = 0;
-        long cut = 0;
+        long segmented = 0;
         for (int i = 0; i < batch.count(); i++) {
             DropReason reason = batch.dropReason(i);
             if (reason == DropReason.DEVICE_REFUSED && batch.isSuperPacket(i) && !batch.isCut(i)) {
-                Route.Local endpoint = Objects.requireNonNull(goal[i]);
+                Route.Local endpoint = Objects.requireNonNull(destination[i]);
                 SinglePackets.send(batch, i, endpoint.device().queue(worker));
                 reason = batch.dropReason(i);
             }
             // coalesced segments are counted with their GRO packet
-            boolean first = !batch.isPart(i) && fate[i] == LEAVES;
+            boolean first = !batch.isPart(i) && disposition[i] == SEND;
             if (reason != null) {
                 counters.drop(reason);
                 hadTooBig |= reason == DropReason.UNDERLAY_TOO_BIG;
-            } else if (first && goal[i] == null) {
+            } else if (first && destination[i] == null) {
                 underlayPackets += batch.segments(i);
                 underlayBytes += batch.totalLength(i);
-                cut += batch.isCut(i) ? batch.segments(i) : 0;
+                segmented += batch.isCut(i) ? batch.segments(i) : 0;
             } else if (first) {
                 devicePackets++;
                 deviceBytes += batch.totalLength(i);
             }
         }
-        if (cut > 0) {
-            counters.add(Counter.SEGMENTS_CUT, cut);
+        if (segmented > 0) {
+            counters.add(Counter.SEGMENTS_CUT, segmented);
         }
         if (underlayPackets > 0) {
             counters.add(Counter.UNDERLAY_SENT_PACKETS, underlayPackets);

@@ -74,7 +74,7 @@ final class EspOutbound {
      * is already encrypted. Its trailer overwrites the start of the next segment, which is then restored. The engine
      * thus gets each segment as one contiguous buffer in one call.
      */
-    private static void sealSegments(EspSeal by, PacketBatch batch, int index, int sourcePort, long sequence) {
+    private static void sealSegments(EspSeal context, PacketBatch batch, int index, int sourcePort, long sequence) {
         Memory memory = batch.memory();
         int datagrams = batch.segments(index);
         int head = batch.headLength(index);
@@ -86,9 +86,9 @@ final class EspOutbound {
             int packet = head + batch.bodyLength(index, k);
             int udp = batch.gather(index, k, UdpHeader.LENGTH);
             int end = udp + UdpHeader.LENGTH + packet;
-            long behind = memory.hostI64(end);
-            seal(by, memory, udp, packet, batch.datagram(index, k), sourcePort, sequence + k);
-            memory.hostI64(end, behind);
+            long saved = memory.hostI64(end);
+            seal(context, memory, udp, packet, batch.datagram(index, k), sourcePort, sequence + k);
+            memory.hostI64(end, saved);
         }
     }
 
@@ -96,10 +96,11 @@ final class EspOutbound {
      * @param udp the offset for the inner UDP header, which the packet follows
      * @param to the offset at which the ESP packet starts
      */
-    private static void seal(EspSeal by, Memory memory, int udp, int packet, int to, int sourcePort, long sequence) {
+    private static void seal(
+            EspSeal context, Memory memory, int udp, int packet, int to, int sourcePort, long sequence) {
         int length = UdpHeader.LENGTH + packet;
         UdpHeader.writeUnsummed(memory, udp, sourcePort, VxlanHeader.PORT, length);
-        by.seal(memory, udp, length, to, sequence, IpProtocol.UDP);
+        context.seal(memory, udp, length, to, sequence, IpProtocol.UDP);
     }
 
     private static int sourcePort(int flow) {

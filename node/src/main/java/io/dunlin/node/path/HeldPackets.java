@@ -44,7 +44,7 @@ public final class HeldPackets {
     private final int[] offset = new int[MAX_PACKETS];
     private final int[] length = new int[MAX_PACKETS];
     private final int[] flow = new int[MAX_PACKETS];
-    private final boolean[] hasLeft = new boolean[MAX_PACKETS];
+    private final boolean[] isRemoved = new boolean[MAX_PACKETS];
     private int first;
     private int count;
 
@@ -78,7 +78,7 @@ public final class HeldPackets {
         for (int k = 0; k < segments; k++) {
             boolean cut = batch.isCut(index);
             int bytes = cut ? batch.headLength(index) + batch.bodyLength(index, k) : batch.length(index);
-            int at = place(bytes);
+            int at = findSpace(bytes);
             if (at < 0) {
                 count = countBefore;
                 end = endBefore;
@@ -101,7 +101,7 @@ public final class HeldPackets {
         int bytesOfPeer = bytes;
         for (int i = 0; i < count; i++) {
             int at = first + i & MAX_PACKETS - 1;
-            if (!hasLeft[at] && peerLow[at] == low && peerHigh[at] == high) {
+            if (!isRemoved[at] && peerLow[at] == low && peerHigh[at] == high) {
                 ofPeer++;
                 bytesOfPeer += length[at];
             }
@@ -110,7 +110,7 @@ public final class HeldPackets {
     }
 
     /** Returns the offset of a contiguous free area of the given size, or -1 if there is none. */
-    private int place(int bytes) {
+    private int findSpace(int bytes) {
         if (count == 0) {
             return 0;
         }
@@ -135,7 +135,7 @@ public final class HeldPackets {
         sinceNanos[entry] = nowNanos;
         offset[entry] = at;
         length[entry] = bytes;
-        hasLeft[entry] = false;
+        isRemoved[entry] = false;
         end = at + bytes;
         count++;
     }
@@ -144,12 +144,12 @@ public final class HeldPackets {
     void take(PacketBatch into, EspContexts contexts) {
         for (int i = 0; i < count && !into.isFull(); i++) {
             int at = first + i & MAX_PACKETS - 1;
-            if (!hasLeft[at] && contexts.outbound(peerHigh[at], peerLow[at]) != null) {
+            if (!isRemoved[at] && contexts.outbound(peerHigh[at], peerLow[at]) != null) {
                 memory.copyTo(into.memory(), offset[at], into.nextStart(), length[at]);
                 int index = into.append(length[at]);
                 into.setPeer(index, peerHigh[at], peerLow[at]);
                 into.setFlow(index, flow[at]);
-                hasLeft[at] = true;
+                isRemoved[at] = true;
             }
         }
         closeGaps();
@@ -163,7 +163,7 @@ public final class HeldPackets {
     int expire(long nowNanos) {
         int expired = 0;
         while (count > 0 && nowNanos - dueNanos() >= 0) {
-            hasLeft[first] = true;
+            isRemoved[first] = true;
             expired++;
             closeGaps();
         }
@@ -171,7 +171,7 @@ public final class HeldPackets {
     }
 
     private void closeGaps() {
-        while (count > 0 && hasLeft[first]) {
+        while (count > 0 && isRemoved[first]) {
             first = first + 1 & MAX_PACKETS - 1;
             count--;
         }

@@ -60,7 +60,7 @@ public final class InboundPath {
     private final IcmpErrorLimit icmpErrors;
 
     private final HeaderRun run = new HeaderRun();
-    private Route.@Nullable Local runGoal;
+    private Route.@Nullable Local runDestination;
     private int runVni;
     private boolean isRunServed;
 
@@ -114,11 +114,11 @@ public final class InboundPath {
         open(trace);
         coalescer.begin();
         run.end();
-        runGoal = null;
+        runDestination = null;
         runVni = 0;
         servedCount = 0;
         for (int i = 0; i < batch.count(); ) {
-            i = take(i, table, trace, nowNanos);
+            i = process(i, table, trace, nowNanos);
         }
         coalescer.finish(batch);
         counters.add(Counter.SEGMENTS_JOINED, coalescer.joinedSegments());
@@ -145,13 +145,13 @@ public final class InboundPath {
      * Processes a datagram up to the coalescer, together with the other segments of the same GSO packet. Returns the
      * index of the next unprocessed datagram.
      */
-    private int take(int i, ForwardingTable table, @Nullable PacketTrace trace, long nowNanos) {
+    private int process(int i, ForwardingTable table, @Nullable PacketTrace trace, long nowNanos) {
         if (batch.isDropped(i)) {
             return i + 1;
         }
         // The fast path is disabled while tracing, because it skips the stages that the trace reports.
-        if (trace == null && runGoal != null && run.goesOn(batch, i)) {
-            return repeat(i, runGoal);
+        if (trace == null && runDestination != null && run.goesOn(batch, i)) {
+            return repeat(i, runDestination);
         }
         if (!isProbe(i, nowNanos)) {
             check(i, table, trace, nowNanos);
@@ -159,15 +159,15 @@ public final class InboundPath {
         return i + 1;
     }
 
-    private int repeat(int i, Route.Local goal) {
-        noteServed(i);
+    private int repeat(int i, Route.Local destination) {
+        queueForBalancer(i);
         int end = i + 1;
-        if (goal.device().takesSuperPackets(batch.protocol(i))) {
+        if (destination.device().takesSuperPackets(batch.protocol(i))) {
             coalescer.addRepeating(batch, i, runVni);
             end = coalescer.addTrain(batch, i);
         }
         for (int part = i; part < end; part++) {
-            egress.toDevice(part, goal);
+            egress.toDevice(part, destination);
         }
         return end;
     }
@@ -196,14 +196,14 @@ public final class InboundPath {
     private void balance(ForwardingTable table, @Nullable PacketTrace trace, long nowNanos) {
         if (servedCount > 1 && services.isLarge()) {
             for (int k = 0; k < servedCount; k++) {
-                if (isWhole(served[k])) {
+                if (isStandalone(served[k])) {
                     services.expectInbound(batch, served[k], servedVni[k]); // prefetches the flows of the whole batch
                 }
             }
         }
         int known = batch.count();
         for (int k = 0; k < servedCount; k++) {
-            if (isWhole(served[k])) {
+            if (isStandalone(served[k])) {
                 services.inbound(batch, served[k], servedVni[k], nowNanos);
                 if (services.isHeld()) {
                     egress.awaitFirst(served[k]);
@@ -230,12 +230,12 @@ public final class InboundPath {
     }
 
     /** Returns whether the packet has been neither dropped nor coalesced into another. */
-    private boolean isWhole(int i) {
+    private boolean isStandalone(int i) {
         return !batch.isDropped(i) && !batch.isPart(i);
     }
 
     /** Queues the packet to be {@linkplain #balance rewritten} after coalescing, if its network has services. */
-    private void noteServed(int i) {
+    private void queueForBalancer(int i) {
         if (isRunServed) {
             served[servedCount] = i;
             servedVni[servedCount++] = runVni;
@@ -244,14 +244,14 @@ public final class InboundPath {
 
     /** Handles the packet if it is a probe or a probe response, and returns whether it was. */
     private boolean isProbe(int i, long nowNanos) {
-        return switch (probes.take(batch, i, nowNanos)) {
+        return switch (probes.process(batch, i, nowNanos)) {
             case PASSED -> false;
             case ANSWERED -> {
-                egress.toUnderlayInTheClear(i);
+                egress.toUnderlayUnencrypted(i);
                 yield true;
             }
             case TAKEN -> {
-                egress.useUp(i);
+                egress.consume(i);
                 yield true;
             }
         };
@@ -286,7 +286,7 @@ public final class InboundPath {
         Route route = PacketRoute.ofDestination(batch, i, vni, table);
         boolean isToClient = route == null && !isFromClient;
         if (isToClient) {
-            route = services.clients().entrance(vni);
+            route = services.clients().ingress(vni);
         }
         if (trace != null) {
             trace.routed(i, vni, route);
@@ -305,13 +305,13 @@ public final class InboundPath {
                     } else {
                         run.begin(batch, i);
                     }
-                    runGoal = local;
+                    runDestination = local;
                     if (runVni != vni) {
                         runVni = vni;
                         isRunServed = services.isServed(vni);
                     }
                     egress.toDevice(i, local);
-                    noteServed(i);
+                    queueForBalancer(i);
                     if (local.device().takesSuperPackets(batch.protocol(i))) {
                         coalescer.add(batch, i, vni);
                     }
@@ -331,7 +331,7 @@ public final class InboundPath {
      * Returns whether the packet fits the MTU. An oversized packet is dropped, or replaced with an ICMP error for its
      * sender.
      */
-    private boolean fits(int i, Route.Local goal, ForwardingTable.Network network, long nowNanos) {
+    private boolean fits(int i, Route.Local destination, ForwardingTable.Network network, long nowNanos) {
         PeerOffloads.check(batch, i, network.mtu());
         if (batch.isDropped(i)) {
             return false;
@@ -345,7 +345,7 @@ public final class InboundPath {
         if (icmpErrors.allows(nowNanos) && TooBigAnswer.answerAsDestination(batch, i, network.mtu())) {
             counters.drop(DropReason.TOO_BIG); // counts the original packet; its slot now holds the ICMP error
             counters.add(Counter.TOO_BIG_ANSWERED, 1);
-            VxlanEncap.encap(batch, i, network.vni().value(), goal.mac(), decap.sourceMac(i));
+            VxlanEncap.encap(batch, i, network.vni().value(), destination.mac(), decap.sourceMac(i));
             egress.toUnderlay(batch, i, network, nowNanos);
         } else {
             batch.drop(i, DropReason.TOO_BIG);

@@ -2,7 +2,7 @@ package io.dunlin.node.path;
 
 import io.dunlin.lb.FlowSweep;
 import io.dunlin.lb.dns.NameStreams;
-import io.dunlin.node.names.GatewayNames;
+import io.dunlin.node.names.GatewayDns;
 import io.dunlin.vxlan.EchoAnswer;
 import io.dunlin.vxlan.FlowHash;
 import io.dunlin.vxlan.ForwardingTable;
@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>The {@link ForwardingTable} routes the destination. Addresses outside the network go to its egress gateway, if
  *       it has one.
  *   <li>{@link MssClamp} and {@link TooBigAnswer} enforce the MTU.
- *   <li>{@link EchoAnswer} and {@link GatewayNames} respond to pings and DNS queries for the gateway address; other
+ *   <li>{@link EchoAnswer} and {@link GatewayDns} respond to pings and DNS queries for the gateway address; other
  *       packets for it are refused.
  *   <li>{@link VxlanEncap} prepends the headers to packets that leave the node, and segments GSO packets.
  *   <li>{@link EspOutbound} encrypts each segment of an encrypted network, or holds the packet until a key is
@@ -65,7 +65,7 @@ public final class OutboundPath {
     private final Counters counters;
     private final IcmpErrorLimit icmpErrors;
     private final PathMtus mtus;
-    private final @Nullable GatewayNames names;
+    private final @Nullable GatewayDns names;
 
     /** Whether the current batch belongs to a network with services. */
     private boolean isServed;
@@ -87,7 +87,7 @@ public final class OutboundPath {
             Counters counters,
             IcmpErrorLimit icmpErrors,
             PathMtus mtus,
-            @Nullable GatewayNames names) {
+            @Nullable GatewayDns names) {
         this.batch = batch;
         this.worker = worker;
         this.esp = esp;
@@ -120,9 +120,9 @@ public final class OutboundPath {
         }
         ForwardingTable.Network network = table.network(vni);
         isServed = services.isServed(vni);
-        boolean isAnnounced = isServed && network != null && received > 1 && services.isLarge();
-        if (isAnnounced) {
-            announce(vni);
+        boolean isPrefetched = isServed && network != null && received > 1 && services.isLarge();
+        if (isPrefetched) {
+            prefetch(vni);
         }
         int known = batch.count();
         for (int i = 0; i < batch.count(); i++) { // held fragments are appended when their first fragment arrives
@@ -130,7 +130,7 @@ public final class OutboundPath {
                 batch.drop(i, DropReason.UNKNOWN_VNI);
                 continue;
             }
-            if (!isAnnounced || i >= known) {
+            if (!isPrefetched || i >= known) {
                 check(i);
             }
             if (trace != null && i >= known) {
@@ -155,7 +155,7 @@ public final class OutboundPath {
     }
 
     /** Validates the whole batch and prefetches its flows before any packet is balanced. */
-    private void announce(int vni) {
+    private void prefetch(int vni) {
         for (int i = 0; i < batch.count(); i++) {
             check(i);
             if (!batch.isDropped(i)) {
@@ -169,7 +169,7 @@ public final class OutboundPath {
      * called between two batches.
      */
     public void sendHeld(long nowNanos) {
-        giveUpHeld(nowNanos);
+        expireHeld(nowNanos);
         do {
             batch.clear();
             esp.held().take(batch, esp);
@@ -194,7 +194,7 @@ public final class OutboundPath {
                 continue;
             }
             Route route = PacketRoute.ofDestination(batch, i, sweep.vni(i), table);
-            switch (route == null ? services.clients().entrance(sweep.vni(i)) : route) {
+            switch (route == null ? services.clients().ingress(sweep.vni(i)) : route) {
                 case Route.Local local -> egress.toDevice(i, local);
                 case Route.Remote remote -> {
                     long from = MacAddress.ofEndpoint(PacketRoute.sourceLow(batch, i));
@@ -225,17 +225,17 @@ public final class OutboundPath {
     }
 
     /** Sends data-path probes to other nodes. Must be called between two batches. */
-    public void ask(IpAddress own, List<ProbeStage.Question> questions) {
+    public void sendProbes(IpAddress own, List<ProbeStage.Probe> probes) {
         batch.clear();
-        for (ProbeStage.Question question : questions) {
+        for (ProbeStage.Probe probe : probes) {
             if (batch.isFull()) {
                 flush();
                 batch.clear();
             }
-            int port = FIRST_PROBE_PORT + question.round() % PROBE_PORTS;
-            int index = ProbeFrame.ask(batch, own, port, question.number(), question.discriminator(), question.to());
-            ProbeFrame.pad(batch, index, own.isIpv4(), question.size());
-            egress.toUnderlayInTheClear(index);
+            int port = FIRST_PROBE_PORT + probe.round() % PROBE_PORTS;
+            int index = ProbeFrame.ask(batch, own, port, probe.number(), probe.discriminator(), probe.to());
+            ProbeFrame.pad(batch, index, own.isIpv4(), probe.size());
+            egress.toUnderlayUnencrypted(index);
         }
         flush();
     }
@@ -244,9 +244,9 @@ public final class OutboundPath {
      * Delivers an asynchronous DNS response, if the querying endpoint is still attached. Must be called between two
      * batches.
      */
-    public void sendLate(GatewayNames.Late answer, ForwardingTable table) {
-        IpAddress asker = answer.asker();
-        if (table.route(answer.vni(), asker.high(), asker.low()) instanceof Route.Local own) {
+    public void sendDnsResponse(GatewayDns.DeferredResponse answer, ForwardingTable table) {
+        IpAddress client = answer.client();
+        if (table.route(answer.vni(), client.high(), client.low()) instanceof Route.Local own) {
             batch.clear();
             int index = answer.packet().applyAsInt(batch);
             if (index >= 0) {
@@ -256,7 +256,7 @@ public final class OutboundPath {
         }
     }
 
-    private void giveUpHeld(long nowNanos) {
+    private void expireHeld(long nowNanos) {
         for (int expired = esp.held().expire(nowNanos); expired > 0; expired--) {
             counters.drop(DropReason.NO_SECURITY_ASSOCIATION);
         }
@@ -271,9 +271,9 @@ public final class OutboundPath {
             long nowNanos) {
         int vni = network.vni().value();
         Route from = PacketRoute.ofSource(batch, i, vni, table);
-        boolean isOfOutside = from == null;
-        if (isOfOutside) {
-            from = forOutside(i, vni, table, device);
+        boolean isExternalSource = from == null;
+        if (isExternalSource) {
+            from = externalSourceRoute(i, vni, table, device);
         }
         if (!(from instanceof Route.Local own) || !isSame(own.device().queue(worker), device)) {
             batch.drop(i, DropReason.SPOOFED_SOURCE);
@@ -287,10 +287,10 @@ public final class OutboundPath {
             route = toClient(i, vni, table, nowNanos);
         }
         if (route == null) {
-            if (names != null && names.isAsked(batch, i, vni) && answerName(i, own, names, network, nowNanos)) {
+            if (names != null && names.isIntercepted(batch, i, vni) && answerDns(i, own, names, network, nowNanos)) {
                 return;
             }
-            route = PacketRoute.outside(batch, i, vni, table);
+            route = PacketRoute.defaultRoute(batch, i, vni, table);
         }
         if (trace != null) {
             trace.routed(i, vni, route);
@@ -304,11 +304,11 @@ public final class OutboundPath {
                 }
             }
             case Route.Local local -> {
-                boolean isLedIn = isOfOutside
+                boolean isFromIngress = isExternalSource
                         && isServed
                         && !isRewritten
-                        && own.equals(services.clients().entrance(vni));
-                if (isLedIn && !services.clients().isFromEntrance(batch, i, vni, nowNanos)) {
+                        && own.equals(services.clients().ingress(vni));
+                if (isFromIngress && !services.clients().isFromIngress(batch, i, vni, nowNanos)) {
                     batch.drop(i, DropReason.SPOOFED_SOURCE);
                 } else if (fits(i, own, network, nowNanos)) {
                     egress.toDevice(i, local);
@@ -326,11 +326,11 @@ public final class OutboundPath {
      * Returns the local route that may send from addresses outside the network: the egress gateway or the ingress
      * endpoint.
      */
-    private @Nullable Route forOutside(int i, int vni, ForwardingTable table, PacketDevice device) {
-        Route gateway = PacketRoute.outside(batch, i, vni, table);
+    private @Nullable Route externalSourceRoute(int i, int vni, ForwardingTable table, PacketDevice device) {
+        Route gateway = PacketRoute.defaultRoute(batch, i, vni, table);
         boolean isGateway =
                 gateway instanceof Route.Local there && isSame(there.device().queue(worker), device);
-        return isGateway ? gateway : services.clients().entrance(vni);
+        return isGateway ? gateway : services.clients().ingress(vni);
     }
 
     /**
@@ -339,7 +339,7 @@ public final class OutboundPath {
      */
     private @Nullable Route toClient(int i, int vni, ForwardingTable table, long nowNanos) {
         return isRewritten
-                ? services.clients().entrance(vni)
+                ? services.clients().ingress(vni)
                 : services.clients().toClient(batch, i, vni, table, nowNanos);
     }
 
@@ -375,21 +375,20 @@ public final class OutboundPath {
             egress.toDevice(i, own);
             return;
         }
-        if (names == null || !answerName(i, own, names, network, nowNanos)) {
+        if (names == null || !answerDns(i, own, names, network, nowNanos)) {
             refuseForGateway(i, own);
         }
     }
 
     /** Returns whether the packet was a DNS query that has been or will be answered. */
-    private boolean answerName(
-            int i, Route.Local own, GatewayNames from, ForwardingTable.Network network, long nowNanos) {
+    private boolean answerDns(int i, Route.Local own, GatewayDns from, ForwardingTable.Network network, long nowNanos) {
         return switch (from.answer(batch, i, own.device(), network, nowNanos)) {
             case ANSWERED -> {
                 egress.toDevice(i, own);
                 yield true;
             }
             case TAKEN -> {
-                egress.useUp(i);
+                egress.consume(i);
                 yield true;
             }
             case NO_NAME -> false;
@@ -410,8 +409,8 @@ public final class OutboundPath {
     }
 
     private int mtuTo(IpAddress vtep, ForwardingTable.Network network) {
-        int path = mtus.largest(vtep.high(), vtep.low());
-        return path == PathMtus.WHOLE
+        int path = mtus.mtuTo(vtep.high(), vtep.low());
+        return path == PathMtus.UNLIMITED
                 ? network.mtu()
                 : Math.min(network.mtu(), InnerMtu.of(path, vtep.isIpv4(), network.isEncrypted()));
     }

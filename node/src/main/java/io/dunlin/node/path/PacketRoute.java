@@ -36,7 +36,7 @@ final class PacketRoute {
      * Returns the default route, which handles all addresses outside the network, or null if there is none. The table
      * stores it under the unspecified address.
      */
-    static @Nullable Route outside(PacketBatch batch, int index, int vni, ForwardingTable table) {
+    static @Nullable Route defaultRoute(PacketBatch batch, int index, int vni, ForwardingTable table) {
         boolean isIpv4 = IpHeader.version(batch.memory(), batch.start(index)) == 4;
         return table.route(vni, 0, isIpv4 ? IpAddress.IPV4_PREFIX : 0);
     }

@@ -104,11 +104,11 @@ public final class PacketTrace {
     /** Writes the lines for a batch that has been sent. */
     void finished(PacketBatch batch, Egress egress) {
         for (int i = 0; i < batch.count() && !isDone(); i++) {
-            lines.write(notes[i].append(" | ").append(end(batch, i, egress)));
+            lines.write(notes[i].append(" | ").append(outcome(batch, i, egress)));
         }
     }
 
-    private static String end(PacketBatch batch, int i, Egress egress) {
+    private static String outcome(PacketBatch batch, int i, Egress egress) {
         DropReason reason = batch.dropReason(i);
         if (reason != null) {
             return "dropped " + reason + ": " + reason.description();
@@ -119,7 +119,7 @@ public final class PacketTrace {
         if (egress.awaitsFirst(i)) {
             return "held back: waiting for the first fragment";
         }
-        if (egress.isUsedUp(i)) {
+        if (egress.isConsumed(i)) {
             return "for the node itself";
         }
         if (batch.isPart(i)) {

@@ -12,10 +12,10 @@ import java.util.Set;
  */
 public final class PathMtus {
     /** The result for a path that is not known to have a lower MTU than the interface. */
-    public static final int WHOLE = Integer.MAX_VALUE;
+    public static final int UNLIMITED = Integer.MAX_VALUE;
 
     /** The maximum number of reported VTEPs that are waiting to be processed. */
-    private static final int MOST_REFUSED = 1000;
+    private static final int MAX_REFUSED = 1000;
 
     private static final long GOLDEN = 0x9E37_79B9_7F4A_7C15L;
 
@@ -24,18 +24,18 @@ public final class PathMtus {
 
     private volatile long[] slots = {};
     private final Set<IpAddress> refused = new LinkedHashSet<>(); // guarded by its own monitor
-    private volatile Runnable whenRefused = () -> {};
+    private volatile Runnable onRefused = () -> {};
 
-    /** Returns the path MTU to a VTEP in bytes, or {@link #WHOLE} if none is known. Thread-safe. */
-    int largest(long high, long low) {
+    /** Returns the path MTU to a VTEP in bytes, or {@link #UNLIMITED} if none is known. Thread-safe. */
+    int mtuTo(long high, long low) {
         long[] table = slots;
         if (table.length == 0) {
-            return WHOLE;
+            return UNLIMITED;
         }
         for (int slot = slot(high, low, table.length); ; slot = next(slot, table.length)) {
             int mtu = (int) table[slot + 2];
             if (mtu == 0) {
-                return WHOLE;
+                return UNLIMITED;
             }
             if (table[slot] == high && table[slot + 1] == low) {
                 return mtu;
@@ -53,7 +53,7 @@ public final class PathMtus {
     }
 
     /** Replaces all entries. Must not be called concurrently with itself. */
-    public void become(Map<IpAddress, Integer> mtus) {
+    public void replace(Map<IpAddress, Integer> mtus) {
         var table = new long[mtus.size() * 2 * WORDS]; // half full
         mtus.forEach((vtep, mtu) -> {
             int slot = slot(vtep.high(), vtep.low(), table.length);
@@ -70,8 +70,8 @@ public final class PathMtus {
     /**
      * Sets the callback for rejected packets. It must not block, and should cause {@link #takeRefused} to be called.
      */
-    public void whenRefused(Runnable task) {
-        whenRefused = task;
+    public void onRefused(Runnable task) {
+        onRefused = task;
     }
 
     /** Reports that the kernel rejected a packet to a VTEP as too big. Thread-safe. */
@@ -79,12 +79,12 @@ public final class PathMtus {
         boolean isFirst;
         synchronized (refused) {
             isFirst = refused.isEmpty();
-            if (refused.size() < MOST_REFUSED) {
+            if (refused.size() < MAX_REFUSED) {
                 refused.add(new IpAddress(high, low));
             }
         }
         if (isFirst) {
-            whenRefused.run();
+            onRefused.run();
         }
     }
 

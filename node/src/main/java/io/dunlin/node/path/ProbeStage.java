@@ -12,7 +12,7 @@ import io.dunlin.vxlan.wire.IpAddress;
  * thread.
  */
 public final class ProbeStage {
-    private final IpAddress own;
+    private final IpAddress localAddress;
     private final Prober prober;
     private final IcmpErrorLimit limit = new IcmpErrorLimit(); // the same rate limit as for ICMP errors
 
@@ -25,7 +25,7 @@ public final class ProbeStage {
         PathMtus mtus();
 
         /** Handles a probe response, which may be forged. Must not block. */
-        void answered(IpAddress by, int number);
+        void onResponse(IpAddress sender, int number);
 
         /**
          * Returns a prober that responds to probes with the given discriminator and sends none, for warm-up and
@@ -45,7 +45,7 @@ public final class ProbeStage {
                 }
 
                 @Override
-                public void answered(IpAddress by, int number) {}
+                public void onResponse(IpAddress sender, int number) {}
             };
         }
     }
@@ -59,9 +59,9 @@ public final class ProbeStage {
      * @param round the count of probes to this VTEP, used to cycle through all outer source ports
      * @param size the IP packet size to pad the probe to, or 0 for no padding
      */
-    public record Question(IpAddress to, int discriminator, int number, int round, int size) {
+    public record Probe(IpAddress to, int discriminator, int number, int round, int size) {
         /** Creates an unpadded probe. */
-        public Question(IpAddress to, int discriminator, int number, int round) {
+        public Probe(IpAddress to, int discriminator, int number, int round) {
             this(to, discriminator, number, round, 0);
         }
     }
@@ -76,30 +76,30 @@ public final class ProbeStage {
         TAKEN
     }
 
-    /** @param own the address that the worker's socket is bound to */
-    public ProbeStage(IpAddress own, Prober prober) {
-        this.own = own;
+    /** @param localAddress the address that the worker's socket is bound to */
+    public ProbeStage(IpAddress localAddress, Prober prober) {
+        this.localAddress = localAddress;
         this.prober = prober;
     }
 
     /** Processes a datagram as it was received, before any headers are stripped. */
-    Outcome take(PacketBatch batch, int index, long nowNanos) {
+    Outcome process(PacketBatch batch, int index, long nowNanos) {
         if (batch.isOpened(index) || !ProbeFrame.is(batch, index)) {
             return Outcome.PASSED;
         }
-        int bfd = ProbeFrame.bfd(batch, index, own.isIpv4());
+        int bfd = ProbeFrame.bfd(batch, index, localAddress.isIpv4());
         if (bfd < 0 || !limit.allows(nowNanos)) {
             return Outcome.PASSED;
         }
-        int meant = BfdHeader.yourDiscriminator(batch.memory(), bfd);
+        int discriminator = BfdHeader.yourDiscriminator(batch.memory(), bfd);
         if (!BfdHeader.isQuestion(batch.memory(), bfd)) {
-            prober.answered(new IpAddress(batch.peerHigh(index), batch.peerLow(index)), meant);
+            prober.onResponse(new IpAddress(batch.peerHigh(index), batch.peerLow(index)), discriminator);
             return Outcome.TAKEN;
         }
-        if (meant != prober.discriminator()) {
+        if (discriminator != prober.discriminator()) {
             return Outcome.PASSED;
         }
-        ProbeFrame.answer(batch, index, own, bfd);
+        ProbeFrame.answer(batch, index, localAddress, bfd);
         return Outcome.ANSWERED;
     }
 }

@@ -52,7 +52,7 @@ final class QuotedClient {
                 && IpHeader.destinationHigh(memory, quoted) == key.backendHigh;
         if (isAboutClient) {
             int transport = quoted + header;
-            key.ends(
+            key.ports(
                     UdpHeader.sourcePort(memory, transport),
                     UdpHeader.destinationPort(memory, transport),
                     protocol,

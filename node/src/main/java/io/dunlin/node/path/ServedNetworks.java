@@ -17,13 +17,13 @@ public final class ServedNetworks {
         return vnis.length == 0;
     }
 
-    boolean has(int vni) {
+    boolean contains(int vni) {
         return Arrays.binarySearch(vnis, vni) >= 0;
     }
 
     /** Adds a network. Does nothing if it is already present. */
     public void add(int vni) {
-        if (!has(vni)) {
+        if (!contains(vni)) {
             int[] more = Arrays.copyOf(vnis, vnis.length + 1);
             more[more.length - 1] = vni;
             Arrays.sort(more);

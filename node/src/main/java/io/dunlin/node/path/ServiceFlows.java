@@ -14,10 +14,10 @@ import java.util.concurrent.atomic.AtomicReference;
  * @param clients the clients outside the overlay
  */
 public record ServiceFlows(
-        FlowTable flows, AtomicReference<ServiceTable> table, ServedNetworks networks, OutsideClients clients) {
+        FlowTable flows, AtomicReference<ServiceTable> table, ServedNetworks networks, ExternalClients clients) {
     /** Creates the state without external clients. */
     public ServiceFlows(FlowTable flows, AtomicReference<ServiceTable> table, ServedNetworks networks) {
-        this(flows, table, networks, new OutsideClients(0));
+        this(flows, table, networks, new ExternalClients(0));
     }
 
     /** Returns an empty state, for paths without services. */

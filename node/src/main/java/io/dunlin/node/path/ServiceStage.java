@@ -30,7 +30,7 @@ public final class ServiceStage {
      * network.
      */
     boolean isServed(int vni) {
-        return networks.has(vni);
+        return networks.contains(vni);
     }
 
     /** Returns whether the flow table is large enough for prefetching to pay off. Call it once per batch. */

@@ -19,7 +19,7 @@ final class AddressClaims {
                 .computeIfAbsent(address, _ -> new TreeSet<>(Claim.BEST_FIRST));
         Claim rival = null;
         for (Claim other : claimants) {
-            if (claim.rivals(other)) {
+            if (claim.conflictsWith(other)) {
                 rival = other;
                 break;
             }

@@ -27,7 +27,7 @@ public record Claim(boolean isHeld, long generation, String owner, String key, E
     }
 
     /** Returns whether both claims are live and have different owners. */
-    boolean rivals(Claim other) {
+    boolean conflictsWith(Claim other) {
         return !isHeld && !other.isHeld && !owner.equals(other.owner);
     }
 }

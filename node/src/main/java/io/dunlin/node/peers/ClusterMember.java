@@ -43,7 +43,7 @@ import java.util.function.Consumer;
  */
 public final class ClusterMember implements AutoCloseable {
     /** The time allowed for announcing a graceful leave, which spares the others from detecting a failure. */
-    static final Duration FAREWELL = Duration.ofSeconds(1);
+    static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(1);
 
     /**
      * The maximum number of updates per batch: enough to amortize the cost, but few enough to hold the lock for only a
@@ -55,14 +55,14 @@ public final class ClusterMember implements AutoCloseable {
     private final Table nodes;
     private final Table endpoints;
     private final Table services;
-    private final BlockingQueue<News> news = new LinkedBlockingQueue<>();
-    private final Thread courier;
+    private final BlockingQueue<Update> updates = new LinkedBlockingQueue<>();
+    private final Thread dispatcher;
 
     /** An update from another node. */
-    public sealed interface News {
-        record Changed(RowChange change) implements News {}
+    public sealed interface Update {
+        record Changed(RowChange change) implements Update {}
 
-        record Forgot(String table, String owner) implements News {}
+        record Forgotten(String table, String owner) implements Update {}
     }
 
     /** Starts gossip. */
@@ -71,14 +71,14 @@ public final class ClusterMember implements AutoCloseable {
         Gossip start(GossipConfig config, GossipListener listener) throws IOException;
     }
 
-    private ClusterMember(Gossip gossip, Consumer<List<News>> learn) {
+    private ClusterMember(Gossip gossip, Consumer<List<Update>> learn) {
         this.gossip = gossip;
         this.nodes = gossip.tables().table(NodeRecord.TABLE);
         this.endpoints = gossip.tables().table(EndpointRecord.TABLE);
         this.services = gossip.tables().table(ServiceRecord.TABLE);
-        this.courier = Thread.ofVirtual()
+        this.dispatcher = Thread.ofVirtual()
                 .name("dunlin-peers-" + gossip.config().name())
-                .unstarted(() -> carry(learn));
+                .unstarted(() -> dispatch(learn));
     }
 
     /**
@@ -91,7 +91,11 @@ public final class ClusterMember implements AutoCloseable {
      *     indefinitely
      */
     public static ClusterMember start(
-            Starter starter, GossipConfig config, NodeRecord self, Consumer<List<News>> learn, Consumer<Bytes> messages)
+            Starter starter,
+            GossipConfig config,
+            NodeRecord self,
+            Consumer<List<Update>> learn,
+            Consumer<Bytes> messages)
             throws IOException {
         var withTables = config.tables() == null ? config.tables(TableLimits.DEFAULT) : config;
         var listener = new GossipListener() {
@@ -105,7 +109,7 @@ public final class ClusterMember implements AutoCloseable {
         member.watch(member.nodes);
         member.watch(member.endpoints);
         member.watch(member.services);
-        member.courier.start();
+        member.dispatcher.start();
         return member;
     }
 
@@ -113,22 +117,22 @@ public final class ClusterMember implements AutoCloseable {
         table.watch(new TableWatcher() {
             @Override
             public void changed(RowChange change) {
-                news.add(new News.Changed(change));
+                updates.add(new Update.Changed(change));
             }
 
             @Override
             public void forgot(String owner) {
-                news.add(new News.Forgot(table.name(), owner));
+                updates.add(new Update.Forgotten(table.name(), owner));
             }
         });
     }
 
-    private void carry(Consumer<List<News>> learn) {
-        var batch = new ArrayList<News>();
+    private void dispatch(Consumer<List<Update>> learn) {
+        var batch = new ArrayList<Update>();
         try {
             while (true) {
-                batch.add(news.take());
-                news.drainTo(batch, MAX_BATCH - 1);
+                batch.add(updates.take());
+                updates.drainTo(batch, MAX_BATCH - 1);
                 learn(batch, learn);
                 batch.clear();
             }
@@ -138,7 +142,7 @@ public final class ClusterMember implements AutoCloseable {
     }
 
     /** Delivers a batch and logs any failure. If the thread exited, the node would receive no further updates. */
-    private void learn(List<News> batch, Consumer<List<News>> learn) {
+    private void learn(List<Update> batch, Consumer<List<Update>> learn) {
         try {
             learn.accept(batch);
         } catch (RuntimeException | Error e) {
@@ -213,7 +217,7 @@ public final class ClusterMember implements AutoCloseable {
     }
 
     /** Returns whether a member is alive and not suspected. */
-    public boolean isWell(String name) {
+    public boolean isAlive(String name) {
         return gossip.member(name)
                 .filter(member -> member.state() == Member.State.ALIVE)
                 .isPresent();
@@ -229,7 +233,7 @@ public final class ClusterMember implements AutoCloseable {
     }
 
     /** Installs the keys that gossip uses with the members that also have them. */
-    public void turnKeys(List<byte[]> newestFirst) {
+    public void installKeys(List<byte[]> newestFirst) {
         try {
             gossip.turnKeys(newestFirst);
         } catch (IllegalStateException e) {
@@ -285,15 +289,15 @@ public final class ClusterMember implements AutoCloseable {
     }
 
     /** Stops gossip without announcing a leave, to simulate a crash in tests. */
-    public void fallSilent() {
+    public void simulateCrash() {
         gossip.close();
     }
 
-    /** Leaves the cluster, which takes at most {@link #FAREWELL}, and stops gossip. */
+    /** Leaves the cluster, which takes at most {@link #LEAVE_TIMEOUT}, and stops gossip. */
     @Override
     public void close() {
         try {
-            gossip.leave(FAREWELL).get(2 * FAREWELL.toMillis(), TimeUnit.MILLISECONDS);
+            gossip.leave(LEAVE_TIMEOUT).get(2 * LEAVE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException | IllegalStateException e) {
             LOG.debug(
                     "node {}: could not announce that it is leaving",
@@ -303,6 +307,6 @@ public final class ClusterMember implements AutoCloseable {
             Thread.currentThread().interrupt();
         }
         gossip.close();
-        courier.interrupt();
+        dispatcher.interrupt();
     }
 }

@@ -4,8 +4,8 @@ import static io.dunlin.node.background.NodeLog.LOG;
 
 import io.dunlin.gossip.Row;
 import io.dunlin.node.ClusterStats;
+import io.dunlin.node.background.LogOnce;
 import io.dunlin.node.background.Refusals;
-import io.dunlin.node.background.SaidOnce;
 import io.dunlin.node.records.EndpointRecord;
 import io.dunlin.node.records.NodeRecord;
 import io.dunlin.node.records.RowKey;
@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  *       still works. A live claimant, however, takes an address over from a failed one.
  * </ul>
  */
-public final class GossipedPeers implements RowKeeper {
+public final class GossipedPeers implements RowConsumer {
     private final String localName;
     private final IpAddress dataPath;
     private final IpAddress reachedAt;
@@ -47,10 +47,10 @@ public final class GossipedPeers implements RowKeeper {
     private final Map<String, Peer> peers = new HashMap<>();
     private final AddressClaims claims = new AddressClaims();
     private final Map<Vni, Addresses> networks = new HashMap<>();
-    private final Set<Place> changed = new LinkedHashSet<>();
-    private final SaidOnce said = new SaidOnce();
+    private final Set<NetworkAddress> changed = new LinkedHashSet<>();
+    private final LogOnce warned = new LogOnce();
     private final Refusals refusals;
-    private final PeerNews news;
+    private final MembershipLog membershipLog;
     private long conflicts;
 
     /** A local network's view of its addresses. */
@@ -70,7 +70,7 @@ public final class GossipedPeers implements RowKeeper {
         void left(Claim claim);
     }
 
-    private record Place(Vni vni, IpAddress address) {}
+    private record NetworkAddress(Vni vni, IpAddress address) {}
 
     /** A node that has announced itself or an endpoint. */
     private static final class Peer {
@@ -100,7 +100,7 @@ public final class GossipedPeers implements RowKeeper {
         this.refusals = refusals;
         this.watcher = watcher;
         this.localName = localName;
-        this.news = new PeerNews(localName);
+        this.membershipLog = new MembershipLog(localName);
         this.dataPath = dataPath;
         this.reachedAt = reachedAt;
         this.port = port;
@@ -123,7 +123,7 @@ public final class GossipedPeers implements RowKeeper {
                 peer.isHeld = false;
                 moveTo(peer, vtepIn(row));
                 if (peer.vtep != null && (wasHeld || !wasKnown)) {
-                    news.add(wasHeld ? PeerNews.Event.RETURNED : PeerNews.Event.JOINED, row.owner());
+                    membershipLog.add(wasHeld ? MembershipLog.Event.RETURNED : MembershipLog.Event.JOINED, row.owner());
                 }
             } else {
                 refusals.refuse(
@@ -148,7 +148,7 @@ public final class GossipedPeers implements RowKeeper {
             replace(peer, row.key(), hasFailed && before != null ? before.held() : null);
         } else if (row.key().equals(row.owner())) {
             peer.isHeld = hasFailed;
-            news.add(hasFailed ? PeerNews.Event.FAILED : PeerNews.Event.LEFT, row.owner());
+            membershipLog.add(hasFailed ? MembershipLog.Event.FAILED : MembershipLog.Event.LEFT, row.owner());
             if (!hasFailed) {
                 moveTo(peer, null);
             }
@@ -157,7 +157,7 @@ public final class GossipedPeers implements RowKeeper {
     }
 
     @Override
-    public void forgot(String table, String owner) {
+    public void discardRetained(String table, String owner) {
         Peer peer = peers.get(owner);
         if (peer == null) {
             return;
@@ -268,34 +268,34 @@ public final class GossipedPeers implements RowKeeper {
         watcher.left(claim);
         for (IpAddress address : claim.endpoint().addresses()) {
             claims.remove(address, claim);
-            changed.add(new Place(claim.endpoint().vni(), address));
+            changed.add(new NetworkAddress(claim.endpoint().vni(), address));
         }
     }
 
     private void enter(Claim claim) {
         watcher.entered(claim);
         Vni vni = claim.endpoint().vni();
-        Addresses here = networks.get(vni);
+        Addresses network = networks.get(vni);
         for (IpAddress address : claim.endpoint().addresses()) {
             Claim rival = claims.add(address, claim);
             if (rival != null) {
                 conflict(vni, address, rival.owner(), claim.owner());
             }
-            changed.add(new Place(vni, address));
-            if (here != null) {
-                examine(here, vni, address, claim);
+            changed.add(new NetworkAddress(vni, address));
+            if (network != null) {
+                validate(network, vni, address, claim);
             }
         }
     }
 
-    private void examine(Addresses here, Vni vni, IpAddress address, Claim claim) {
-        if (!here.admits(address)) {
+    private void validate(Addresses network, Vni vni, IpAddress address, Claim claim) {
+        if (!network.admits(address)) {
             refusals.refuse(
                     ClusterStats.Refusal.ADDRESS,
                     claim.owner(),
                     "its endpoint \"" + claim.key() + "\" has the address " + address
                             + ", which is not assignable in VNI " + vni);
-        } else if (!claim.isHeld() && here.isTaken(address)) {
+        } else if (!claim.isHeld() && network.isTaken(address)) {
             conflict(vni, address, localName, claim.owner());
         }
     }
@@ -306,8 +306,8 @@ public final class GossipedPeers implements RowKeeper {
     public void opened(Vni vni, Addresses network) {
         networks.put(vni, network);
         claims.of(vni).forEach((address, claimants) -> {
-            changed.add(new Place(vni, address));
-            claimants.forEach(claim -> examine(network, vni, address, claim));
+            changed.add(new NetworkAddress(vni, address));
+            claimants.forEach(claim -> validate(network, vni, address, claim));
         });
     }
 
@@ -346,16 +346,16 @@ public final class GossipedPeers implements RowKeeper {
      * {@link #writeRoutes}.
      */
     public void released(Vni vni, List<IpAddress> addresses) {
-        addresses.forEach(address -> changed.add(new Place(vni, address)));
+        addresses.forEach(address -> changed.add(new NetworkAddress(vni, address)));
     }
 
-    PeerNews news() {
-        return news;
+    MembershipLog membershipLog() {
+        return membershipLog;
     }
 
     /** Logs the membership changes since the previous call. */
-    public void tellNews() {
-        news.tell();
+    public void logMembershipChanges() {
+        membershipLog.flush();
     }
 
     /** Returns whether there are unwritten route changes. */
@@ -365,7 +365,7 @@ public final class GossipedPeers implements RowKeeper {
 
     /** Writes the routes that have changed since the previous call. */
     public void writeRoutes(ForwardingTable.Edit table) {
-        for (Place place : changed) {
+        for (NetworkAddress place : changed) {
             Addresses network = networks.get(place.vni());
             if (network == null || !network.admits(place.address()) || network.isTaken(place.address())) {
                 continue;
@@ -380,7 +380,7 @@ public final class GossipedPeers implements RowKeeper {
         changed.clear();
     }
 
-    private Route.@Nullable Remote route(Place place) {
+    private Route.@Nullable Remote route(NetworkAddress place) {
         Claim best = claims.best(place.vni(), place.address());
         Peer peer = best == null ? null : peers.get(best.owner());
         if (best == null || peer == null || peer.vtep == null) {
@@ -395,18 +395,18 @@ public final class GossipedPeers implements RowKeeper {
      * @param isHeld whether the node has failed
      * @param endpoints the number of its endpoints in networks that this node is attached to
      */
-    public record Known(String name, IpAddress vtep, boolean isHeld, int endpoints) {}
+    public record KnownNode(String name, IpAddress vtep, boolean isHeld, int endpoints) {}
 
     /** Returns the known nodes, sorted by name. Takes time proportional to the number of endpoints. */
-    public List<Known> nodes() {
-        var known = new ArrayList<Known>();
+    public List<KnownNode> nodes() {
+        var known = new ArrayList<KnownNode>();
         peers.forEach((name, peer) -> {
             IpAddress vtep = peer.vtep;
             if (vtep != null) {
-                known.add(new Known(name, vtep, peer.isHeld, endpointsHere(peer)));
+                known.add(new KnownNode(name, vtep, peer.isHeld, endpointsHere(peer)));
             }
         });
-        known.sort(Comparator.comparing(Known::name));
+        known.sort(Comparator.comparing(KnownNode::name));
         return known;
     }
 
@@ -420,11 +420,11 @@ public final class GossipedPeers implements RowKeeper {
      * Returns the matching endpoints of a network that are reachable, or were before their nodes failed, sorted by name
      * and then by node.
      */
-    public List<Claim> endpoints(Vni vni, Predicate<Claim> isMeant) {
+    public List<Claim> endpoints(Vni vni, Predicate<Claim> filter) {
         return peers.values().stream()
                 .filter(peer -> peer.vtep != null)
                 .flatMap(peer -> peer.endpoints.values().stream())
-                .filter(claim -> claim.endpoint().vni().equals(vni) && isMeant.test(claim))
+                .filter(claim -> claim.endpoint().vni().equals(vni) && filter.test(claim))
                 .sorted(Comparator.comparing(Claim::key).thenComparing(Claim::owner))
                 .toList();
     }
@@ -444,8 +444,8 @@ public final class GossipedPeers implements RowKeeper {
 
     /** Returns the cluster statistics. Takes time proportional to the number of endpoints. */
     public ClusterStats stats(int members) {
-        List<Known> nodes = nodes();
-        int endpoints = nodes.stream().mapToInt(Known::endpoints).sum();
+        List<KnownNode> nodes = nodes();
+        int endpoints = nodes.stream().mapToInt(KnownNode::endpoints).sum();
         return new ClusterStats(members, nodes.size(), endpoints, conflicts, refusals.counts());
     }
 
@@ -455,14 +455,14 @@ public final class GossipedPeers implements RowKeeper {
      * Counts an announcement that contradicts the allocations of the swarm's managers, and logs the first one of each
      * owner.
      */
-    public void refuseUnallocated(String owner, String why) {
-        refusals.refuse(ClusterStats.Refusal.ADDRESS, owner, why);
+    public void refuseUnallocated(String owner, String detail) {
+        refusals.refuse(ClusterStats.Refusal.ADDRESS, owner, detail);
     }
 
     private void conflict(Vni vni, IpAddress address, String one, String other) {
         conflicts++;
         String pair = one.compareTo(other) < 0 ? one + " " + other : other + " " + one;
-        if (said.isNew(pair)) {
+        if (warned.isNew(pair)) {
             LOG.warn(
                     "node {}: {} of VNI {} is claimed by both {} and {}; further conflicts between these two nodes are only counted",
                     localName,

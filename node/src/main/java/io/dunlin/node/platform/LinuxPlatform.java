@@ -64,7 +64,7 @@ final class LinuxPlatform implements Platform {
         }
         TunDevice device = tun.open();
         if (endpoint.service() != null) {
-            answerClients(endpoint);
+            addReplyRoutes(endpoint);
         }
         LOG.info(
                 "endpoint {}: {}, offloads: {}",
@@ -102,7 +102,7 @@ final class LinuxPlatform implements Platform {
      * Adds routing rules that send a backend's replies to external clients through its device. If that fails, clients
      * are forwarded from the ingress endpoint's address instead.
      */
-    private static void answerClients(EndpointSpec endpoint) {
+    private static void addReplyRoutes(EndpointSpec endpoint) {
         try {
             replyRoutes(endpoint).add();
         } catch (IOException e) {
@@ -159,7 +159,7 @@ final class LinuxPlatform implements Platform {
     }
 
     @Override
-    public <T> T inside(EndpointSpec.Place place, Callable<T> code) throws IOException {
+    public <T> T callInNamespace(EndpointSpec.Place place, Callable<T> code) throws IOException {
         return namespace(place).call(code);
     }
 
@@ -169,8 +169,10 @@ final class LinuxPlatform implements Platform {
     }
 
     @Override
-    public Surroundings surroundings(EndpointSpec.Place place) throws IOException {
-        return place instanceof EndpointSpec.Place.InMemory ? Surroundings.NONE : inside(place, Surroundings::read);
+    public NamespaceInfo namespaceInfo(EndpointSpec.Place place) throws IOException {
+        return place instanceof EndpointSpec.Place.InMemory
+                ? NamespaceInfo.NONE
+                : callInNamespace(place, NamespaceInfo::read);
     }
 
     @Override
@@ -179,8 +181,8 @@ final class LinuxPlatform implements Platform {
     }
 
     @Override
-    public int pathMtu(IpAddress own, IpAddress peer) throws IOException {
-        return LinuxUdpSocket.pathMtu(own, peer);
+    public int pathMtu(IpAddress localAddress, IpAddress peer) throws IOException {
+        return LinuxUdpSocket.pathMtu(localAddress, peer);
     }
 
     @Override

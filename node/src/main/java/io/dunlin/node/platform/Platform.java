@@ -25,14 +25,14 @@ public interface Platform {
      * @throws IOException if that platform is not available on this machine
      */
     static Platform choose(NodeConfig config) throws IOException {
-        String obstacle = Linux.unavailableReason().orElse("");
+        String unavailableReason = Linux.unavailableReason().orElse("");
         return switch (config.socket()) {
             case PORTABLE -> new PortablePlatform("as configured");
-            case AUTO -> obstacle.isEmpty() ? new LinuxPlatform() : new PortablePlatform(obstacle);
+            case AUTO -> unavailableReason.isEmpty() ? new LinuxPlatform() : new PortablePlatform(unavailableReason);
             case LINUX -> {
-                if (!obstacle.isEmpty()) {
+                if (!unavailableReason.isEmpty()) {
                     throw new IOException(
-                            "node \"" + config.name() + "\": the Linux socket is not available: " + obstacle);
+                            "node \"" + config.name() + "\": the Linux socket is not available: " + unavailableReason);
                 }
                 yield new LinuxPlatform();
             }
@@ -91,7 +91,7 @@ public interface Platform {
      * Runs code, for example to open a socket, in the namespace of an endpoint's workload. Not supported for in-memory
      * endpoints.
      */
-    <T> T inside(EndpointSpec.Place place, Callable<T> code) throws IOException;
+    <T> T callInNamespace(EndpointSpec.Place place, Callable<T> code) throws IOException;
 
     /** Returns the MTU of the interface that has the address, in bytes. */
     int underlayMtu(IpAddress address) throws IOException;
@@ -99,8 +99,8 @@ public interface Platform {
     /**
      * Returns the operating system's path MTU to another host in bytes, or the interface's MTU if that is unavailable.
      */
-    default int pathMtu(IpAddress own, IpAddress peer) throws IOException {
-        return underlayMtu(own);
+    default int pathMtu(IpAddress localAddress, IpAddress peer) throws IOException {
+        return underlayMtu(localAddress);
     }
 
     /**
@@ -138,8 +138,8 @@ public interface Platform {
     }
 
     /** Returns the state of a workload's network namespace before an endpoint is attached to it. */
-    default Surroundings surroundings(EndpointSpec.Place place) throws IOException {
-        return Surroundings.NONE;
+    default NamespaceInfo namespaceInfo(EndpointSpec.Place place) throws IOException {
+        return NamespaceInfo.NONE;
     }
 
     /**

@@ -70,7 +70,7 @@ class PortablePlatform implements Platform {
     }
 
     @Override
-    public <T> T inside(EndpointSpec.Place place, Callable<T> code) throws IOException {
+    public <T> T callInNamespace(EndpointSpec.Place place, Callable<T> code) throws IOException {
         throw new IllegalArgumentException("an in-memory endpoint has no network namespace");
     }
 

@@ -8,7 +8,7 @@ import io.dunlin.node.background.Agent;
 import io.dunlin.node.background.ErrorLog;
 import io.dunlin.node.path.PathMtus;
 import io.dunlin.node.path.ProbeStage;
-import io.dunlin.node.peers.PeerNews;
+import io.dunlin.node.peers.MembershipLog;
 import io.dunlin.node.records.NodeRecord;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
@@ -41,10 +41,10 @@ public final class PathProber implements ProbeStage.Prober {
         IpAddress vtepOf(String name);
 
         /** Returns whether gossip considers the node alive and does not suspect it. */
-        boolean isWell(String name);
+        boolean isAlive(String name);
 
         /** Sends probes. Does not block. */
-        void ask(List<ProbeStage.Question> questions);
+        void sendProbes(List<ProbeStage.Probe> probes);
     }
 
     /** The kernel's information about routes to other hosts. */
@@ -54,22 +54,22 @@ public final class PathProber implements ProbeStage.Prober {
         int mtuTo(IpAddress vtep) throws IOException;
     }
 
-    private record Answer(IpAddress by, int number) {}
+    private record Response(IpAddress sender, int number) {}
 
     private final String name;
-    private final IpAddress own;
+    private final IpAddress localAddress;
     private final int port;
     private final RandomGenerator random;
     private final LongSupplier nanoClock;
     private final LongSupplier wallClock;
     private final int discriminator;
-    private final Agent<Answer> agent;
+    private final Agent<Response> agent;
 
     private final PathMtus mtus = new PathMtus();
 
     // Confined to the prober's thread; initialized by watch and start.
     private @Nullable PathSizes sizes;
-    private int whole;
+    private int interfaceMtu;
     private @Nullable PeerPaths paths;
     private List<Row> seen = List.of();
     private boolean isComplete;
@@ -80,26 +80,27 @@ public final class PathProber implements ProbeStage.Prober {
      * Creates a prober, which sends nothing until {@link #start} is called.
      *
      * @param name the node's name
-     * @param own the node's address on the underlay
+     * @param localAddress the node's address on the underlay
      * @param port the data-path port
      * @param random an unpredictable random source
      */
     public PathProber(
             String name,
-            IpAddress own,
+            IpAddress localAddress,
             int port,
             RandomGenerator random,
             LongSupplier nanoClock,
             LongSupplier wallClock,
             ErrorLog errors) {
         this.name = name;
-        this.own = own;
+        this.localAddress = localAddress;
         this.port = port;
         this.random = random;
         this.nanoClock = nanoClock;
         this.wallClock = wallClock;
         this.discriminator = random.nextInt(1, Integer.MAX_VALUE);
-        this.agent = new Agent<>("probes", Agent.thread("dunlin-probes-" + name), this::hear, () -> {}, errors);
+        this.agent =
+                new Agent<>("probes", Agent.thread("dunlin-probes-" + name), this::handleResponse, () -> {}, errors);
     }
 
     /**
@@ -108,7 +109,7 @@ public final class PathProber implements ProbeStage.Prober {
      * @param gossipInterval the probe interval of the gossip failure detector
      */
     public void start(Node node, Duration gossipInterval) {
-        agent.execute(() -> paths = new PeerPaths(gossipInterval.multipliedBy(2), whole, random));
+        agent.execute(() -> paths = new PeerPaths(gossipInterval.multipliedBy(2), interfaceMtu, random));
         agent.repeat(TICK, () -> tick(node));
     }
 
@@ -119,13 +120,14 @@ public final class PathProber implements ProbeStage.Prober {
      */
     public void watch(UnderlayWatch.Underlay underlay, Routes routes, int expectedMtu) {
         agent.execute(() -> {
-            whole = expectedMtu;
+            interfaceMtu = expectedMtu;
             sizes = new PathSizes(expectedMtu, routes, mtus, change -> PEERS.info("node {}: {}", name, change));
         });
-        mtus.whenRefused(() -> agent.execute(() -> known().refused(mtus.takeRefused())));
-        agent.repeat(PathSizes.PAUSE, () -> known().look());
-        var watch = new UnderlayWatch(own, expectedMtu, underlay, change -> PEERS.warn("node {}: {}", name, change));
-        agent.repeat(UnderlayWatch.PAUSE, watch::look);
+        mtus.onRefused(() -> agent.execute(() -> known().refused(mtus.takeRefused())));
+        agent.repeat(PathSizes.POLL_INTERVAL, () -> known().poll());
+        var watch = new UnderlayWatch(
+                localAddress, expectedMtu, underlay, change -> PEERS.warn("node {}: {}", name, change));
+        agent.repeat(UnderlayWatch.POLL_INTERVAL, watch::poll);
     }
 
     private PathSizes known() {
@@ -143,14 +145,17 @@ public final class PathProber implements ProbeStage.Prober {
     }
 
     @Override
-    public void answered(IpAddress by, int number) {
-        agent.hear(new Answer(by, number));
+    public void onResponse(IpAddress sender, int number) {
+        agent.submit(new Response(sender, number));
     }
 
-    private void hear(Answer answer) {
+    private void handleResponse(Response response) {
         if (paths != null) {
-            paths.answered(
-                    answer.by, answer.number, nanoClock.getAsLong(), Instant.ofEpochMilli(wallClock.getAsLong()));
+            paths.onResponse(
+                    response.sender,
+                    response.number,
+                    nanoClock.getAsLong(),
+                    Instant.ofEpochMilli(wallClock.getAsLong()));
         }
     }
 
@@ -160,29 +165,28 @@ public final class PathProber implements ProbeStage.Prober {
             return;
         }
         long now = nanoClock.getAsLong();
-        meet(current, node, now);
-        List<ProbeStage.Question> questions = current.due(now, node::isWell);
-        if (!questions.isEmpty()) {
-            node.ask(questions.stream().map(this::thatCanBeSent).toList());
+        updatePeers(current, node, now);
+        List<ProbeStage.Probe> probes = current.due(now, node::isAlive);
+        if (!probes.isEmpty()) {
+            node.sendProbes(probes.stream().map(this::clampSize).toList());
         }
         current.sizes().forEach(known()::found);
         known = current.all();
-        tell(current);
+        logChanges(current);
     }
 
     /**
      * Limits a probe to the size that the kernel accepts. A larger probe would reveal nothing that the kernel does not
      * already know.
      */
-    private ProbeStage.Question thatCanBeSent(ProbeStage.Question question) {
-        int most = known().sendable(question.to());
-        return question.size() <= most
-                ? question
-                : new ProbeStage.Question(
-                        question.to(), question.discriminator(), question.number(), question.round(), most);
+    private ProbeStage.Probe clampSize(ProbeStage.Probe probe) {
+        int max = known().sendable(probe.to());
+        return probe.size() <= max
+                ? probe
+                : new ProbeStage.Probe(probe.to(), probe.discriminator(), probe.number(), probe.round(), max);
     }
 
-    private void meet(PeerPaths current, Node node, long now) {
+    private void updatePeers(PeerPaths current, Node node, long now) {
         List<Row> rows = node.nodes();
         if (isComplete && rows.equals(seen)) {
             return;
@@ -204,10 +208,10 @@ public final class PathProber implements ProbeStage.Prober {
                     .orElse(0);
             peers.add(new PeerPaths.Peer(row.owner(), vtep, number));
         }
-        current.meet(peers, now);
+        current.updatePeers(peers, now);
     }
 
-    private void tell(PeerPaths current) {
+    private void logChanges(PeerPaths current) {
         List<PeerPaths.Peer> blocked = current.takeBlocked();
         if (!blocked.isEmpty()) {
             PEERS.warn(
@@ -215,17 +219,18 @@ public final class PathProber implements ProbeStage.Prober {
                             + " firewalls on and between these hosts",
                     name,
                     port,
-                    own,
+                    localAddress,
                     text(blocked));
         }
-        List<PeerPaths.Peer> mended = current.takeMended();
-        if (!mended.isEmpty()) {
-            PEERS.info("node {}: UDP port {} is open again between {} and {}", name, port, own, text(mended));
+        List<PeerPaths.Peer> recovered = current.takeRecovered();
+        if (!recovered.isEmpty()) {
+            PEERS.info(
+                    "node {}: UDP port {} is open again between {} and {}", name, port, localAddress, text(recovered));
         }
     }
 
     private static String text(List<PeerPaths.Peer> peers) {
-        return PeerNews.names(peers.stream()
+        return MembershipLog.names(peers.stream()
                 .map(peer -> peer.name() + " (" + peer.vtep() + ")")
                 .toList());
     }

@@ -18,91 +18,91 @@ final class PathSizes {
      * The interval between checks whether the kernel has expired a learned path MTU, which it does after ten minutes
      * (net.ipv4.route.mtu_expires).
      */
-    static final Duration PAUSE = Duration.ofSeconds(10);
+    static final Duration POLL_INTERVAL = Duration.ofSeconds(10);
 
-    private final int whole;
+    private final int interfaceMtu;
     private final PathProber.Routes routes;
     private final PathMtus published;
-    private final Consumer<String> news;
-    private final Map<IpAddress, Integer> said = new HashMap<>();
+    private final Consumer<String> log;
+    private final Map<IpAddress, Integer> kernelMtus = new HashMap<>();
     private final Map<IpAddress, Integer> found = new HashMap<>();
 
     /**
-     * @param whole the size of the largest packet that this host sends
-     * @param news receives a log message for each change
+     * @param interfaceMtu the size of the largest packet that this host sends
+     * @param log receives a log message for each change
      */
-    PathSizes(int whole, PathProber.Routes routes, PathMtus published, Consumer<String> news) {
-        this.whole = whole;
+    PathSizes(int interfaceMtu, PathProber.Routes routes, PathMtus published, Consumer<String> log) {
+        this.interfaceMtu = interfaceMtu;
         this.routes = routes;
         this.published = published;
-        this.news = news;
+        this.log = log;
     }
 
     /** Queries the kernel's path MTU for the VTEPs to which it rejected packets as too big. */
     void refused(List<IpAddress> vteps) {
-        vteps.forEach(this::ask);
+        vteps.forEach(this::queryKernel);
         publish();
     }
 
     /** Queries the kernel again for the VTEPs that have a reduced path MTU. */
-    void look() {
-        if (!said.isEmpty()) {
-            List.copyOf(said.keySet()).forEach(this::ask);
+    void poll() {
+        if (!kernelMtus.isEmpty()) {
+            List.copyOf(kernelMtus.keySet()).forEach(this::queryKernel);
             publish();
         }
     }
 
-    private void ask(IpAddress vtep) {
-        int before = largest(vtep);
+    private void queryKernel(IpAddress vtep) {
+        int before = mtuTo(vtep);
         try {
-            put(said, vtep, routes.mtuTo(vtep));
+            put(kernelMtus, vtep, routes.mtuTo(vtep));
         } catch (IOException e) {
             return; // currently no route, which the data path counts; keep the old value for when the route returns
         }
-        tell(vtep, before);
+        logChange(vtep, before);
     }
 
     /** Records a path MTU that was found by probing. */
     void found(IpAddress vtep, int size) {
-        int before = largest(vtep);
+        int before = mtuTo(vtep);
         put(found, vtep, size);
-        if (largest(vtep) != before) {
-            tell(vtep, before);
+        if (mtuTo(vtep) != before) {
+            logChange(vtep, before);
             publish();
         }
     }
 
     private void put(Map<IpAddress, Integer> mtus, IpAddress vtep, int mtu) {
-        if (mtu < whole) {
+        if (mtu < interfaceMtu) {
             mtus.put(vtep, mtu);
         } else {
             mtus.remove(vtep);
         }
     }
 
-    private void tell(IpAddress vtep, int before) {
-        int now = largest(vtep);
+    private void logChange(IpAddress vtep, int before) {
+        int now = mtuTo(vtep);
         if (now < before) {
-            news.accept("the path MTU to " + vtep + " is " + now + " bytes, below the underlay MTU of " + whole
+            log.accept("the path MTU to " + vtep + " is " + now + " bytes, below the underlay MTU of " + interfaceMtu
                     + ": workloads are told to send smaller packets");
         } else if (now > before) {
-            news.accept("the path MTU to " + vtep + " has increased to " + now + " bytes");
+            log.accept("the path MTU to " + vtep + " has increased to " + now + " bytes");
         }
     }
 
     /** Returns the smaller of the kernel's path MTU and the probed path MTU. */
-    int largest(IpAddress vtep) {
-        return Math.min(said.getOrDefault(vtep, whole), found.getOrDefault(vtep, whole));
+    int mtuTo(IpAddress vtep) {
+        return Math.min(kernelMtus.getOrDefault(vtep, interfaceMtu), found.getOrDefault(vtep, interfaceMtu));
     }
 
     /** Returns the size of the largest packet that the kernel accepts for the VTEP. */
     int sendable(IpAddress vtep) {
-        return said.getOrDefault(vtep, whole);
+        return kernelMtus.getOrDefault(vtep, interfaceMtu);
     }
 
     private void publish() {
-        var all = new HashMap<>(said);
+        var all = new HashMap<>(kernelMtus);
         found.forEach((vtep, mtu) -> all.merge(vtep, mtu, Math::min));
-        published.become(all);
+        published.replace(all);
     }
 }

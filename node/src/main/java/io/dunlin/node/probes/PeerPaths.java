@@ -20,29 +20,29 @@ import org.jspecify.annotations.Nullable;
  * The state of the data path to each peer. It schedules probes, and infers from the responses which paths are open and
  * which are blocked. The caller supplies the time. Not thread-safe.
  *
- * <p>A path is blocked when {@value #LOST_IN_A_ROW} consecutive probes are lost while gossip considers the peer alive.
+ * <p>A path is blocked when {@value #MAX_CONSECUTIVE_LOSSES} consecutive probes are lost while gossip considers the peer alive.
  * A crashed peer is suspected by then, and gossip reports that separately.
  */
 final class PeerPaths {
     /** The number of consecutive lost probes after which a path counts as blocked. */
-    static final int LOST_IN_A_ROW = 5;
+    static final int MAX_CONSECUTIVE_LOSSES = 5;
 
     /**
-     * The time from a response to the next probe, with ±25% jitter. With many peers, {@link #MOST_AT_ONCE} makes it
+     * The time from a response to the next probe, with ±25% jitter. With many peers, {@link #MAX_PEERS_PER_TICK} makes it
      * longer.
      */
-    static final Duration REST = Duration.ofSeconds(10);
+    static final Duration PROBE_INTERVAL = Duration.ofSeconds(10);
 
     /**
      * The maximum number of peers probed per call of {@link #due}. It limits the traffic to a few kilobytes per second
      * for any number of peers.
      */
-    static final int MOST_AT_ONCE = 50;
+    static final int MAX_PEERS_PER_TICK = 50;
 
     /** The maximum number of departed peers to remember. */
-    private static final int MOST_GONE = 1000;
+    private static final int MAX_DEPARTED = 1000;
 
-    private final long patienceNanos;
+    private final long timeoutNanos;
     private final RandomGenerator random;
 
     /** The paths by peer name, least recently probed first. */
@@ -51,16 +51,16 @@ final class PeerPaths {
     private final Map<Integer, Path> byNumber = new HashMap<>();
 
     /** The last known state of departed peers, for which the time of last contact is of most interest. */
-    private final Map<String, PeerPath> gone = new LinkedHashMap<>() {
+    private final Map<String, PeerPath> departed = new LinkedHashMap<>() {
         @Override
         protected boolean removeEldestEntry(Map.Entry<String, PeerPath> eldest) {
-            return size() > MOST_GONE;
+            return size() > MAX_DEPARTED;
         }
     };
 
     private final List<Peer> blocked = new ArrayList<>();
-    private final List<Peer> mended = new ArrayList<>();
-    private final int whole;
+    private final List<Peer> recovered = new ArrayList<>();
+    private final int interfaceMtu;
 
     /**
      * Another node.
@@ -83,11 +83,11 @@ final class PeerPaths {
         int lost;
         final SizeSearch sizes;
 
-        Path(Peer peer, int number, long dueNanos, int whole) {
+        Path(Peer peer, int number, long dueNanos, int interfaceMtu) {
             this.peer = peer;
             this.number = number;
             this.dueNanos = dueNanos;
-            this.sizes = new SizeSearch(whole);
+            this.sizes = new SizeSearch(interfaceMtu);
         }
 
         boolean isDue(long nowNanos) {
@@ -96,50 +96,50 @@ final class PeerPaths {
     }
 
     /**
-     * @param patience the response timeout. {@value #LOST_IN_A_ROW} times this value must be enough for gossip to
+     * @param timeout the response timeout. {@value #MAX_CONSECUTIVE_LOSSES} times this value must be enough for gossip to
      *     suspect a crashed peer
-     * @param whole the size of the largest packet that this host sends
+     * @param interfaceMtu the size of the largest packet that this host sends
      * @param random the source of jitter and of the probe identifiers that a forger would have to guess
      */
-    PeerPaths(Duration patience, int whole, RandomGenerator random) {
-        this.patienceNanos = patience.toNanos();
-        this.whole = whole;
+    PeerPaths(Duration timeout, int interfaceMtu, RandomGenerator random) {
+        this.timeoutNanos = timeout.toNanos();
+        this.interfaceMtu = interfaceMtu;
         this.random = random;
     }
 
     /** Replaces the set of peers, keeping the state of those that are unchanged. */
-    void meet(Collection<Peer> living, long nowNanos) {
+    void updatePeers(Collection<Peer> living, long nowNanos) {
         var now = new HashMap<String, Peer>();
         living.forEach(peer -> now.put(peer.name, peer));
         paths.values().removeIf(path -> {
             boolean isGone = !now.containsKey(path.peer.name);
             if (isGone) {
                 byNumber.remove(path.number);
-                gone.put(path.peer.name, new PeerPath(path.peer.vtep, State.UNKNOWN, path.lastContact));
+                departed.put(path.peer.name, new PeerPath(path.peer.vtep, State.UNKNOWN, path.lastContact));
             }
             return isGone;
         });
         for (Peer peer : living) {
             Path before = paths.get(peer.name);
             if (before == null || !before.peer.equals(peer)) {
-                enter(peer, before, nowNanos);
+                add(peer, before, nowNanos);
             }
         }
     }
 
-    private void enter(Peer peer, @Nullable Path before, long nowNanos) {
-        int number = random.nextInt() & ~SizeSearch.MOST;
+    private void add(Peer peer, @Nullable Path before, long nowNanos) {
+        int number = random.nextInt() & ~SizeSearch.MAX_SIZES;
         while (number == 0 || byNumber.containsKey(number)) {
-            number = random.nextInt() & ~SizeSearch.MOST;
+            number = random.nextInt() & ~SizeSearch.MAX_SIZES;
         }
-        var path = new Path(peer, number, nowNanos, whole);
+        var path = new Path(peer, number, nowNanos, interfaceMtu);
         if (before != null) {
             byNumber.remove(before.number);
             // stays blocked, so that its recovery is logged
             path.state = before.state == State.BLOCKED ? State.BLOCKED : State.UNKNOWN;
             path.lastContact = before.lastContact;
         }
-        PeerPath earlier = gone.remove(peer.name);
+        PeerPath earlier = departed.remove(peer.name);
         if (earlier != null) {
             path.lastContact = earlier.lastContact();
         }
@@ -150,43 +150,42 @@ final class PeerPaths {
     /**
      * Returns the probes to send now. Call it about once a second.
      *
-     * @param isWell tests whether gossip considers the named node alive and does not suspect it
+     * @param isAlive tests whether gossip considers the named node alive and does not suspect it
      */
-    List<ProbeStage.Question> due(long nowNanos, Predicate<String> isWell) {
+    List<ProbeStage.Probe> due(long nowNanos, Predicate<String> isAlive) {
         var chosen = new ArrayList<Path>();
         choose(chosen, nowNanos, true); // peers whose last probe was lost come first
         choose(chosen, nowNanos, false);
-        var questions = new ArrayList<ProbeStage.Question>();
+        var probes = new ArrayList<ProbeStage.Probe>();
         for (Path path : chosen) {
             if (path.isWaiting) {
-                lose(path, isWell);
+                recordLoss(path, isAlive);
             }
-            questions.add(new ProbeStage.Question(path.peer.vtep, path.peer.discriminator, path.number, path.round));
-            addLong(questions, path, nowNanos);
+            probes.add(new ProbeStage.Probe(path.peer.vtep, path.peer.discriminator, path.number, path.round));
+            addPaddedProbes(probes, path, nowNanos);
             path.round = path.round + 1 & Integer.MAX_VALUE;
             path.isWaiting = true;
-            path.dueNanos = nowNanos + (path.state == State.BLOCKED ? rest() : patienceNanos);
+            path.dueNanos = nowNanos + (path.state == State.BLOCKED ? jitteredInterval() : timeoutNanos);
             paths.remove(path.peer.name);
             paths.put(path.peer.name, path); // moves the entry to the end
         }
-        return questions;
+        return probes;
     }
 
-    private static void addLong(List<ProbeStage.Question> questions, Path path, long nowNanos) {
+    private static void addPaddedProbes(List<ProbeStage.Probe> probes, Path path, long nowNanos) {
         int sizes = path.sizes.next(!path.isWaiting, nowNanos);
         for (int index = 0; sizes >>> index != 0; index++) {
             if ((sizes >>> index & 1) != 0) {
                 int number = path.number + 1 + index;
                 int size = path.sizes.size(index);
-                questions.add(
-                        new ProbeStage.Question(path.peer.vtep, path.peer.discriminator, number, path.round, size));
+                probes.add(new ProbeStage.Probe(path.peer.vtep, path.peer.discriminator, number, path.round, size));
             }
         }
     }
 
     private void choose(List<Path> chosen, long nowNanos, boolean isWaiting) {
         for (Path path : paths.values()) {
-            if (chosen.size() == MOST_AT_ONCE) {
+            if (chosen.size() == MAX_PEERS_PER_TICK) {
                 return;
             }
             if (path.isWaiting == isWaiting && path.isDue(nowNanos)) {
@@ -195,53 +194,53 @@ final class PeerPaths {
         }
     }
 
-    private void lose(Path path, Predicate<String> isWell) {
+    private void recordLoss(Path path, Predicate<String> isAlive) {
         if (path.state == State.BLOCKED) {
             return;
         }
-        if (!isWell.test(path.peer.name)) {
+        if (!isAlive.test(path.peer.name)) {
             path.lost = 0; // the host or the whole network may be down
             return;
         }
         path.lost++;
-        if (path.lost == LOST_IN_A_ROW) {
+        if (path.lost == MAX_CONSECUTIVE_LOSSES) {
             path.state = State.BLOCKED;
             blocked.add(path.peer);
         }
     }
 
-    private long pause(Path path) {
-        return path.sizes.isUndecided() ? patienceNanos : rest();
+    private long nextDelay(Path path) {
+        return path.sizes.isUndecided() ? timeoutNanos : jitteredInterval();
     }
 
-    private long rest() {
-        long quarter = REST.toNanos() / 4;
-        return REST.toNanos() + random.nextLong(-quarter, quarter);
+    private long jitteredInterval() {
+        long quarter = PROBE_INTERVAL.toNanos() / 4;
+        return PROBE_INTERVAL.toNanos() + random.nextLong(-quarter, quarter);
     }
 
     /** Handles a response from a VTEP to the probe with the given identifier. Unsolicited responses are ignored. */
-    void answered(IpAddress by, int number, long nowNanos, Instant time) {
-        Path path = byNumber.get(number & ~SizeSearch.MOST);
-        if (path == null || !path.peer.vtep.equals(by)) {
+    void onResponse(IpAddress sender, int number, long nowNanos, Instant time) {
+        Path path = byNumber.get(number & ~SizeSearch.MAX_SIZES);
+        if (path == null || !path.peer.vtep.equals(sender)) {
             return;
         }
-        int size = (number & SizeSearch.MOST) - 1;
+        int size = (number & SizeSearch.MAX_SIZES) - 1;
         if (size >= 0) {
             path.sizes.answered(size);
             if (!path.isWaiting) {
-                path.dueNanos = nowNanos + pause(path);
+                path.dueNanos = nowNanos + nextDelay(path);
             }
             return;
         }
         if (path.state == State.BLOCKED) {
-            mended.add(path.peer);
+            recovered.add(path.peer);
         }
         path.state = State.OPEN;
         path.lastContact = time;
         path.lost = 0;
         if (path.isWaiting) {
             path.isWaiting = false;
-            path.dueNanos = nowNanos + pause(path);
+            path.dueNanos = nowNanos + nextDelay(path);
         }
     }
 
@@ -249,8 +248,8 @@ final class PeerPaths {
     Map<IpAddress, Integer> sizes() {
         var sizes = new HashMap<IpAddress, Integer>();
         for (Path path : paths.values()) {
-            if (path.state == State.OPEN && path.sizes.largest() > 0) {
-                sizes.put(path.peer.vtep, path.sizes.largest());
+            if (path.state == State.OPEN && path.sizes.mtu() > 0) {
+                sizes.put(path.peer.vtep, path.sizes.mtu());
             }
         }
         return sizes;
@@ -262,8 +261,8 @@ final class PeerPaths {
     }
 
     /** Returns and clears the peers whose blocked paths have recovered since the last call. */
-    List<Peer> takeMended() {
-        return take(mended);
+    List<Peer> takeRecovered() {
+        return take(recovered);
     }
 
     private static List<Peer> take(List<Peer> changed) {
@@ -274,7 +273,7 @@ final class PeerPaths {
 
     /** Returns a snapshot of all paths by peer name, including those of departed peers. */
     Map<String, PeerPath> all() {
-        var all = new HashMap<>(gone);
+        var all = new HashMap<>(departed);
         paths.forEach((name, path) -> all.put(name, new PeerPath(path.peer.vtep, path.state, path.lastContact)));
         return Map.copyOf(all);
     }

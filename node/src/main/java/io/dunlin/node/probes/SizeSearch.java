@@ -13,22 +13,22 @@ final class SizeSearch {
     /**
      * The maximum number of sizes. The low bits of a probe's identifier encode the size, with 0 for the unpadded probe.
      */
-    static final int MOST = 31;
+    static final int MAX_SIZES = 31;
 
     /** The number of consecutive lost padded probes after which other sizes are tried. */
-    static final int LOST_IN_A_ROW = 3;
+    static final int MAX_CONSECUTIVE_LOSSES = 3;
 
     /** The time after which larger sizes are tried again, as kernels do (RFC 8201 section 4). */
-    static final Duration AGAIN = Duration.ofMinutes(10);
+    static final Duration RAISE_INTERVAL = Duration.ofMinutes(10);
 
     /** In the steady state, one round in this many includes a padded probe. */
-    private static final int EVERY = 3;
+    private static final int PADDED_PROBE_PERIOD = 3;
 
     /** The largest MTU of a physical link. An interface with a larger MTU is local to the host. */
-    private static final int LARGEST = 9216;
+    private static final int MAX_LINK_MTU = 9216;
 
     /** The MTUs that are common with PPPoE, nested tunnels, clouds and VPNs, followed by round numbers. */
-    private static final int[] USUAL = {
+    private static final int[] COMMON_MTUS = {
         8950, 8900, 8000, 4000, 1500, 1492, 1480, 1476, 1460, 1450, 1440, 1430, 1420, 1412, 1400, 1380, 1360, 1340,
         1320, 1300, 1280, 1200, 1100, 1000, 900, 800, 700, 576
     };
@@ -37,18 +37,20 @@ final class SizeSearch {
     private final int[] sizes;
 
     private int known; // the index of the largest size believed to get through
-    private int asked; // a bit mask with one bit per size
+    private int probed; // a bit mask with one bit per size
     private int answered;
     private int lost;
     private int rounds;
     private boolean isSearching;
     private long searchedNanos;
 
-    /** @param whole the size of the largest packet that this host sends */
-    SizeSearch(int whole) {
-        this.sizes = whole > LARGEST
+    /** @param interfaceMtu the size of the largest packet that this host sends */
+    SizeSearch(int interfaceMtu) {
+        this.sizes = interfaceMtu > MAX_LINK_MTU
                 ? new int[0]
-                : IntStream.concat(IntStream.of(whole), Arrays.stream(USUAL).filter(size -> size < whole))
+                : IntStream.concat(
+                                IntStream.of(interfaceMtu),
+                                Arrays.stream(COMMON_MTUS).filter(size -> size < interfaceMtu))
                         .toArray();
     }
 
@@ -61,18 +63,18 @@ final class SizeSearch {
         if (sizes.length == 0) {
             return 0;
         }
-        conclude(wasAnswered, nowNanos);
-        if (known > 0 && nowNanos - searchedNanos >= AGAIN.toNanos()) {
+        evaluate(wasAnswered, nowNanos);
+        if (known > 0 && nowNanos - searchedNanos >= RAISE_INTERVAL.toNanos()) {
             isSearching = true;
         }
-        boolean isDue = isSearching || lost > 0 || rounds++ % EVERY == 0;
+        boolean isDue = isSearching || lost > 0 || rounds++ % PADDED_PROBE_PERIOD == 0;
         answered = 0;
-        asked = !isDue ? 0 : isSearching ? (1 << sizes.length) - 1 : 1 << known;
-        return asked;
+        probed = !isDue ? 0 : isSearching ? (1 << sizes.length) - 1 : 1 << known;
+        return probed;
     }
 
-    private void conclude(boolean wasAnswered, long nowNanos) {
-        if (asked == 0 || !wasAnswered) {
+    private void evaluate(boolean wasAnswered, long nowNanos) {
+        if (probed == 0 || !wasAnswered) {
             return; // if nothing gets through, the size is not the cause
         }
         if (isSearching) {
@@ -80,16 +82,16 @@ final class SizeSearch {
             searchedNanos = nowNanos;
             lost = 0;
             known = answered == 0 ? known : Integer.numberOfTrailingZeros(answered);
-        } else if ((answered & asked) != 0) {
+        } else if ((answered & probed) != 0) {
             lost = 0;
         } else {
             lost++;
-            isSearching = lost == LOST_IN_A_ROW;
+            isSearching = lost == MAX_CONSECUTIVE_LOSSES;
         }
     }
 
     void answered(int index) {
-        answered |= 1 << index & asked;
+        answered |= 1 << index & probed;
     }
 
     /**
@@ -97,7 +99,7 @@ final class SizeSearch {
      * probed.
      */
     boolean isUndecided() {
-        return asked != 0 && (isSearching || answered == 0);
+        return probed != 0 && (isSearching || answered == 0);
     }
 
     int size(int index) {
@@ -105,7 +107,7 @@ final class SizeSearch {
     }
 
     /** Returns the current estimate of the path MTU, or 0 if no search is needed. */
-    int largest() {
+    int mtu() {
         return sizes.length == 0 ? 0 : sizes[known];
     }
 }

@@ -11,7 +11,7 @@ import java.util.function.Consumer;
  */
 public final class UnderlayWatch {
     /** The interval between checks, each of which costs a few system calls per interface. */
-    public static final Duration PAUSE = Duration.ofSeconds(5);
+    public static final Duration POLL_INTERVAL = Duration.ofSeconds(5);
 
     private static final int GONE = -1;
 
@@ -26,11 +26,11 @@ public final class UnderlayWatch {
         int mtu() throws IOException;
     }
 
-    private final IpAddress own;
+    private final IpAddress localAddress;
     private final int expected;
     private final Underlay underlay;
     private final Consumer<String> warnings;
-    private int before;
+    private int previousMtu;
 
     /**
      * Creates a monitor for an address that currently exists.
@@ -38,31 +38,31 @@ public final class UnderlayWatch {
      * @param expected the size of the largest packet that the node sends
      * @param warnings receives a log message for each change
      */
-    public UnderlayWatch(IpAddress own, int expected, Underlay underlay, Consumer<String> warnings) {
-        this.own = own;
+    public UnderlayWatch(IpAddress localAddress, int expected, Underlay underlay, Consumer<String> warnings) {
+        this.localAddress = localAddress;
         this.expected = expected;
         this.underlay = underlay;
         this.warnings = warnings;
-        this.before = expected;
+        this.previousMtu = expected;
     }
 
     /** Reports any change since the previous check. */
-    public void look() {
+    public void poll() {
         int now = Math.min(mtu(), expected); // a larger MTU than the node needs makes no difference
-        if (now == before) {
+        if (now == previousMtu) {
             return;
         }
         if (now == GONE) {
-            warnings.accept("the data-path address " + own
+            warnings.accept("the data-path address " + localAddress
                     + " has been removed from this host: other nodes cannot reach its workloads until it is restored. If the"
                     + " host's address has changed permanently, configure the new one and restart the node");
         } else if (now < expected) {
-            warnings.accept("the MTU of the interface with " + own + " has dropped from " + expected + " to " + now
-                    + " bytes: workloads are told to send smaller packets");
+            warnings.accept("the MTU of the interface with " + localAddress + " has dropped from " + expected + " to "
+                    + now + " bytes: workloads are told to send smaller packets");
         } else {
-            warnings.accept(own + " is back with its original MTU");
+            warnings.accept(localAddress + " is back with its original MTU");
         }
-        before = now;
+        previousMtu = now;
     }
 
     private int mtu() {

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * @param mac the MAC address, or 0 if it is the one given by {@link MacAddress#ofEndpoint}
  * @param addresses 1 to {@value #MAX_ADDRESSES} addresses
  * @param role the endpoint's role as a backend, or null if it is not a backend
- * @param further up to {@value #MAX_FURTHER} additional services for which the endpoint has the same role
+ * @param additionalServices up to {@value #MAX_ADDITIONAL_SERVICES} additional services for which the endpoint has the same role
  * @param reservation the name to which the addresses are allocated, or an empty string for the endpoint's own name
  */
 public record EndpointRecord(
@@ -38,7 +38,7 @@ public record EndpointRecord(
         long mac,
         List<IpAddress> addresses,
         @Nullable ServiceRole role,
-        List<String> further,
+        List<String> additionalServices,
         String reservation) {
     public static final String TABLE = "endpoint";
 
@@ -47,10 +47,10 @@ public record EndpointRecord(
 
     private static final int WITHOUT_ROLE = 1;
     private static final int WITH_ROLE = 2;
-    private static final int WITH_FURTHER = 3;
+    private static final int WITH_ADDITIONAL_SERVICES = 3;
 
     /** The maximum number of additional services with which the row still fits in one gossip packet. */
-    public static final int MAX_FURTHER = 8;
+    public static final int MAX_ADDITIONAL_SERVICES = 8;
 
     private static final int VNI_BYTES = 3;
     private static final int MAC_BYTES = 6;
@@ -65,10 +65,11 @@ public record EndpointRecord(
             throw new IllegalArgumentException(
                     addresses.size() + " addresses in an endpoint announcement: expected 1 to " + MAX_ADDRESSES);
         }
-        further = List.copyOf(further);
-        if (further.size() > MAX_FURTHER || role == null && !further.isEmpty()) {
-            throw new IllegalArgumentException("invalid additional services " + further + " for a backend of "
-                    + (role == null ? "no service" : role.service()) + ": expected at most " + MAX_FURTHER);
+        additionalServices = List.copyOf(additionalServices);
+        if (additionalServices.size() > MAX_ADDITIONAL_SERVICES || role == null && !additionalServices.isEmpty()) {
+            throw new IllegalArgumentException("invalid additional services " + additionalServices
+                    + " for a backend of " + (role == null ? "no service" : role.service()) + ": expected at most "
+                    + MAX_ADDITIONAL_SERVICES);
         }
     }
 
@@ -78,15 +79,16 @@ public record EndpointRecord(
     }
 
     /** Returns a copy that is a backend of different services. */
-    public EndpointRecord behind(@Nullable ServiceRole role, List<String> further) {
-        return new EndpointRecord(vni, mac, addresses, role, further, reservation);
+    public EndpointRecord withServices(@Nullable ServiceRole role, List<String> additionalServices) {
+        return new EndpointRecord(vni, mac, addresses, role, additionalServices, reservation);
     }
 
     /** Returns all services that the endpoint is a backend of. */
     public List<String> services() {
         return role == null
                 ? List.of()
-                : Stream.concat(Stream.of(role.service()), further.stream()).toList();
+                : Stream.concat(Stream.of(role.service()), additionalServices.stream())
+                        .toList();
     }
 
     /** Creates the record of an endpoint that is not a backend. */
@@ -95,9 +97,9 @@ public record EndpointRecord(
     }
 
     public Bytes encode() {
-        boolean hasMore = !further.isEmpty() || !reservation.isEmpty();
+        boolean hasMore = !additionalServices.isEmpty() || !reservation.isEmpty();
         var out = new RecordWriter()
-                .number(hasMore ? WITH_FURTHER : role == null ? WITHOUT_ROLE : WITH_ROLE, 1)
+                .number(hasMore ? WITH_ADDITIONAL_SERVICES : role == null ? WITHOUT_ROLE : WITH_ROLE, 1)
                 .number(vni.value(), VNI_BYTES)
                 .number(mac, MAC_BYTES)
                 .addresses(addresses);
@@ -110,8 +112,8 @@ public record EndpointRecord(
             out.text("");
         }
         if (hasMore) {
-            out.number(further.size(), 1);
-            further.forEach(out::text);
+            out.number(additionalServices.size(), 1);
+            additionalServices.forEach(out::text);
             out.text(reservation);
         }
         return out.bytes();
@@ -124,44 +126,45 @@ public record EndpointRecord(
         int vni = (int) in.number(VNI_BYTES);
         long mac = in.number(MAC_BYTES);
         List<IpAddress> addresses = in.addresses(MAX_ADDRESSES);
-        ServiceRole role = version >= WITH_ROLE ? readRole(in, version > WITH_FURTHER) : null;
-        List<String> further = version >= WITH_FURTHER ? readFurther(in, role) : List.of();
-        String reservation = version >= WITH_FURTHER ? readName(in) : "";
-        boolean endsRightly = version > WITH_FURTHER || version >= WITHOUT_ROLE && in.isAtEnd();
-        boolean isRecord = !in.isWrong() && vni != 0 && !MacAddress.isGroup(mac) && endsRightly;
+        ServiceRole role = version >= WITH_ROLE ? readRole(in, version > WITH_ADDITIONAL_SERVICES) : null;
+        List<String> additionalServices =
+                version >= WITH_ADDITIONAL_SERVICES ? readAdditionalServices(in, role) : List.of();
+        String reservation = version >= WITH_ADDITIONAL_SERVICES ? readName(in) : "";
+        boolean hasValidLength = version > WITH_ADDITIONAL_SERVICES || version >= WITHOUT_ROLE && in.isAtEnd();
+        boolean isRecord = !in.isMalformed() && vni != 0 && !MacAddress.isGroup(mac) && hasValidLength;
         return isRecord
-                ? Optional.of(new EndpointRecord(new Vni(vni), mac, addresses, role, further, reservation))
+                ? Optional.of(new EndpointRecord(new Vni(vni), mac, addresses, role, additionalServices, reservation))
                 : Optional.empty();
     }
 
-    private static List<String> readFurther(RecordReader in, @Nullable ServiceRole role) {
+    private static List<String> readAdditionalServices(RecordReader in, @Nullable ServiceRole role) {
         int count = (int) in.number(1);
-        if (count > (role == null ? 0 : MAX_FURTHER)) {
-            in.refuse();
+        if (count > (role == null ? 0 : MAX_ADDITIONAL_SERVICES)) {
+            in.markMalformed();
             return List.of();
         }
-        var further = new ArrayList<String>();
+        var additionalServices = new ArrayList<String>();
         for (int i = 0; i < count; i++) {
             String name = readName(in);
             if (name.isEmpty()) {
-                in.refuse();
+                in.markMalformed();
             }
-            further.add(name);
+            additionalServices.add(name);
         }
-        return further;
+        return additionalServices;
     }
 
     /** Reads a name, which must be valid or empty. */
     private static String readName(RecordReader in) {
         String name = in.text();
         if (!name.isEmpty() && !LegalName.isLegal(name)) {
-            in.refuse();
+            in.markMalformed();
         }
         return name;
     }
 
-    /** @param isLater whether the record has a newer version, whose unknown states are treated as unhealthy */
-    private static @Nullable ServiceRole readRole(RecordReader in, boolean isLater) {
+    /** @param isNewerVersion whether the record has a newer version, whose unknown states are treated as unhealthy */
+    private static @Nullable ServiceRole readRole(RecordReader in, boolean isNewerVersion) {
         String service = in.text();
         if (service.isEmpty()) {
             return null;
@@ -169,19 +172,19 @@ public record EndpointRecord(
         int weight = (int) in.number(1);
         int state = (int) in.number(1);
         long drain = in.number(DRAIN_BYTES);
-        if (isLater && state >= STATES.size()) {
+        if (isNewerVersion && state >= STATES.size()) {
             state = STATES.indexOf(State.UNHEALTHY);
             drain = 0;
         }
         boolean isDraining = state == STATES.indexOf(State.DRAINING);
         if (state >= STATES.size() || !isDraining && drain != 0) {
-            in.refuse();
+            in.markMalformed();
             return null;
         }
         try {
             return new ServiceRole(service, weight, STATES.get(state), Duration.ofMillis(drain));
         } catch (IllegalArgumentException e) {
-            in.refuse();
+            in.markMalformed();
             return null;
         }
     }

@@ -29,7 +29,7 @@ public record NetworkRecord(
     public static final String TABLE = "network";
 
     /** Orders records by age, identically on every node. */
-    static final Comparator<NetworkRecord> ELDEST_FIRST =
+    static final Comparator<NetworkRecord> OLDEST_FIRST =
             Comparator.comparingLong(NetworkRecord::sinceMillis).thenComparing(NetworkRecord::owner);
 
     private static final int VERSION = 1;
@@ -43,8 +43,8 @@ public record NetworkRecord(
         subnets = List.copyOf(subnets);
     }
 
-    public boolean isElderThan(NetworkRecord other) {
-        return ELDEST_FIRST.compare(this, other) < 0;
+    public boolean isOlderThan(NetworkRecord other) {
+        return OLDEST_FIRST.compare(this, other) < 0;
     }
 
     /** Returns whether the two definitions are interoperable: they have the same VNI, subnets and encryption. */
@@ -62,9 +62,9 @@ public record NetworkRecord(
      * Returns the requested specification with this network's VNI, subnets and encryption. The result is internal if
      * either one is.
      */
-    public NetworkSpec complete(NetworkSpec asked) {
-        boolean isClosed = asked.isInternal() || isInternal;
-        return new NetworkSpec(asked.name(), vni, subnets, isEncrypted, isClosed, asked.mtu());
+    public NetworkSpec complete(NetworkSpec requested) {
+        boolean isClosed = requested.isInternal() || isInternal;
+        return new NetworkSpec(requested.name(), vni, subnets, isEncrypted, isClosed, requested.mtu());
     }
 
     /** Returns a human-readable description. */
@@ -93,8 +93,8 @@ public record NetworkRecord(
         long since = in.number(TIME_BYTES);
         String owner = in.text();
         List<Cidr> subnets = in.subnets(MAX_SUBNETS);
-        boolean endsRightly = version > VERSION || (version == VERSION && in.isAtEnd());
-        if (in.isWrong() || vni == 0 || !endsRightly || !LegalName.isLegal(owner) || !canBe(vni, subnets)) {
+        boolean hasValidLength = version > VERSION || (version == VERSION && in.isAtEnd());
+        if (in.isMalformed() || vni == 0 || !hasValidLength || !LegalName.isLegal(owner) || !isValid(vni, subnets)) {
             return Optional.empty();
         }
         return Optional.of(new NetworkRecord(
@@ -102,7 +102,7 @@ public record NetworkRecord(
     }
 
     /** Returns whether the VNI and subnets form a valid network specification. */
-    private static boolean canBe(int vni, List<Cidr> subnets) {
+    private static boolean isValid(int vni, List<Cidr> subnets) {
         try {
             var _ = new NetworkSpec("any", new Vni(vni), subnets, false, false, 0);
             return true;

@@ -56,8 +56,8 @@ public record NodeRecord(int port, List<IpAddress> vteps, int discriminator) {
         int port = (int) in.number(2);
         List<IpAddress> vteps = in.addresses(MAX_VTEPS);
         int discriminator = version >= WITH_PROBES ? (int) in.number(Integer.BYTES) : 0;
-        boolean endsRightly = version > WITH_PROBES || version >= WITHOUT_PROBES && in.isAtEnd();
-        return in.isWrong() || port == 0 || !endsRightly
+        boolean hasValidLength = version > WITH_PROBES || version >= WITHOUT_PROBES && in.isAtEnd();
+        return in.isMalformed() || port == 0 || !hasValidLength
                 ? Optional.empty()
                 : Optional.of(new NodeRecord(port, vteps, discriminator));
     }

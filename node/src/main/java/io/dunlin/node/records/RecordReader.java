@@ -10,12 +10,12 @@ import java.util.List;
 
 /**
  * Reads the fields of a gossiped record from untrusted bytes. A truncated or invalid field reads as 0 or empty and sets
- * a sticky error flag, so the caller needs to check {@link #isWrong} only once, at the end. Numbers are big-endian.
+ * a sticky error flag, so the caller needs to check {@link #isMalformed} only once, at the end. Numbers are big-endian.
  */
 public final class RecordReader {
     private final byte[] bytes;
     private int at;
-    private boolean wrong;
+    private boolean malformed;
 
     public RecordReader(Bytes bytes) {
         this.bytes = bytes.array();
@@ -24,7 +24,7 @@ public final class RecordReader {
     /** Reads an unsigned number of up to seven bytes. */
     public long number(int size) {
         if (bytes.length - at < size) {
-            refuse();
+            markMalformed();
             return 0;
         }
         long value = 0;
@@ -35,39 +35,39 @@ public final class RecordReader {
     }
 
     /** Reads a one-byte count and then 1 to {@code most} addresses. */
-    public List<IpAddress> addresses(int most) {
-        return addresses(1, most);
+    public List<IpAddress> addresses(int max) {
+        return addresses(1, max);
     }
 
     /** Reads a one-byte count and then {@code least} to {@code most} addresses. */
-    public List<IpAddress> addresses(int least, int most) {
+    public List<IpAddress> addresses(int min, int max) {
         int count = (int) number(1);
-        if (count < least || count > most) {
-            refuse();
+        if (count < min || count > max) {
+            markMalformed();
             return List.of();
         }
         var addresses = new ArrayList<IpAddress>();
-        for (int i = 0; i < count && !wrong; i++) {
+        for (int i = 0; i < count && !malformed; i++) {
             addresses.add(address());
         }
         return addresses;
     }
 
     /** Reads a one-byte count and then 1 to {@code most} subnets. */
-    List<Cidr> subnets(int most) {
+    List<Cidr> subnets(int max) {
         int count = (int) number(1);
-        if (count < 1 || count > most) {
-            refuse();
+        if (count < 1 || count > max) {
+            markMalformed();
             return List.of();
         }
         var subnets = new ArrayList<Cidr>();
-        for (int i = 0; i < count && !wrong; i++) {
+        for (int i = 0; i < count && !malformed; i++) {
             IpAddress base = address();
             int prefix = (int) number(1);
             try {
                 subnets.add(new Cidr(base, prefix));
             } catch (IllegalArgumentException e) {
-                refuse();
+                markMalformed();
             }
         }
         return subnets;
@@ -80,14 +80,14 @@ public final class RecordReader {
     public String text() {
         int length = (int) number(1);
         if (bytes.length - at < length) {
-            refuse();
+            markMalformed();
             return "";
         }
         at += length;
         var text = new String(bytes, at - length, length, StandardCharsets.UTF_8);
         byte[] utf8 = text.getBytes(StandardCharsets.UTF_8);
         if (!Arrays.equals(bytes, at - length, at, utf8, 0, utf8.length)) {
-            refuse();
+            markMalformed();
             return "";
         }
         return text;
@@ -102,17 +102,17 @@ public final class RecordReader {
         long low = number(4) << 32 | number(4);
         var address = new IpAddress(high, low);
         if (family != RecordWriter.IPV6 || address.isIpv4()) {
-            refuse();
+            markMalformed();
         }
         return address;
     }
 
-    public void refuse() {
-        wrong = true;
+    public void markMalformed() {
+        malformed = true;
     }
 
-    public boolean isWrong() {
-        return wrong;
+    public boolean isMalformed() {
+        return malformed;
     }
 
     public boolean isAtEnd() {

@@ -25,10 +25,10 @@ final class ReleasedTimeouts {
                 swap(timeouts.echo(), ECHO, FlowTimeouts.DEFAULT.echo()));
     }
 
-    private static Duration swap(Duration timeout, Duration released, Duration today) {
+    private static Duration swap(Duration timeout, Duration released, Duration current) {
         if (timeout.equals(released)) {
-            return today;
+            return current;
         }
-        return timeout.equals(today) ? released : timeout;
+        return timeout.equals(current) ? released : timeout;
     }
 }

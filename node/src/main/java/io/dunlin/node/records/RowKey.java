@@ -12,7 +12,7 @@ public final class RowKey {
     private RowKey() {}
 
     public static String of(Vni vni, String name) {
-        return first(vni) + name;
+        return lowerBound(vni) + name;
     }
 
     /** Returns the name part of a key, or the whole key if it has no slash. */
@@ -21,16 +21,16 @@ public final class RowKey {
     }
 
     public static boolean isOf(Vni vni, String key) {
-        return key.startsWith(first(vni));
+        return key.startsWith(lowerBound(vni));
     }
 
     /** Returns a key that sorts before all keys of the network. */
-    public static String first(Vni vni) {
+    public static String lowerBound(Vni vni) {
         return vni.toString() + SLASH;
     }
 
     /** Returns a key that sorts after all keys of the network. */
-    public static String behind(Vni vni) {
+    public static String upperBound(Vni vni) {
         return vni.toString() + (char) (SLASH + 1);
     }
 }

@@ -32,16 +32,16 @@ import org.jspecify.annotations.Nullable;
  * treats an unknown strategy as round robin, and an unknown health check as none.
  *
  * @param spec the complete specification
- * @param maker the node that created the service
+ * @param creator the node that created the service
  * @param sinceMillis the creation time by the creator's clock. Of two services with the same name or virtual IP, the
  *     older one wins
  */
-public record ServiceRecord(Vni vni, ServiceSpec spec, String maker, long sinceMillis) {
+public record ServiceRecord(Vni vni, ServiceSpec spec, String creator, long sinceMillis) {
     public static final String TABLE = "service";
 
     /** Orders records by age, identically on every node. */
-    public static final Comparator<ServiceRecord> ELDEST_FIRST =
-            Comparator.comparingLong(ServiceRecord::sinceMillis).thenComparing(ServiceRecord::maker);
+    public static final Comparator<ServiceRecord> OLDEST_FIRST =
+            Comparator.comparingLong(ServiceRecord::sinceMillis).thenComparing(ServiceRecord::creator);
 
     private static final int VERSION = 1;
     private static final int DNS_ROUND_ROBIN = 1;
@@ -69,8 +69,8 @@ public record ServiceRecord(Vni vni, ServiceSpec spec, String maker, long sinceM
         return spec.vips();
     }
 
-    public boolean isElderThan(ServiceRecord other) {
-        return ELDEST_FIRST.compare(this, other) < 0;
+    public boolean isOlderThan(ServiceRecord other) {
+        return OLDEST_FIRST.compare(this, other) < 0;
     }
 
     public Bytes encode() {
@@ -82,7 +82,7 @@ public record ServiceRecord(Vni vni, ServiceSpec spec, String maker, long sinceM
                 .number(STRATEGIES.indexOf(spec.strategy()), 1)
                 .number(vni.value(), VNI_BYTES)
                 .number(sinceMillis, SINCE_BYTES)
-                .text(maker)
+                .text(creator)
                 .text(spec.name())
                 .addresses(spec.vips())
                 .number(spec.ports().size(), 1);
@@ -120,7 +120,7 @@ public record ServiceRecord(Vni vni, ServiceSpec spec, String maker, long sinceM
         var in = new RecordReader(bytes);
         try {
             ServiceRecord record = read(in);
-            return in.isWrong() ? Optional.empty() : Optional.of(record);
+            return in.isMalformed() ? Optional.empty() : Optional.of(record);
         } catch (IllegalArgumentException e) {
             return Optional.empty(); // the values do not form a valid specification
         }
@@ -132,20 +132,20 @@ public record ServiceRecord(Vni vni, ServiceSpec spec, String maker, long sinceM
         int strategy = (int) in.number(1);
         int vni = (int) in.number(VNI_BYTES);
         long since = in.number(SINCE_BYTES);
-        String maker = in.text();
+        String creator = in.text();
         String name = in.text();
         List<IpAddress> vips = in.addresses(0, MAX_VIPS);
         List<ServicePort> ports = readPorts(in);
         FlowTimeouts timeouts = ReleasedTimeouts.swap(
                 new FlowTimeouts(millis(in), millis(in), millis(in), millis(in), millis(in), millis(in)));
         HealthCheck health = readHealth(in, version > VERSION);
-        boolean endsRightly = version > VERSION || version == VERSION && in.isAtEnd();
+        boolean hasValidLength = version > VERSION || version == VERSION && in.isAtEnd();
         boolean isOfThisVersion = version != VERSION || (flags & ~(DNS_ROUND_ROBIN | PREFERS_LOCAL)) == 0;
         boolean isStrategy = strategy < STRATEGIES.size();
-        if (!endsRightly || vni == 0 || !isOfThisVersion || !isStrategy && version == VERSION) {
-            in.refuse();
+        if (!hasValidLength || vni == 0 || !isOfThisVersion || !isStrategy && version == VERSION) {
+            in.markMalformed();
         }
-        LegalName.check("node", maker);
+        LegalName.check("node", creator);
         boolean isVip = (flags & DNS_ROUND_ROBIN) == 0;
         var spec = new ServiceSpec(
                 name,
@@ -157,19 +157,19 @@ public record ServiceRecord(Vni vni, ServiceSpec spec, String maker, long sinceM
                 timeouts,
                 health);
         if (isVip && vips.isEmpty()) {
-            in.refuse();
+            in.markMalformed();
         }
-        return new ServiceRecord(new Vni(vni), spec, maker, since);
+        return new ServiceRecord(new Vni(vni), spec, creator, since);
     }
 
     private static List<ServicePort> readPorts(RecordReader in) {
         int count = (int) in.number(1);
         if (count > ServiceSpec.MAX_PORTS) {
-            in.refuse();
+            in.markMalformed();
             return List.of();
         }
         var ports = new ArrayList<ServicePort>();
-        for (int i = 0; i < count && !in.isWrong(); i++) {
+        for (int i = 0; i < count && !in.isMalformed(); i++) {
             ports.add(new ServicePort((int) in.number(1), (int) in.number(PORT_BYTES), (int) in.number(PORT_BYTES)));
         }
         return ports;
@@ -179,7 +179,7 @@ public record ServiceRecord(Vni vni, ServiceSpec spec, String maker, long sinceM
         return Duration.ofMillis(in.number(MILLIS_BYTES));
     }
 
-    private static @Nullable HealthCheck readHealth(RecordReader in, boolean isLater) {
+    private static @Nullable HealthCheck readHealth(RecordReader in, boolean isNewerVersion) {
         int kind = (int) in.number(1);
         if (kind == 0) {
             return null;
@@ -191,8 +191,8 @@ public record ServiceRecord(Vni vni, ServiceSpec spec, String maker, long sinceM
         if (kind <= CHECKS.size()) {
             return new HealthCheck(CHECKS.get(kind - 1), port, interval, timeout, retries);
         }
-        if (!isLater) {
-            in.refuse();
+        if (!isNewerVersion) {
+            in.markMalformed();
         }
         return null;
     }

@@ -34,7 +34,7 @@ final class EndpointClaims {
             Comparator.comparing(Claim::key).thenComparing(Claim.BEST_FIRST);
 
     /** The maximum number of endpoints to list in a warning about a duplicate name. */
-    private static final int MOST_SAID = 4;
+    private static final int MAX_LISTED = 4;
 
     private final Map<NameInNetwork, TreeSet<Claim>> byName = new HashMap<>();
     private final Map<NameInNetwork, TreeSet<Claim>> byService = new HashMap<>();
@@ -54,7 +54,7 @@ final class EndpointClaims {
     }
 
     /** @param changed the set to which the services whose backends may have changed are added */
-    void enter(Claim claim, long nowNanos, Set<NameInNetwork> changed) {
+    void add(Claim claim, long nowNanos, Set<NameInNetwork> changed) {
         if (!LegalName.isLegal(text(claim))) {
             return;
         }
@@ -192,22 +192,22 @@ final class EndpointClaims {
      * Describes the endpoints that share a name, with their nodes. Returns an empty list if the name is unique or they
      * are all backends of one service.
      */
-    List<String> strangersCalled(NameInNetwork name) {
+    List<String> unrelatedDuplicates(NameInNetwork name) {
         var services = new HashSet<String>();
-        var places =
+        var locations =
                 // keyed by address, so an endpoint that is also static or has just moved counts once
                 new TreeMap<IpAddress, String>();
         for (Claim claim : claimsOf(name)) {
             ServiceRole role = claim.endpoint().role();
-            if (!claim.isHeld() && places.size() < MOST_SAID) {
+            if (!claim.isHeld() && locations.size() < MAX_LISTED) {
                 services.add(role == null ? "" : servicesOf(claim).getFirst().folded());
                 IpAddress address = claim.endpoint().addresses().getFirst();
-                places.putIfAbsent(
+                locations.putIfAbsent(
                         address, address + (claim.owner().isEmpty() ? " (static)" : " on node " + claim.owner()));
             }
         }
         boolean isOneService = services.size() == 1 && !services.contains("");
-        return places.size() < 2 || isOneService ? List.of() : List.copyOf(places.values());
+        return locations.size() < 2 || isOneService ? List.of() : List.copyOf(locations.values());
     }
 
     /** Returns the endpoint's first assignable address of each IP version. */

@@ -15,21 +15,21 @@ import org.jspecify.annotations.Nullable;
  * The backend state of a local endpoint, which combines two independent inputs: an operator's drain request and the
  * result of the health check. Guarded by the node's lock, except for the probe itself.
  */
-public final class EndpointHealth implements HealthChecks.Asked {
+public final class EndpointHealth implements HealthChecks.Target {
     private final Platform platform;
     private final EndpointSpec spec;
-    private final Runnable whenChanged;
+    private final Runnable onChanged;
 
     /** The requested drain timeout, or null if the endpoint is not draining. */
     private @Nullable Duration drain;
 
-    private boolean isServing = true;
+    private boolean isHealthy = true;
 
-    /** @param whenChanged runs when the result of the health check changes */
-    public EndpointHealth(Platform platform, EndpointSpec spec, Runnable whenChanged) {
+    /** @param onChanged runs when the result of the health check changes */
+    public EndpointHealth(Platform platform, EndpointSpec spec, Runnable onChanged) {
         this.platform = platform;
         this.spec = spec;
-        this.whenChanged = whenChanged;
+        this.onChanged = onChanged;
     }
 
     public void drain(Duration time) {
@@ -41,36 +41,36 @@ public final class EndpointHealth implements HealthChecks.Asked {
     }
 
     /** Discards the last result, because the endpoint is no longer health-checked. */
-    public void forget() {
-        isServing = true;
+    public void reset() {
+        isHealthy = true;
     }
 
-    public boolean isServing() {
-        return isServing;
+    public boolean isHealthy() {
+        return isHealthy;
     }
 
     /** Returns the given role with the endpoint's current state. */
     public ServiceRole of(ServiceRole role) {
-        return drain == null ? role.state(isServing ? State.HEALTHY : State.UNHEALTHY) : role.draining(drain);
+        return drain == null ? role.state(isHealthy ? State.HEALTHY : State.UNHEALTHY) : role.draining(drain);
     }
 
     /** Probes the endpoint's first address from inside its namespace. */
     @Override
-    public boolean answers(HealthCheck how) {
+    public boolean passes(HealthCheck check) {
         IpAddress address = spec.addresses().getFirst();
-        return HealthProbe.answers(how, address, new HealthProbe.Inside() {
+        return HealthProbe.passes(check, address, new HealthProbe.NamespaceRunner() {
             @Override
             public <T> T call(Callable<T> code) throws IOException {
-                return platform.inside(spec.place(), code);
+                return platform.callInNamespace(spec.place(), code);
             }
         });
     }
 
     @Override
-    public void found(boolean serves) {
-        if (isServing != serves) {
-            isServing = serves;
-            whenChanged.run();
+    public void onResult(boolean healthy) {
+        if (isHealthy != healthy) {
+            isHealthy = healthy;
+            onChanged.run();
         }
     }
 }

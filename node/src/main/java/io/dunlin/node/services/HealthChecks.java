@@ -17,70 +17,70 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 public final class HealthChecks {
     /** The target of a health check, compared by identity. */
-    interface Asked {
+    interface Target {
         /** Sends one probe and returns whether it succeeded. Blocks for at most the check's timeout. */
-        boolean answers(HealthCheck how);
+        boolean passes(HealthCheck settings);
 
         /** Reports the current health, which may be unchanged. Called under the node's lock. */
-        void found(boolean serves);
+        void onResult(boolean healthy);
     }
 
     private final Object lock;
-    private final ScheduledExecutorService time;
-    private final Executor questions;
+    private final ScheduledExecutorService scheduler;
+    private final Executor probeExecutor;
     private final ErrorLog errors;
-    private final Map<Asked, Check> checks = new HashMap<>();
+    private final Map<Target, Check> checks = new HashMap<>();
 
     /**
      * @param lock the node's lock
-     * @param time the scheduler for the probes, which {@link #stop} shuts down; see {@link #time}
-     * @param questions the executor for the blocking probes; see {@link #questions}
+     * @param scheduler the scheduler for the probes, which {@link #stop} shuts down; see {@link #scheduler}
+     * @param probeExecutor the executor for the blocking probes; see {@link #probeExecutor}
      */
-    public HealthChecks(Object lock, ScheduledExecutorService time, Executor questions, ErrorLog errors) {
+    public HealthChecks(Object lock, ScheduledExecutorService scheduler, Executor probeExecutor, ErrorLog errors) {
         this.lock = lock;
-        this.time = time;
-        this.questions = questions;
+        this.scheduler = scheduler;
+        this.probeExecutor = probeExecutor;
         this.errors = errors;
     }
 
     /** Returns a scheduler for the named node. Its thread starts with the first check. */
-    public static ScheduledExecutorService time(String node) {
-        ScheduledThreadPoolExecutor time = Agent.thread("dunlin-health-" + node);
-        time.setRemoveOnCancelPolicy(true);
-        return time;
+    public static ScheduledExecutorService scheduler(String node) {
+        ScheduledThreadPoolExecutor scheduler = Agent.thread("dunlin-health-" + node);
+        scheduler.setRemoveOnCancelPolicy(true);
+        return scheduler;
     }
 
     /** Returns an executor that runs each probe on a new virtual thread. */
-    public static Executor questions() {
-        return question -> Thread.ofVirtual().name("dunlin-health").start(question);
+    public static Executor probeExecutor() {
+        return task -> Thread.ofVirtual().name("dunlin-health").start(task);
     }
 
     /** Replaces the set of health checks. Unchanged checks keep their schedule and state. */
-    public void revise(Map<? extends Asked, HealthCheck> wanted) {
-        if (time.isShutdown()) {
+    public void update(Map<? extends Target, HealthCheck> wanted) {
+        if (scheduler.isShutdown()) {
             return;
         }
         checks.entrySet().removeIf(each -> {
-            boolean isOver = !each.getValue().how.equals(wanted.get(each.getKey()));
+            boolean isOver = !each.getValue().settings.equals(wanted.get(each.getKey()));
             if (isOver) {
-                each.getValue().turns.cancel(false);
+                each.getValue().schedule.cancel(false);
             }
             return isOver;
         });
-        wanted.forEach((asked, how) -> checks.computeIfAbsent(asked, _ -> new Check(asked, how)));
+        wanted.forEach((target, settings) -> checks.computeIfAbsent(target, _ -> new Check(target, settings)));
     }
 
     /** Stops all health checks. */
     public void stop() {
         checks.clear();
-        time.shutdownNow();
+        scheduler.shutdownNow();
     }
 
     /** Repeats one endpoint's check until it is cancelled or its settings change. */
     private final class Check {
-        private final Asked asked;
-        private final HealthCheck how;
-        private final Future<?> turns;
+        private final Target target;
+        private final HealthCheck settings;
+        private final Future<?> schedule;
 
         /**
          * The number of running and pending probes. A probe that becomes due while another is running follows it
@@ -92,20 +92,21 @@ public final class HealthChecks {
          * The number of consecutive failed probes. It starts one below the limit, so a failure of the first probe
          * counts. Accessed by one thread at a time.
          */
-        private int silent;
+        private int failures;
 
-        Check(Asked asked, HealthCheck how) {
-            this.asked = asked;
-            this.how = how;
-            this.silent = how.retries() - 1;
-            this.turns = time.scheduleAtFixedRate(this::turn, 0, how.interval().toMillis(), TimeUnit.MILLISECONDS);
+        Check(Target target, HealthCheck settings) {
+            this.target = target;
+            this.settings = settings;
+            this.failures = settings.retries() - 1;
+            this.schedule = scheduler.scheduleAtFixedRate(
+                    this::startProbe, 0, settings.interval().toMillis(), TimeUnit.MILLISECONDS);
         }
 
         /** Starts a probe. Failures are caught, because an exception would cancel the periodic task. */
-        private void turn() {
-            if (due.getAndUpdate(questionsDue -> Math.min(questionsDue + 1, 2)) == 0) {
+        private void startProbe() {
+            if (due.getAndUpdate(pending -> Math.min(pending + 1, 2)) == 0) {
                 try {
-                    questions.execute(this::ask);
+                    probeExecutor.execute(this::runProbes);
                 } catch (RuntimeException | Error e) {
                     due.set(0);
                     errors.record("health check", e);
@@ -113,10 +114,10 @@ public final class HealthChecks {
             }
         }
 
-        private void ask() {
+        private void runProbes() {
             do {
                 try {
-                    askOnce();
+                    probeOnce();
                     // a local failure, such as lack of memory, says nothing about the backend
                 } catch (RuntimeException | Error e) {
                     errors.record("health check", e);
@@ -124,19 +125,19 @@ public final class HealthChecks {
             } while (due.decrementAndGet() > 0);
         }
 
-        private void askOnce() {
-            boolean answers = asked.answers(how);
-            silent = answers ? 0 : silent + 1;
-            if (answers || silent >= how.retries()) {
-                found(answers);
+        private void probeOnce() {
+            boolean passes = target.passes(settings);
+            failures = passes ? 0 : failures + 1;
+            if (passes || failures >= settings.retries()) {
+                onResult(passes);
             }
         }
 
         /** Reports a result, unless this check has been cancelled in the meantime. */
-        private void found(boolean serves) {
+        private void onResult(boolean healthy) {
             synchronized (lock) {
-                if (equals(checks.get(asked))) {
-                    asked.found(serves);
+                if (equals(checks.get(target))) {
+                    target.onResult(healthy);
                 }
             }
         }

@@ -14,40 +14,40 @@ import java.util.concurrent.Callable;
  * Sends one health probe to a backend. Blocks for at most the check's timeout, and is meant to run on a virtual thread.
  */
 final class HealthProbe {
-    private static final byte[] QUESTION = {'d', 'u', 'n', 'l', 'i', 'n'};
+    private static final byte[] PAYLOAD = {'d', 'u', 'n', 'l', 'i', 'n'};
 
     private HealthProbe() {}
 
     /** Runs code inside the endpoint's namespace, where the probe's socket must be opened. */
-    interface Inside {
+    interface NamespaceRunner {
         <T> T call(Callable<T> code) throws IOException;
     }
 
-    static boolean answers(HealthCheck check, IpAddress backend, Inside inside) {
+    static boolean passes(HealthCheck check, IpAddress backend, NamespaceRunner inside) {
         int timeout = (int) check.timeout().toMillis();
         var to = new InetSocketAddress(backend.toInetAddress(), check.port());
         try {
             return switch (check.kind()) {
                 case TCP_CONNECT -> accepts(to, timeout, inside);
-                case UDP_ECHO -> sendsBack(to, timeout, inside);
+                case UDP_ECHO -> echoes(to, timeout, inside);
             };
         } catch (IOException e) {
             return false; // refused, timed out, or the namespace is gone: each counts as a failed probe
         }
     }
 
-    private static boolean accepts(SocketAddress to, int timeout, Inside inside) throws IOException {
+    private static boolean accepts(SocketAddress to, int timeout, NamespaceRunner inside) throws IOException {
         try (SocketChannel channel = inside.call(SocketChannel::open)) {
             channel.socket().connect(to, timeout);
             return true;
         }
     }
 
-    private static boolean sendsBack(SocketAddress to, int timeout, Inside inside) throws IOException {
+    private static boolean echoes(SocketAddress to, int timeout, NamespaceRunner inside) throws IOException {
         try (DatagramSocket socket = inside.call(() -> new DatagramSocket(null))) {
             socket.connect(to);
             socket.setSoTimeout(timeout);
-            socket.send(new DatagramPacket(QUESTION, QUESTION.length));
+            socket.send(new DatagramPacket(PAYLOAD, PAYLOAD.length));
             socket.receive(new DatagramPacket(new byte[1], 1));
             return true;
         }

@@ -13,16 +13,16 @@ import io.dunlin.node.ClusterStats;
 import io.dunlin.node.ServiceSpec;
 import io.dunlin.node.ServiceStatus;
 import io.dunlin.node.background.ErrorLog;
+import io.dunlin.node.background.LogOnce;
 import io.dunlin.node.background.Refusals;
-import io.dunlin.node.background.SaidOnce;
 import io.dunlin.node.path.ServedNetworks;
 import io.dunlin.node.peers.Claim;
 import io.dunlin.node.peers.GossipedPeers;
-import io.dunlin.node.peers.RowKeeper;
+import io.dunlin.node.peers.RowConsumer;
 import io.dunlin.node.records.EndpointRecord;
 import io.dunlin.node.records.RowKey;
 import io.dunlin.node.records.ServiceRecord;
-import io.dunlin.node.services.ServiceDefinitions.Told;
+import io.dunlin.node.services.ServiceDefinitions.Announcement;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Vni;
 import java.util.Comparator;
@@ -39,13 +39,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The services, backends and endpoint names of a node's networks, combined from local state and gossip. Changes are
- * recorded individually. {@link #renew} publishes a burst of them as one snapshot, and {@link #settle} also notifies
+ * recorded individually. {@link #publishPending} publishes a burst of them as one snapshot, and {@link #publishAndNotify} also notifies
  * the watchers. Because watchers may call the node, {@code settle} must be the last action under the lock. Guarded by
  * the node's lock, except that any thread may read the snapshots.
  */
-public final class KnownServices implements RowKeeper, GossipedPeers.EndpointWatcher {
+public final class KnownServices implements RowConsumer, GossipedPeers.EndpointWatcher {
     /** The generation of local and static endpoints, which gives them precedence over all gossiped ones. */
-    private static final long OWN = -1;
+    private static final long LOCAL_GENERATION = -1;
 
     private final String self;
     private final LongSupplier nanoClock;
@@ -59,32 +59,32 @@ public final class KnownServices implements RowKeeper, GossipedPeers.EndpointWat
     private final AtomicReference<ServiceDirectory> directory;
 
     private final ServedNetworks served;
-    private final Runnable whenServed;
-    private final Runnable whenTouched;
+    private final Runnable onPublished;
+    private final Runnable onChanged;
     private final ServiceWatches watches;
     private final Refusals refusals;
 
     private final ServiceDefinitions definitions = new ServiceDefinitions();
     private final Map<Vni, GossipedPeers.Addresses> networks = new HashMap<>();
     private final EndpointClaims endpoints = new EndpointClaims();
-    private final SaidOnce said = new SaidOnce();
+    private final LogOnce warned = new LogOnce();
     private final Set<NameInNetwork> changedServices = new LinkedHashSet<>();
     private final Set<NameInNetwork> changedEndpoints = new LinkedHashSet<>();
 
     /**
-     * @param whenServed runs after the data path's services or backends have changed; must return quickly
-     * @param whenTouched runs when services or their backends may have changed; it may modify them again
+     * @param onPublished runs after the data path's services or backends have changed; must return quickly
+     * @param onChanged runs when services or their backends may have changed; it may modify them again
      */
     public KnownServices(
             String self,
             LongSupplier nanoClock,
             Refusals refusals,
             ErrorLog errors,
-            Runnable whenServed,
-            Runnable whenTouched) {
+            Runnable onPublished,
+            Runnable onChanged) {
         this.refusals = refusals;
-        this.whenServed = whenServed;
-        this.whenTouched = whenTouched;
+        this.onPublished = onPublished;
+        this.onChanged = onChanged;
         this.watches = new ServiceWatches(errors);
         this.served = new ServedNetworks();
         this.self = self;
@@ -114,25 +114,25 @@ public final class KnownServices implements RowKeeper, GossipedPeers.EndpointWat
 
     // Networks.
 
-    /** Registers a local network. The state already known for it takes effect with the next {@link #settle}. */
+    /** Registers a local network. The state already known for it takes effect with the next {@link #publishAndNotify}. */
     public void opened(Vni vni, ZoneSpec zone, GossipedPeers.Addresses addresses) {
         networks.put(vni, addresses);
         publish(directory.getPlain().with(edit -> edit.putZone(vni, zone)));
         changedServices.addAll(definitions.namesIn(vni));
         changedEndpoints.addAll(endpoints.namesIn(vni));
-        definitions.allIn(vni).forEach(told -> examine(told, addresses));
+        definitions.allIn(vni).forEach(announcement -> validate(announcement, addresses));
     }
 
     /**
      * Unregisters a local network and removes its services and names. Its watchers are removed by the next
-     * {@link #settle}.
+     * {@link #publishAndNotify}.
      */
     public void closed(Vni vni) {
         networks.remove(vni);
         changedServices.addAll(definitions.namesIn(vni));
         changedEndpoints.addAll(endpoints.namesIn(vni));
-        watches.end(vni);
-        renew();
+        watches.closeNetwork(vni);
+        publishPending();
         publish(directory.getPlain().with(edit -> edit.removeZone(vni)));
     }
 
@@ -164,7 +164,8 @@ public final class KnownServices implements RowKeeper, GossipedPeers.EndpointWat
                         backend.state(),
                         flows.getOrDefault(backend, 0)))
                 .toList();
-        return Optional.of(new ServiceStatus(record.spec(), record.maker(), definitions.tellersOf(name), backends));
+        return Optional.of(
+                new ServiceStatus(record.spec(), record.creator(), definitions.announcersOf(name), backends));
     }
 
     /** Returns the status of all services of a network, sorted by name. */
@@ -177,8 +178,9 @@ public final class KnownServices implements RowKeeper, GossipedPeers.EndpointWat
     }
 
     /** Records a service that this node announces, or removes it if the record is null. */
-    public void tell(String key, @Nullable ServiceRecord record) {
-        changedServices.addAll(definitions.put(self, key, record == null ? null : new Told(record, self, false)));
+    public void announce(String key, @Nullable ServiceRecord record) {
+        changedServices.addAll(
+                definitions.put(self, key, record == null ? null : new Announcement(record, self, false)));
     }
 
     @Override
@@ -193,11 +195,11 @@ public final class KnownServices implements RowKeeper, GossipedPeers.EndpointWat
             changedServices.addAll(definitions.put(row.owner(), row.key(), null));
             return;
         }
-        var told = new Told(record, row.owner(), false);
-        changedServices.addAll(definitions.put(row.owner(), row.key(), told));
+        var announcement = new Announcement(record, row.owner(), false);
+        changedServices.addAll(definitions.put(row.owner(), row.key(), announcement));
         GossipedPeers.Addresses network = networks.get(record.vni());
         if (network != null) {
-            examine(told, network);
+            validate(announcement, network);
         }
     }
 
@@ -217,31 +219,33 @@ public final class KnownServices implements RowKeeper, GossipedPeers.EndpointWat
     }
 
     /** Counts a rejection for each virtual IP that is not assignable in the network. Such a service is ignored. */
-    private void examine(Told told, GossipedPeers.Addresses network) {
-        for (IpAddress vip : told.record().vips()) {
+    private void validate(Announcement announcement, GossipedPeers.Addresses network) {
+        for (IpAddress vip : announcement.record().vips()) {
             if (!network.admits(vip)) {
                 refusals.refuse(
                         ClusterStats.Refusal.ADDRESS,
-                        told.teller(),
-                        "its service \"" + told.record().key() + "\" has the virtual IP " + vip
+                        announcement.announcer(),
+                        "its service \"" + announcement.record().key() + "\" has the virtual IP " + vip
                                 + ", which is not assignable in VNI "
-                                + told.record().vni());
+                                + announcement.record().vni());
             }
         }
     }
 
     @Override
     public void remove(Row row, boolean hasFailed) {
-        Told before = definitions.told(row.owner(), row.key());
-        Told held = hasFailed && before != null ? new Told(before.record(), before.teller(), true) : null;
+        Announcement before = definitions.announcement(row.owner(), row.key());
+        Announcement held =
+                hasFailed && before != null ? new Announcement(before.record(), before.announcer(), true) : null;
         changedServices.addAll(definitions.put(row.owner(), row.key(), held));
     }
 
     @Override
-    public void forgot(String table, String owner) {
-        for (Told told : definitions.allOf(owner)) {
-            if (told.isHeld()) {
-                changedServices.addAll(definitions.put(owner, told.record().key(), null));
+    public void discardRetained(String table, String owner) {
+        for (Announcement announcement : definitions.allOf(owner)) {
+            if (announcement.isHeld()) {
+                changedServices.addAll(
+                        definitions.put(owner, announcement.record().key(), null));
             }
         }
     }
@@ -250,16 +254,16 @@ public final class KnownServices implements RowKeeper, GossipedPeers.EndpointWat
 
     /** Adds a local or statically configured endpoint. */
     public void attached(String owner, String name, EndpointRecord endpoint) {
-        entered(new Claim(false, OWN, owner, RowKey.of(endpoint.vni(), name), endpoint));
+        entered(new Claim(false, LOCAL_GENERATION, owner, RowKey.of(endpoint.vni(), name), endpoint));
     }
 
     public void detached(String owner, String name, EndpointRecord endpoint) {
-        left(new Claim(false, OWN, owner, RowKey.of(endpoint.vni(), name), endpoint));
+        left(new Claim(false, LOCAL_GENERATION, owner, RowKey.of(endpoint.vni(), name), endpoint));
     }
 
     @Override
     public void entered(Claim claim) {
-        endpoints.enter(claim, nanoClock.getAsLong(), changedServices);
+        endpoints.add(claim, nanoClock.getAsLong(), changedServices);
         changedEndpoints.add(EndpointClaims.nameOf(claim));
     }
 
@@ -274,19 +278,19 @@ public final class KnownServices implements RowKeeper, GossipedPeers.EndpointWat
     /**
      * Publishes the pending changes and notifies the watchers. Must be called last, because watchers may call the node.
      */
-    public void settle() {
-        renew();
-        watches.tell(this::status);
+    public void publishAndNotify() {
+        publishPending();
+        watches.notifyWatchers(this::status);
     }
 
-    /** Publishes the pending changes atomically. Watchers are notified by the next {@link #settle}. */
-    public void renew() {
+    /** Publishes the pending changes atomically. Watchers are notified by the next {@link #publishAndNotify}. */
+    public void publishPending() {
         boolean isTouched = true;
         while (isTouched) {
             isTouched = !changedServices.isEmpty();
             publishChanges();
             if (isTouched) {
-                whenTouched.run();
+                onChanged.run();
             }
         }
     }
@@ -307,7 +311,7 @@ public final class KnownServices implements RowKeeper, GossipedPeers.EndpointWat
             GossipedPeers.Addresses network = networks.get(name.vni());
             NamedEndpoint endpoint = network == null ? null : endpoints.named(name, network);
             if (network != null) {
-                sayIfShared(name);
+                warnIfShared(name);
             }
             NamedEndpoint before = now.endpoint(name.vni().value(), name.folded());
             if (endpoint == null ? before != null : !endpoint.equals(before)) {
@@ -324,7 +328,7 @@ public final class KnownServices implements RowKeeper, GossipedPeers.EndpointWat
                 putEndpoints(named, now, edit);
             }));
             if (!services.isEmpty()) {
-                whenServed.run();
+                onPublished.run();
                 watches.changed(services.keySet());
             }
         }
@@ -377,15 +381,15 @@ public final class KnownServices implements RowKeeper, GossipedPeers.EndpointWat
      * Warns about endpoints that share a name. Backends of one service are exempt, because they share one when all
      * nodes use the same configuration file.
      */
-    private void sayIfShared(NameInNetwork name) {
-        List<String> places = endpoints.strangersCalled(name);
-        if (!places.isEmpty() && said.isNew(name + " " + places)) {
+    private void warnIfShared(NameInNetwork name) {
+        List<String> locations = endpoints.unrelatedDuplicates(name);
+        if (!locations.isEmpty() && warned.isNew(name + " " + locations)) {
             LOG.warn(
                     "node {}: VNI {} has several endpoints called {}: {}; the name resolves to all of them: give each a unique name, or make them backends of one service",
                     self,
                     name.vni(),
                     name.folded(),
-                    String.join(", ", places));
+                    String.join(", ", locations));
         }
     }
 

@@ -24,72 +24,73 @@ public final class ServiceDefinitions {
      *
      * @param isHeld whether that node has failed. The service is retained, because it may have backends on other nodes
      */
-    record Told(ServiceRecord record, String teller, boolean isHeld) {
-        static final Comparator<Told> ELDEST_FIRST = Comparator.comparing(Told::record, ServiceRecord.ELDEST_FIRST)
-                .thenComparing(told -> told.record().spec().name())
-                .thenComparing(Told::isHeld)
-                .thenComparing(Told::teller);
+    record Announcement(ServiceRecord record, String announcer, boolean isHeld) {
+        static final Comparator<Announcement> OLDEST_FIRST = Comparator.comparing(
+                        Announcement::record, ServiceRecord.OLDEST_FIRST)
+                .thenComparing(announcement -> announcement.record().spec().name())
+                .thenComparing(Announcement::isHeld)
+                .thenComparing(Announcement::announcer);
 
         NameInNetwork name() {
             return NameInNetwork.of(record.vni(), record.spec().name());
         }
     }
 
-    private record Row(String teller, String key) {}
+    private record Row(String announcer, String key) {}
 
     private record Vip(Vni vni, IpAddress address) {}
 
-    private final Map<Row, Told> rows = new HashMap<>();
-    private final Map<NameInNetwork, TreeSet<Told>> byName = new HashMap<>();
-    private final Map<Vip, TreeSet<Told>> byVip = new HashMap<>();
+    private final Map<Row, Announcement> rows = new HashMap<>();
+    private final Map<NameInNetwork, TreeSet<Announcement>> byName = new HashMap<>();
+    private final Map<Vip, TreeSet<Announcement>> byVip = new HashMap<>();
 
     /**
      * Adds, replaces or removes a node's announcement under a key.
      *
-     * @param told the announcement, or null to remove it
+     * @param announcement the announcement, or null to remove it
      * @return the names of the services that may have changed
      */
-    Set<NameInNetwork> put(String teller, String key, @Nullable Told told) {
+    Set<NameInNetwork> put(String announcer, String key, @Nullable Announcement announcement) {
         var touched = new HashSet<NameInNetwork>();
-        var row = new Row(teller, key);
-        Told before = told == null ? rows.remove(row) : rows.put(row, told);
+        var row = new Row(announcer, key);
+        Announcement before = announcement == null ? rows.remove(row) : rows.put(row, announcement);
         if (before != null) {
             touch(before.name(), touched);
             remove(byName, before.name(), before);
             vipsOf(before).forEach(vip -> remove(byVip, vip, before));
         }
-        if (told != null) {
-            byName.computeIfAbsent(told.name(), _ -> new TreeSet<>(Told.ELDEST_FIRST))
-                    .add(told);
-            vipsOf(told)
-                    .forEach(vip -> byVip.computeIfAbsent(vip, _ -> new TreeSet<>(Told.ELDEST_FIRST))
-                            .add(told));
-            touch(told.name(), touched);
+        if (announcement != null) {
+            byName.computeIfAbsent(announcement.name(), _ -> new TreeSet<>(Announcement.OLDEST_FIRST))
+                    .add(announcement);
+            vipsOf(announcement)
+                    .forEach(vip -> byVip.computeIfAbsent(vip, _ -> new TreeSet<>(Announcement.OLDEST_FIRST))
+                            .add(announcement));
+            touch(announcement.name(), touched);
         }
         return touched;
     }
 
     /** Returns a node's announcement under a key, or null if there is none. */
     @Nullable
-    Told told(String teller, String key) {
-        return rows.get(new Row(teller, key));
+    Announcement announcement(String announcer, String key) {
+        return rows.get(new Row(announcer, key));
     }
 
     /** Returns all announcements of a node. */
-    List<Told> allOf(String teller) {
-        var all = new ArrayList<Told>();
-        rows.forEach((row, told) -> {
-            if (row.teller().equals(teller)) {
-                all.add(told);
+    List<Announcement> allOf(String announcer) {
+        var all = new ArrayList<Announcement>();
+        rows.forEach((row, announcement) -> {
+            if (row.announcer().equals(announcer)) {
+                all.add(announcement);
             }
         });
         return all;
     }
 
     /** Returns all announcements for a network. */
-    List<Told> allIn(Vni vni) {
+    List<Announcement> allIn(Vni vni) {
         return rows.values().stream()
-                .filter(told -> told.record().vni().equals(vni))
+                .filter(announcement -> announcement.record().vni().equals(vni))
                 .toList();
     }
 
@@ -99,30 +100,31 @@ public final class ServiceDefinitions {
      */
     private void touch(NameInNetwork name, Set<NameInNetwork> touched) {
         touched.add(name);
-        for (Told told : byName.getOrDefault(name, new TreeSet<>(Told.ELDEST_FIRST))) {
-            for (Vip vip : vipsOf(told)) {
-                byVip.getOrDefault(vip, new TreeSet<>(Told.ELDEST_FIRST)).forEach(other -> touched.add(other.name()));
+        for (Announcement announcement : byName.getOrDefault(name, new TreeSet<>(Announcement.OLDEST_FIRST))) {
+            for (Vip vip : vipsOf(announcement)) {
+                byVip.getOrDefault(vip, new TreeSet<>(Announcement.OLDEST_FIRST))
+                        .forEach(other -> touched.add(other.name()));
             }
         }
     }
 
-    private static List<Vip> vipsOf(Told told) {
-        return told.record().vips().stream()
-                .map(address -> new Vip(told.record().vni(), address))
+    private static List<Vip> vipsOf(Announcement announcement) {
+        return announcement.record().vips().stream()
+                .map(address -> new Vip(announcement.record().vni(), address))
                 .toList();
     }
 
-    private static <K, S extends Set<Told>> void remove(Map<K, S> all, K key, Told told) {
+    private static <K, S extends Set<Announcement>> void remove(Map<K, S> all, K key, Announcement announcement) {
         all.computeIfPresent(key, (_, of) -> {
-            of.remove(told);
+            of.remove(announcement);
             return of.isEmpty() ? null : of;
         });
     }
 
     /** Returns the oldest definition with the given name, or null if there is none. */
     @Nullable
-    public ServiceRecord eldest(NameInNetwork name) {
-        TreeSet<Told> all = byName.get(name);
+    public ServiceRecord oldest(NameInNetwork name) {
+        TreeSet<Announcement> all = byName.get(name);
         return all == null ? null : all.first().record();
     }
 
@@ -132,7 +134,7 @@ public final class ServiceDefinitions {
      */
     @Nullable
     public ServiceRecord service(NameInNetwork name) {
-        ServiceRecord record = eldest(name);
+        ServiceRecord record = oldest(name);
         if (record == null) {
             return null;
         }
@@ -147,23 +149,24 @@ public final class ServiceDefinitions {
     /** Returns the service that has a virtual IP, or null if there is none. */
     @Nullable
     public NameInNetwork ownerOf(Vni vni, IpAddress address) {
-        TreeSet<Told> all = byVip.get(new Vip(vni, address));
+        TreeSet<Announcement> all = byVip.get(new Vip(vni, address));
         if (all == null) {
             return null;
         }
-        for (Told told : all) {
-            if (told.record().equals(eldest(told.name()))) {
-                return told.name();
+        for (Announcement announcement : all) {
+            if (announcement.record().equals(oldest(announcement.name()))) {
+                return announcement.name();
             }
         }
         return null;
     }
 
     /** Returns the live nodes that announce the oldest definition with the given name. */
-    List<String> tellersOf(NameInNetwork name) {
-        return byName.getOrDefault(name, new TreeSet<>(Told.ELDEST_FIRST)).stream()
-                .filter(told -> !told.isHeld() && told.record().equals(eldest(name)))
-                .map(Told::teller)
+    List<String> announcersOf(NameInNetwork name) {
+        return byName.getOrDefault(name, new TreeSet<>(Announcement.OLDEST_FIRST)).stream()
+                .filter(announcement ->
+                        !announcement.isHeld() && announcement.record().equals(oldest(name)))
+                .map(Announcement::announcer)
                 .sorted()
                 .toList();
     }

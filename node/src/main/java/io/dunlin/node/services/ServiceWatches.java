@@ -21,9 +21,9 @@ import java.util.function.Function;
 public final class ServiceWatches {
     private final ErrorLog errors;
     private final List<Watch> watches = new CopyOnWriteArrayList<>(); // any thread may remove a watch
-    private final Set<NameInNetwork> untold = new LinkedHashSet<>();
-    private final List<Watch> ending = new ArrayList<>();
-    private boolean isTelling;
+    private final Set<NameInNetwork> pending = new LinkedHashSet<>();
+    private final List<Watch> closing = new ArrayList<>();
+    private boolean isNotifying;
 
     /** One registration, compared by identity because a watcher may be registered twice. */
     private static final class Watch {
@@ -47,36 +47,36 @@ public final class ServiceWatches {
         return () -> watches.remove(watch);
     }
 
-    /** Queues notifications for the next {@link #tell}. */
+    /** Queues notifications for the next {@link #notifyWatchers}. */
     void changed(Collection<NameInNetwork> services) {
-        untold.addAll(services);
+        pending.addAll(services);
     }
 
     /** Removes the watches of a closed network once their pending notifications have been delivered. */
-    void end(Vni vni) {
-        watches.stream().filter(watch -> watch.vni.equals(vni)).forEach(ending::add);
+    void closeNetwork(Vni vni) {
+        watches.stream().filter(watch -> watch.vni.equals(vni)).forEach(closing::add);
     }
 
     /** @param status returns the current status of a service at the time of each notification */
-    void tell(Function<NameInNetwork, Optional<ServiceStatus>> status) {
-        if (isTelling) {
+    void notifyWatchers(Function<NameInNetwork, Optional<ServiceStatus>> status) {
+        if (isNotifying) {
             return; // a reentrant call from a watcher; the outer call delivers the new changes
         }
-        isTelling = true;
+        isNotifying = true;
         try {
-            while (!untold.isEmpty()) {
-                List<NameInNetwork> now = List.copyOf(untold);
-                untold.clear();
-                now.forEach(service -> tell(service, status));
+            while (!pending.isEmpty()) {
+                List<NameInNetwork> now = List.copyOf(pending);
+                pending.clear();
+                now.forEach(service -> notifyWatchers(service, status));
             }
-            watches.removeAll(ending);
-            ending.clear();
+            watches.removeAll(closing);
+            closing.clear();
         } finally {
-            isTelling = false;
+            isNotifying = false;
         }
     }
 
-    private void tell(NameInNetwork service, Function<NameInNetwork, Optional<ServiceStatus>> status) {
+    private void notifyWatchers(NameInNetwork service, Function<NameInNetwork, Optional<ServiceStatus>> status) {
         for (Watch watch : watches) {
             if (watch.vni.equals(service.vni())) {
                 try {

@@ -3,8 +3,8 @@ package io.dunlin.node.workers;
 import io.dunlin.ipsec.SecurityAssociations;
 import io.dunlin.ipsec.aead.AeadEngine;
 import io.dunlin.node.background.ErrorLog;
-import io.dunlin.node.names.GatewayNames;
-import io.dunlin.node.names.NodeNames;
+import io.dunlin.node.names.GatewayDns;
+import io.dunlin.node.names.NodeDns;
 import io.dunlin.node.path.EspContexts;
 import io.dunlin.node.path.IcmpErrorLimit;
 import io.dunlin.node.path.InboundPath;
@@ -45,23 +45,23 @@ public final class DataPath implements AutoCloseable {
      * The number of device reads per batch when the kernel supports UDP GSO: the maximum number of segments in one
      * message. This forwards 8% more small packets than half that number does.
      */
-    private static final int SLOTS_OF_A_MESSAGE = PacketBatch.MAX_SEGMENTS;
+    private static final int GSO_SLOTS = PacketBatch.MAX_SEGMENTS;
     /** The maximum number of packets in a batch after GRO or segmentation: enough for 16 calls with UDP_SEGMENT. */
     private static final int BATCH = 16 * PacketBatch.MAX_SEGMENTS;
     /** The size of a slot in bytes, which fits any IP packet. Untouched slots use only address space. */
-    private static final int ROOM = 65_535;
+    private static final int SLOT_SIZE = 65_535;
 
     /**
      * The number of batches to take from one source before serving the others. Their acknowledgments then return in one
      * message, which wakes the peer only once.
      */
-    private static final int TURN = 2;
+    private static final int BATCHES_PER_SOURCE = 2;
 
     /**
      * The number of bytes at which a batch is full: seven GSO packets, which a device may accept as one. The saving
      * outweighs the extra L2 cache misses (docs/adr/0035).
      */
-    static final int ENOUGH_BYTES = 400 << 10;
+    static final int FULL_BATCH_BYTES = 400 << 10;
 
     private final int number;
     private final UdpBatchSocket underlay;
@@ -69,7 +69,7 @@ public final class DataPath implements AutoCloseable {
     private final LongSupplier nanoClock;
     private final Worker worker;
     private final PacketBatch outboundBatch;
-    private final PacketBatch inboundBatch = new PacketBatch(SLOTS, ROOM, BATCH, ENOUGH_BYTES);
+    private final PacketBatch inboundBatch = new PacketBatch(SLOTS, SLOT_SIZE, BATCH, FULL_BATCH_BYTES);
     private final EspContexts esp = new EspContexts();
     private final OutboundPath outbound;
     private final Counters counters = new Counters();
@@ -94,7 +94,7 @@ public final class DataPath implements AutoCloseable {
             Poller poller,
             AtomicReference<ForwardingTable> table,
             ServiceFlows services,
-            NodeNames names,
+            NodeDns names,
             ProbeStage.Prober prober,
             LongSupplier nanoClock,
             ErrorLog errors)
@@ -104,14 +104,14 @@ public final class DataPath implements AutoCloseable {
         this.table = table;
         this.nanoClock = nanoClock;
         boolean isLinux = underlay instanceof LinuxUdpSocket;
-        this.outboundBatch = new PacketBatch(isLinux ? SLOTS_OF_A_MESSAGE : SLOTS, ROOM, BATCH, ENOUGH_BYTES);
+        this.outboundBatch = new PacketBatch(isLinux ? GSO_SLOTS : SLOTS, SLOT_SIZE, BATCH, FULL_BATCH_BYTES);
         if (isLinux) {
             UnusedPages.release(outboundBatch.memory());
             UnusedPages.release(inboundBatch.memory());
         }
         var icmpErrors = new IcmpErrorLimit();
         var stage = new ServiceStage(services, counters, icmpErrors);
-        GatewayNames gatewayNames = names.forWorker(counters, this::answerLater);
+        GatewayDns gatewayNames = names.forWorker(counters, this::postDnsResponse);
         this.outbound = new OutboundPath(
                 outboundBatch, number, underlay, esp, stage, counters, icmpErrors, prober.mtus(), gatewayNames);
         var probes = new ProbeStage(IpAddress.of(underlay.localAddress().getAddress()), prober);
@@ -123,7 +123,7 @@ public final class DataPath implements AutoCloseable {
         this.worker = new Worker(number == 0 ? node : node + "-" + number, poller, nanoClock, alarms, errors);
         worker.start();
         try {
-            worker.add("underlay socket", underlay, turn(inboundBatch, now -> {
+            worker.add("underlay socket", underlay, batchedDuty(inboundBatch, now -> {
                 try {
                     return inbound.run(table.getAcquire(), trace, now);
                 } catch (IOException e) {
@@ -138,30 +138,30 @@ public final class DataPath implements AutoCloseable {
         }
     }
 
-    /** Returns a duty that keeps reading from a source while it fills batches, for up to {@link #TURN} batches. */
-    private Poller.Duty turn(PacketBatch batch, Poller.Duty path) {
+    /** Returns a duty that keeps reading from a source while it fills batches, for up to {@link #BATCHES_PER_SOURCE} batches. */
+    private Poller.Duty batchedDuty(PacketBatch batch, Poller.Duty path) {
         return now -> {
             int received = 0;
             int batches = 0;
             do {
                 received += path.run(now);
-                forgetFinishedTrace();
-            } while (batch.isFull() && ++batches < TURN);
+                clearFinishedTrace();
+            } while (batch.isFull() && ++batches < BATCHES_PER_SOURCE);
             return received;
         };
     }
 
-    private void answerLater(GatewayNames.Late answer) {
-        worker.post(() -> outbound.sendLate(answer, table.getAcquire()));
+    private void postDnsResponse(GatewayDns.DeferredResponse answer) {
+        worker.post(() -> outbound.sendDnsResponse(answer, table.getAcquire()));
     }
 
     /** Sends data-path probes to other nodes. Does not block. */
-    void ask(IpAddress own, List<ProbeStage.Question> questions) {
-        worker.post(() -> outbound.ask(own, questions));
+    void sendProbes(IpAddress own, List<ProbeStage.Probe> probes) {
+        worker.post(() -> outbound.sendProbes(own, probes));
     }
 
     /** Runs a short task on the worker's thread, in the network namespace in which the node was started. */
-    <T> T inside(Callable<T> code) throws IOException {
+    <T> T callInNamespace(Callable<T> code) throws IOException {
         return worker.call(code);
     }
 
@@ -180,7 +180,7 @@ public final class DataPath implements AutoCloseable {
         worker.add(
                 "endpoint \"" + endpoint + "\"",
                 queue,
-                turn(outboundBatch, now -> outbound.run(queue, vni, table.getAcquire(), trace, now)));
+                batchedDuty(outboundBatch, now -> outbound.run(queue, vni, table.getAcquire(), trace, now)));
     }
 
     /** Stops reading from the device. When this method returns, all batches that started earlier have completed. */
@@ -214,7 +214,7 @@ public final class DataPath implements AutoCloseable {
     }
 
     /** Clears the trace once it is complete. Runs on the worker's thread. */
-    private void forgetFinishedTrace() {
+    private void clearFinishedTrace() {
         if (trace != null && trace.isDone()) {
             trace = null;
         }
@@ -233,7 +233,7 @@ public final class DataPath implements AutoCloseable {
         }
 
         @Override
-        public void ring(long nowNanos) {
+        public void fire(long nowNanos) {
             outbound.sendHeld(nowNanos);
         }
     }

@@ -8,7 +8,7 @@ import io.dunlin.lb.FlowTable;
 import io.dunlin.node.NodeConfig;
 import io.dunlin.node.NodeStats;
 import io.dunlin.node.background.ErrorLog;
-import io.dunlin.node.names.NodeNames;
+import io.dunlin.node.names.NodeDns;
 import io.dunlin.node.path.PacketTrace;
 import io.dunlin.node.path.ProbeStage;
 import io.dunlin.node.path.ServiceFlows;
@@ -58,7 +58,7 @@ public final class DataPaths implements AutoCloseable {
             Platform platform,
             AtomicReference<ForwardingTable> table,
             ServiceFlows services,
-            NodeNames names,
+            NodeDns names,
             ProbeStage.Prober prober,
             LongSupplier nanoClock,
             ErrorLog errors)
@@ -113,8 +113,8 @@ public final class DataPaths implements AutoCloseable {
      * Runs a short task in the network namespace in which the node was started, regardless of the caller's namespace.
      * Threads that the task starts inherit that namespace.
      */
-    public <T> T inside(Callable<T> code) throws IOException {
-        return all.getFirst().inside(code);
+    public <T> T callInNamespace(Callable<T> code) throws IOException {
+        return all.getFirst().callInNamespace(code);
     }
 
     /** Returns the total number of packets received from endpoints and from the underlay. */
@@ -143,10 +143,10 @@ public final class DataPaths implements AutoCloseable {
     /**
      * Sends data-path probes to other nodes. Does not block; {@link ProbeStage.Prober} receives the responses.
      *
-     * @param own this node's address on the underlay
+     * @param localAddress this node's address on the underlay
      */
-    public void ask(IpAddress own, List<ProbeStage.Question> questions) {
-        all.getFirst().ask(own, questions);
+    public void sendProbes(IpAddress localAddress, List<ProbeStage.Probe> probes) {
+        all.getFirst().sendProbes(localAddress, probes);
     }
 
     /** Triggers a {@linkplain DataPath#sweep flow sweep}, which the first worker performs for all. */

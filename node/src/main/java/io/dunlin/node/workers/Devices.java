@@ -31,7 +31,7 @@ public final class Devices {
      */
     public PacketDevice open(NetworkSpec network, EndpointSpec endpoint, EndpointOptions options, int mtu)
             throws IOException {
-        PacketDevice device = make(network, endpoint, options.looseDevice(), mtu);
+        PacketDevice device = create(network, endpoint, options.looseDevice(), mtu);
         try {
             serve(device, endpoint.name(), Objects.requireNonNull(network.vni()).value());
             return device;
@@ -41,7 +41,7 @@ public final class Devices {
         }
     }
 
-    private PacketDevice make(NetworkSpec network, EndpointSpec endpoint, Optional<String> looseDevice, int mtu)
+    private PacketDevice create(NetworkSpec network, EndpointSpec endpoint, Optional<String> looseDevice, int mtu)
             throws IOException {
         if (endpoint.place() instanceof EndpointSpec.Place.InMemory) {
             return new MemoryDevice(endpoint.name(), mtu);

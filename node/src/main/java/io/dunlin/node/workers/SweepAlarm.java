@@ -17,7 +17,7 @@ final class SweepAlarm implements Worker.Alarm {
     private final AtomicReference<ForwardingTable> routes;
 
     /** When the alarm last fired. Work that is due immediately is treated as due since then. */
-    private long rangNanos;
+    private long lastFiredNanos;
 
     SweepAlarm(
             ServiceFlows shared,
@@ -29,7 +29,7 @@ final class SweepAlarm implements Worker.Alarm {
         this.sweep = new FlowSweep(shared.flows(), shared.table(), batchCapacity);
         this.outbound = outbound;
         this.routes = routes;
-        this.rangNanos = nowNanos;
+        this.lastFiredNanos = nowNanos;
     }
 
     @Override
@@ -39,12 +39,12 @@ final class SweepAlarm implements Worker.Alarm {
 
     @Override
     public long dueNanos() {
-        return sweep.dueNanos(rangNanos);
+        return sweep.dueNanos(lastFiredNanos);
     }
 
     @Override
-    public void ring(long nowNanos) {
-        rangNanos = nowNanos;
+    public void fire(long nowNanos) {
+        lastFiredNanos = nowNanos;
         outbound.sendResets(sweep, routes.getAcquire(), nowNanos);
     }
 }

@@ -38,10 +38,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class WarmUp implements AutoCloseable {
     /** The discriminator with which the warm-up occasionally probes itself, to exercise the probe code. */
-    private static final int PROBED = 1;
+    private static final int DISCRIMINATOR = 1;
 
     /**
-     * The minimum number of rounds, most of which have at most {@value #MOST_PACKETS} packets. The optimizing compiler
+     * The minimum number of rounds, most of which have at most {@value #MAX_PACKETS} packets. The optimizing compiler
      * needs at least 5,000 invocations of a method, and compiles inlined methods first. With fewer rounds, the last
      * methods would not be compiled.
      */
@@ -51,18 +51,18 @@ public final class WarmUp implements AutoCloseable {
      * The maximum number of rounds. A queued method is dropped from the compile queue if it is not called, so the
      * rounds continue until the compiler is idle. They are bounded because it may have unrelated work.
      */
-    private static final int MOST_ROUNDS = 3 * ROUNDS;
+    private static final int MAX_ROUNDS = 3 * ROUNDS;
 
     /** The number of rounds between two checks of the compiler's activity. */
-    private static final int LOOK = 512;
+    private static final int COMPILER_CHECK_ROUNDS = 512;
 
     /**
      * The number of consecutive idle checks which show that the compiler has finished, and is not just between two
      * methods.
      */
-    private static final int RESTS = 3;
+    private static final int IDLE_CHECKS = 3;
 
-    private static final int MOST_PACKETS = 4;
+    private static final int MAX_PACKETS = 4;
 
     /** One round in this many fills the batch with small packets. */
     private static final int BURST = 16;
@@ -71,7 +71,7 @@ public final class WarmUp implements AutoCloseable {
     private static final int BULK = 64;
 
     private static final int SLOTS = 16;
-    private static final int ROOM = 65_535;
+    private static final int SLOT_SIZE = 65_535;
     // The VNIs of four networks: plaintext and encrypted, each without and with services.
     private static final int PLAIN = 1;
     private static final int SERVED = 2;
@@ -79,7 +79,7 @@ public final class WarmUp implements AutoCloseable {
     private static final int ENCRYPTED_SERVED = 4;
 
     /** The number of rounds after which the service connections are reopened. */
-    private static final int REOPENING = 64;
+    private static final int REOPEN_ROUNDS = 64;
 
     private static final int SPI = 0x8000_0000;
     private static final int WINDOW = 4032;
@@ -116,7 +116,7 @@ public final class WarmUp implements AutoCloseable {
             var counters = new Counters();
             var limit = new IcmpErrorLimit();
             var services = new WarmUpServices(counters, limit, SERVED, ENCRYPTED_SERVED);
-            var probes = new ProbeStage(vtep(), ProbeStage.Prober.answering(PROBED));
+            var probes = new ProbeStage(vtep(), ProbeStage.Prober.answering(DISCRIMINATOR));
             var outbound = new OutboundPath(
                     outboundBatch, 0, socket, esp, services.here(), counters, limit, new PathMtus(), null);
             var inbound = new InboundPath(inboundBatch, 0, socket, esp, services.there(), counters, limit, probes);
@@ -132,17 +132,18 @@ public final class WarmUp implements AutoCloseable {
             ForwardingTable here = table(WarmUpTraffic.HERE, WarmUpTraffic.THERE);
             ForwardingTable there = table(WarmUpTraffic.THERE, WarmUpTraffic.HERE);
             int round = 0;
-            int rests = 0;
-            while (round < ROUNDS || (rests < RESTS && round < MOST_ROUNDS)) {
+            int idleChecks = 0;
+            while (round < ROUNDS || (idleChecks < IDLE_CHECKS && round < MAX_ROUNDS)) {
                 if (stop.getAsBoolean()) {
                     return false;
                 }
-                if (round >= ROUNDS && round % LOOK == 0) {
-                    rests = isCompiling.getAsBoolean() ? 0 : rests + 1;
+                if (round >= ROUNDS && round % COMPILER_CHECK_ROUNDS == 0) {
+                    idleChecks = isCompiling.getAsBoolean() ? 0 : idleChecks + 1;
                 }
-                if (round % REOPENING == 0) {
+                if (round % REOPEN_ROUNDS == 0) {
                     services.open(outboundBatch, round);
-                    outbound.ask(vtep(), List.of(new ProbeStage.Question(vtep(), PROBED, PROBED, round)));
+                    outbound.sendProbes(
+                            vtep(), List.of(new ProbeStage.Probe(vtep(), DISCRIMINATOR, DISCRIMINATOR, round)));
                 }
                 boolean isServed = round / 2 % 2 == 1;
                 int network = network(engine != null && round % 2 == 1, isServed);
@@ -155,10 +156,10 @@ public final class WarmUp implements AutoCloseable {
                     send(outboundBatch, outbound, network, here, round);
                     next.fillWithBulk(outboundBatch);
                 } else {
-                    next.fill(outboundBatch, 1 + round / 4 % MOST_PACKETS);
+                    next.fill(outboundBatch, 1 + round / 4 % MAX_PACKETS);
                 }
                 send(outboundBatch, outbound, network, here, round);
-                for (int i = 0; i < MOST_PACKETS; i++) { // the last calls find nothing, as in production
+                for (int i = 0; i < MAX_PACKETS; i++) { // the last calls find nothing, as in production
                     (round % 8 == 0 ? other : inbound).run(there, null, round);
                 }
                 do {
@@ -180,7 +181,7 @@ public final class WarmUp implements AutoCloseable {
     }
 
     private static PacketBatch batch() {
-        return new PacketBatch(SLOTS, ROOM, SLOTS * PacketBatch.MAX_SEGMENTS, DataPath.ENOUGH_BYTES);
+        return new PacketBatch(SLOTS, SLOT_SIZE, SLOTS * PacketBatch.MAX_SEGMENTS, DataPath.FULL_BATCH_BYTES);
     }
 
     private static int network(boolean isEncrypted, boolean isServed) {

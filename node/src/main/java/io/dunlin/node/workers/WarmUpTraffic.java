@@ -56,8 +56,8 @@ final class WarmUpTraffic {
 
     private final List<Template> templates = new ArrayList<>();
     private final List<Template> bulk = new ArrayList<>();
-    private int bulkTurn;
-    private int turn;
+    private int bulkCount;
+    private int nextTemplate;
     private int sequence;
 
     /**
@@ -67,17 +67,22 @@ final class WarmUpTraffic {
      */
     private record Template(Memory packet, int protocol, int transport, int checksumAt, int segment) {}
 
-    /** @param goals the destination addresses, one of each IP version */
-    WarmUpTraffic(List<IpAddress> goals) {
+    /** @param destinations the destination addresses, one of each IP version */
+    WarmUpTraffic(List<IpAddress> destinations) {
         int segment = MTU - Ipv4Header.LENGTH - TCP_HEADER;
         for (int payload : new int[] {
             43 * segment, 3 * segment, 20 * segment + 2, 20 * segment + 1, 2 * segment, segment, 2 * segment + 2
         }) {
-            bulk.add(tcp(HERE.getFirst(), goals.getFirst(), TcpHeader.FLAG_ACK | TcpHeader.FLAG_PSH, payload, segment));
+            bulk.add(tcp(
+                    HERE.getFirst(),
+                    destinations.getFirst(),
+                    TcpHeader.FLAG_ACK | TcpHeader.FLAG_PSH,
+                    payload,
+                    segment));
         }
         for (int version = 0; version < HERE.size(); version++) {
             IpAddress from = HERE.get(version);
-            IpAddress to = goals.get(version);
+            IpAddress to = destinations.get(version);
             int full = MTU - IpHeader.length(from) - TCP_HEADER;
             for (int i = 0; i < 2; i++) { // the second packet finds the first one's GRO packet full
                 templates.add(udp(from, to, PacketBatch.MAX_SEGMENTS * 64, 64));
@@ -94,7 +99,7 @@ final class WarmUpTraffic {
                 templates.add(udp(from, to, payload, 1200));
             }
             templates.add(complete(udp(from, to, 64, 1200)));
-            if (goals.equals(THERE)) {
+            if (destinations.equals(THERE)) {
                 templates.add(echo(from, to));
             }
             for (int i = 0; i < UNFINISHED; i++) {
@@ -168,8 +173,8 @@ final class WarmUpTraffic {
     void fill(PacketBatch batch, int count) {
         batch.clear();
         for (int i = 0; i < count && !batch.isFull(); i++) {
-            add(batch, templates.get(turn));
-            turn = (turn + 1) % templates.size();
+            add(batch, templates.get(nextTemplate));
+            nextTemplate = (nextTemplate + 1) % templates.size();
         }
     }
 
@@ -177,11 +182,11 @@ final class WarmUpTraffic {
     void fillWithSmall(PacketBatch batch) {
         batch.clear();
         while (!batch.isFull()) {
-            Template next = templates.get(turn);
+            Template next = templates.get(nextTemplate);
             if (next.packet.size() < SMALL) {
                 add(batch, next);
             }
-            turn = (turn + 1) % templates.size();
+            nextTemplate = (nextTemplate + 1) % templates.size();
         }
     }
 
@@ -192,10 +197,10 @@ final class WarmUpTraffic {
     void fillWithBulk(PacketBatch batch) {
         batch.clear();
         while (!batch.isFull()) {
-            bulkTurn++;
-            add(batch, bulk.get(bulkTurn % STEADY == 0 ? bulkTurn / STEADY % bulk.size() : 0));
-            if (bulkTurn % (STEADY - 1) == 0) {
-                turn = (turn + 1) % templates.size();
+            bulkCount++;
+            add(batch, bulk.get(bulkCount % STEADY == 0 ? bulkCount / STEADY % bulk.size() : 0));
+            if (bulkCount % (STEADY - 1) == 0) {
+                nextTemplate = (nextTemplate + 1) % templates.size();
             }
         }
     }
@@ -208,8 +213,9 @@ final class WarmUpTraffic {
         batch.setTransport(index, template.protocol, transport);
         if (template.protocol == IpProtocol.TCP) {
             batch.memory().i32(transport + TcpHeader.SEQUENCE, sequence);
-            batch.memory().i32(transport + TcpHeader.ACKNOWLEDGMENT, turn / 3); // changes in only some of the packets
-            batch.memory().i32(transport + ECHOED_TIMESTAMP, turn / 5);
+            batch.memory()
+                    .i32(transport + TcpHeader.ACKNOWLEDGMENT, nextTemplate / 3); // changes in only some of the packets
+            batch.memory().i32(transport + ECHOED_TIMESTAMP, nextTemplate / 5);
             sequence += template.packet.size() - template.transport - TCP_HEADER;
         }
         if (template.checksumAt != NO_CHECKSUM) {

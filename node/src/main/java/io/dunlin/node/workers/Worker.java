@@ -19,12 +19,12 @@ import java.util.function.LongSupplier;
 
 /**
  * A platform thread of the data path. Its duty cycle waits for devices and sockets, and processes a batch or two from
- * each one that is ready. It blocks when idle, except while {@linkplain Dialogue busy polling}. Other threads submit
+ * each one that is ready. It blocks when idle, except while {@linkplain BusyPolling busy polling}. Other threads submit
  * tasks, which run between two batches. When {@link #call} returns, all batches that started earlier have therefore
  * completed.
  */
 final class Worker implements AutoCloseable {
-    private static final long WITHOUT_END = -1;
+    private static final long NO_TIMEOUT = -1;
 
     /** Work that is triggered by a deadline rather than by a ready source. Confined to the worker's thread. */
     interface Alarm {
@@ -34,7 +34,7 @@ final class Worker implements AutoCloseable {
         long dueNanos();
 
         /** Called when the deadline has passed. */
-        void ring(long nowNanos);
+        void fire(long nowNanos);
     }
 
     private final Poller poller;
@@ -46,7 +46,7 @@ final class Worker implements AutoCloseable {
 
     // Confined to the worker's thread.
     private final Set<Pollable> watched = Collections.newSetFromMap(new IdentityHashMap<>());
-    private final Dialogue dialogue = new Dialogue();
+    private final BusyPolling busyPolling = new BusyPolling();
     private boolean stopped;
 
     /**
@@ -76,16 +76,16 @@ final class Worker implements AutoCloseable {
      * Registers a source. If the source fails permanently, the failure is logged and the source is removed, while the
      * others keep running.
      *
-     * @param what a description of the source, for the error log
+     * @param description a description of the source, for the error log
      */
-    void add(String what, Pollable source, Poller.Duty duty) throws IOException {
+    void add(String description, Pollable source, Poller.Duty duty) throws IOException {
         call(() -> {
             poller.add(source, now -> {
                 try {
                     return duty.run(now);
                 } catch (IOException e) {
-                    errors.record(what + " failed and has been disabled", e);
-                    letGoOf(source);
+                    errors.record(description + " failed and has been disabled", e);
+                    unregister(source);
                     return 0;
                 }
             });
@@ -97,12 +97,12 @@ final class Worker implements AutoCloseable {
     /** Unregisters a source, and returns once the worker has stopped using it. Does nothing if it is not registered. */
     void remove(Pollable source) throws IOException {
         call(() -> {
-            letGoOf(source);
+            unregister(source);
             return true;
         });
     }
 
-    private void letGoOf(Pollable source) throws IOException {
+    private void unregister(Pollable source) throws IOException {
         if (watched.remove(source)) {
             poller.remove(source);
         }
@@ -173,7 +173,7 @@ final class Worker implements AutoCloseable {
                 runReady();
             }
         } finally {
-            tasks.end(); // however the thread exits, no caller must be left waiting
+            tasks.shutDown(); // however the thread exits, no caller must be left waiting
         }
     }
 
@@ -184,13 +184,13 @@ final class Worker implements AutoCloseable {
      */
     private void runReady() {
         try {
-            int ready = dialogue.isOn() ? look() : poller.poll(timeout());
+            int ready = busyPolling.shouldPoll() ? pollNow() : poller.poll(timeout());
             long now = nanoClock.getAsLong();
             if (ready == 0) {
-                dialogue.heardNothing(now);
+                busyPolling.onIdle(now);
             }
             for (Alarm alarm : alarms) {
-                ring(alarm, now);
+                fire(alarm, now);
             }
             for (int i = 0; i < ready; i++) {
                 run(poller.ready(i), now);
@@ -201,16 +201,16 @@ final class Worker implements AutoCloseable {
     }
 
     @SuppressWarnings("ThreadPriorityCheck") // the yield affects only performance
-    private int look() throws IOException {
+    private int pollNow() throws IOException {
         Thread.yield(); // the workload that must respond may be waiting for this processor
         return poller.poll(0);
     }
 
     /** Fires an alarm if it is due. Failures are caught, so that a failing alarm cannot starve the other work. */
-    private void ring(Alarm alarm, long now) {
+    private void fire(Alarm alarm, long now) {
         try {
             if (alarm.isSet() && now - alarm.dueNanos() >= 0) {
-                alarm.ring(now);
+                alarm.fire(now);
             }
         } catch (RuntimeException | Error e) {
             errors.record("worker", e);
@@ -219,18 +219,18 @@ final class Worker implements AutoCloseable {
 
     private void run(Poller.Duty duty, long now) {
         try {
-            dialogue.heard(duty, duty.run(now), now);
+            busyPolling.onPackets(duty, duty.run(now), now);
         } catch (IOException | RuntimeException | Error e) {
             errors.record("worker", e);
         }
     }
 
     private long timeout() {
-        long timeout = WITHOUT_END;
+        long timeout = NO_TIMEOUT;
         for (Alarm alarm : alarms) {
             if (alarm.isSet()) {
                 long left = Math.max(0, alarm.dueNanos() - nanoClock.getAsLong());
-                timeout = timeout == WITHOUT_END ? left : Math.min(timeout, left);
+                timeout = timeout == NO_TIMEOUT ? left : Math.min(timeout, left);
             }
         }
         return timeout;
@@ -262,7 +262,7 @@ final class Worker implements AutoCloseable {
     /** The queue of tasks from other threads, which the poller treats as another source. */
     private final class Tasks implements Pollable, Poller.Duty {
         private final Queue<FutureTask<?>> queue = new ConcurrentLinkedQueue<>();
-        private boolean ended; // guarded by this
+        private boolean isClosed; // guarded by this
 
         void submit(FutureTask<?> task) {
             if (!offer(task)) {
@@ -272,30 +272,30 @@ final class Worker implements AutoCloseable {
 
         /** Enqueues a task. Returns false if the worker has stopped. */
         synchronized boolean offer(FutureTask<?> task) {
-            if (!ended) {
+            if (!isClosed) {
                 queue.add(task);
                 poller.raise();
             }
-            return !ended;
+            return !isClosed;
         }
 
         synchronized void wake() {
-            if (!ended) {
+            if (!isClosed) {
                 poller.raise();
             }
         }
 
         /** Rejects new tasks and cancels the pending ones. */
-        synchronized void end() {
-            ended = true;
+        synchronized void shutDown() {
+            isClosed = true;
             for (FutureTask<?> task = queue.poll(); task != null; task = queue.poll()) {
                 task.cancel(false);
             }
         }
 
         synchronized void stop() {
-            if (!ended) {
-                ended = true;
+            if (!isClosed) {
+                isClosed = true;
                 queue.add(new FutureTask<>(() -> stopped = true));
                 poller.raise();
             }

@@ -26,7 +26,7 @@ class AddressBytesFuzzTest {
         try {
             LedgerFormat.Content content = LedgerFormat.decode(summed(input));
             byte[] again = LedgerFormat.encode(
-                    content.networks(), content.holdings(), content.pools().array());
+                    content.networks(), content.allocations(), content.pools().array());
             assertThat(again.length).isLessThanOrEqualTo(input.length + SUM);
         } catch (IOException e) {
             assertThat(e.getMessage()).isNotBlank();

@@ -53,8 +53,8 @@ class AddressBytesTest {
     void aMessageIsNoneThatIsLongerThanAnyCanBe() {
         String name = "n".repeat(255);
         var longest = new AddressMessage(name, name, new Attempt(name, name, 1), new Content.Refused(name)).encode();
-        assertThat(AddressMessage.isOne(longest)).isTrue();
-        assertThat(AddressMessage.isOne(Bytes.wrap(Arrays.copyOf(longest.array(), longest.length() + 1))))
+        assertThat(AddressMessage.matches(longest)).isTrue();
+        assertThat(AddressMessage.matches(Bytes.wrap(Arrays.copyOf(longest.array(), longest.length() + 1))))
                 .isFalse();
     }
 
@@ -118,7 +118,7 @@ class AddressBytesTest {
         String hex = HEADER.formatted(kind) + rest;
         assertThat(message(content).encode()).isEqualTo(bytes(hex));
         assertThat(AddressMessage.decode(bytes(hex))).contains(message(content));
-        assertThat(AddressMessage.isOne(bytes(hex))).isTrue();
+        assertThat(AddressMessage.matches(bytes(hex))).isTrue();
         assertThat(AddressMessage.decode(bytes(hex + "00"))).isEmpty();
         for (int length = 0; length < hex.length(); length += 2) {
             assertThat(AddressMessage.decode(bytes(hex.substring(0, length)))).isEmpty();
@@ -136,7 +136,7 @@ class AddressBytesTest {
         assertThat(AddressMessage.decode(bytes(HEADER.formatted("02").replace("03776562", "03772f62"))))
                 .as("an endpoint with a slash")
                 .isEmpty();
-        assertThat(AddressMessage.isOne(new KeyMessage("a", "b", Bytes.EMPTY).encode()))
+        assertThat(AddressMessage.matches(new KeyMessage("a", "b", Bytes.EMPTY).encode()))
                 .isFalse();
     }
 
@@ -174,7 +174,7 @@ class AddressBytesTest {
         assertThat(sample().toBytes()).isEqualTo(golden());
         LedgerFormat.Content content = LedgerFormat.decode(golden());
         assertThat(content.networks()).containsOnlyKeys("backend", "other");
-        assertThat(content.holdings().get("backend"))
+        assertThat(content.allocations().get("backend"))
                 .containsOnlyKeys(new Holder("n0", "web"), new Holder("n2", "web"));
         LedgerStore kept = new LedgerStore() {
             @Override
@@ -196,7 +196,7 @@ class AddressBytesTest {
             String text = before + "€".repeat(100);
             var read = new RecordReader(new RecordWriter().text(text).bytes());
             assertThat(text).startsWith(read.text());
-            assertThat(read.isWrong()).as("%d before", before.length()).isFalse();
+            assertThat(read.isMalformed()).as("%d before", before.length()).isFalse();
         }
     }
 
@@ -204,7 +204,7 @@ class AddressBytesTest {
     void aTextThatIsNoUtf8IsRefused() {
         var read = new RecordReader(Bytes.wrap(new byte[] {2, 'a', (byte) 0xff}));
         assertThat(read.text()).isEmpty();
-        assertThat(read.isWrong()).isTrue();
+        assertThat(read.isMalformed()).isTrue();
     }
 
     /** Six bytes of a file would else be a map with its name. */
@@ -213,7 +213,7 @@ class AddressBytesTest {
         var networks = Map.of("a", NETWORK_RECORD, "b", NETWORK_RECORD);
         byte[] bytes = LedgerFormat.encode(networks, Map.of("a", Map.of(), "b", Map.of()), new byte[0]);
         assertThat(LedgerFormat.decode(bytes).networks()).isEqualTo(networks);
-        assertThat(LedgerFormat.decode(bytes).holdings()).isEmpty();
+        assertThat(LedgerFormat.decode(bytes).allocations()).isEmpty();
     }
 
     @Test

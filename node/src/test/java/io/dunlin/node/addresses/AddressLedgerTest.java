@@ -6,7 +6,7 @@ import io.dunlin.ipam.IpamConfig;
 import io.dunlin.ipam.IpamState;
 import io.dunlin.ipam.Usage;
 import io.dunlin.node.NetworkSpec;
-import io.dunlin.node.addresses.AddressLedger.Answer;
+import io.dunlin.node.addresses.AddressLedger.AllocationResult;
 import io.dunlin.node.records.NetworkRecord;
 import io.dunlin.vxlan.wire.Cidr;
 import io.dunlin.vxlan.wire.IpAddress;
@@ -55,8 +55,8 @@ class AddressLedgerTest {
         return new NetworkRecord(new Vni(vni), List.of(Cidr.parse(subnet)), false, false, "n9", 1);
     }
 
-    private static Answer has(String address) {
-        return new Answer.Has(List.of(IpAddress.parse(address)));
+    private static AllocationResult has(String address) {
+        return new AllocationResult.Allocated(List.of(IpAddress.parse(address)));
     }
 
     @Test
@@ -79,7 +79,8 @@ class AddressLedgerTest {
         assertThat(create(NetworkSpec.named("one")).subnets())
                 .containsExactly(Cidr.parse("10.0.0.0/24"), Cidr.parse("fd00::/64"));
         assertThat(ledger.request("one", WEB, 1, List.of()))
-                .isEqualTo(new Answer.Has(List.of(IpAddress.parse("10.0.0.2"), IpAddress.parse("fd00::2"))));
+                .isEqualTo(new AllocationResult.Allocated(
+                        List.of(IpAddress.parse("10.0.0.2"), IpAddress.parse("fd00::2"))));
     }
 
     @Test
@@ -162,7 +163,7 @@ class AddressLedgerTest {
         ledger.request("one", WEB, 1, List.of());
         ledger.learn("one", new NetworkRecord(own.vni(), own.subnets(), false, false, "n9", 1));
         assertThat(ledger.own("one")).isNull();
-        assertThat(ledger.holdings("one")).isEmpty();
+        assertThat(ledger.allocations("one")).isEmpty();
         nowMillis += 60_000;
         create(NetworkSpec.named("two"));
         assertThat(ledger.usage().getFirst().granted()).as("both").isEqualTo(2);
@@ -175,14 +176,14 @@ class AddressLedgerTest {
     @Test
     void aServiceHasItsVirtualIpWhicheverNodeAsks() {
         create(NetworkSpec.named("one"));
-        var maker = new Holder("n2", Holders.ofVips("web"));
-        var teller = new Holder("n3", Holders.ofVips("Web"));
+        var maker = new Holder("n2", HolderNames.ofVips("web"));
+        var teller = new Holder("n3", HolderNames.ofVips("Web"));
         assertThat(ledger.request("one", maker, 1, List.of())).isEqualTo(has("10.0.0.2"));
         assertThat(ledger.request("one", teller, 1, List.of())).isEqualTo(has("10.0.0.2"));
-        assertThat(ledger.request("one", new Holder("n3", Holders.ofVips("db")), 1, List.of()))
+        assertThat(ledger.request("one", new Holder("n3", HolderNames.ofVips("db")), 1, List.of()))
                 .isEqualTo(has("10.0.0.3"));
         assertThat(ledger.release("one", teller, 2)).isFalse();
-        assertThat(ledger.holdings("one")).containsKey(maker);
+        assertThat(ledger.allocations("one")).containsKey(maker);
     }
 
     @Test
@@ -199,10 +200,10 @@ class AddressLedgerTest {
         create(NetworkSpec.named("one"));
         ledger.request("one", WEB, 7, List.of());
         assertThat(ledger.release("one", WEB, 6)).isFalse();
-        assertThat(ledger.request("one", WEB, 6, List.of(THIRD))).isEqualTo(new Answer.Stale(7));
+        assertThat(ledger.request("one", WEB, 6, List.of(THIRD))).isEqualTo(new AllocationResult.Stale(7));
         assertThat(ledger.request("one", DB, 1, List.of())).isEqualTo(has("10.0.0.3"));
         assertThat(ledger.release("one", WEB, 7)).isTrue();
-        assertThat(ledger.holdings("one")).containsOnlyKeys(DB);
+        assertThat(ledger.allocations("one")).containsOnlyKeys(DB);
     }
 
     @Test
@@ -211,13 +212,14 @@ class AddressLedgerTest {
         create(NetworkSpec.named("one"));
         for (int i = 0; i < 5; i++) {
             assertThat(ledger.request("one", new Holder("n", "e" + i), 1, List.of()))
-                    .isInstanceOf(Answer.Has.class);
+                    .isInstanceOf(AllocationResult.Allocated.class);
         }
         ledger.release("one", new Holder("n", "e0"), 1);
         assertThat(ledger.request("one", WEB, 1, List.of()))
-                .isEqualTo(new Answer.No("10.0.0.0/29 is exhausted: 5 of 5 are allocated or in quarantine"));
+                .isEqualTo(
+                        new AllocationResult.Denied("10.0.0.0/29 is exhausted: 5 of 5 are allocated or in quarantine"));
         assertThat(ledger.request("one", WEB, 2, List.of(IpAddress.parse("10.0.0.2"))))
-                .isEqualTo(new Answer.NotYet());
+                .isEqualTo(new AllocationResult.Quarantined());
         nowMillis += 60_000;
         assertThat(ledger.request("one", WEB, 3, List.of())).isEqualTo(has("10.0.0.2"));
         assertThat(warnings).contains("80 % 10.0.0.0/29", "95 % 10.0.0.0/29");
@@ -230,10 +232,11 @@ class AddressLedgerTest {
         assertThat(ledger.request("one", DB, 1, List.of())).isEqualTo(has("10.0.0.2"));
         assertThat(ledger.request("one", new Holder("n4", "x"), 1, List.of())).isEqualTo(has("10.0.0.4"));
         assertThat(ledger.request("one", new Holder("n5", "y"), 1, List.of(THIRD)))
-                .isEqualTo(new Answer.No("10.0.0.3 is allocated to endpoint \"web\" of node n2"));
+                .isEqualTo(new AllocationResult.Denied("10.0.0.3 is allocated to endpoint \"web\" of node n2"));
         assertThat(ledger.request("one", new Holder("n5", "y"), 2, List.of(IpAddress.parse("10.1.0.3"))))
-                .isEqualTo(new Answer.No("10.1.0.3 is not in network \"one\", whose subnets are [10.0.0.0/24]"));
-        assertThat(ledger.holdings("one")).hasSize(3);
+                .isEqualTo(new AllocationResult.Denied(
+                        "10.1.0.3 is not in network \"one\", whose subnets are [10.0.0.0/24]"));
+        assertThat(ledger.allocations("one")).hasSize(3);
     }
 
     @Test
@@ -250,7 +253,7 @@ class AddressLedgerTest {
         create(NetworkSpec.named("two").vni(8).subnet("10.0.0.0/25"));
         assertThat(ledger.request("one", WEB, 1, List.of())).isEqualTo(has("10.0.0.2"));
         assertThat(ledger.request("two", WEB, 1, List.of()))
-                .isEqualTo(new Answer.No("10.0.0.0/25 overlaps the allocated subnet 10.0.0.0/24"));
+                .isEqualTo(new AllocationResult.Denied("10.0.0.0/25 overlaps the allocated subnet 10.0.0.0/24"));
         ledger.forget("one");
         nowMillis += 60_000;
         assertThat(ledger.request("two", WEB, 1, List.of())).isEqualTo(has("10.0.0.2"));

@@ -70,7 +70,7 @@ class AddressSimulationTest {
     private static Map<String, List<IpAddress>> held(Station owner) {
         var held = new TreeMap<String, List<IpAddress>>();
         owner.ledger()
-                .holdings(SimulatedAddresses.NETWORK)
+                .allocations(SimulatedAddresses.NETWORK)
                 .forEach((holder, holding) -> held.put(holder.toString(), holding.addresses()));
         return held;
     }

@@ -2,7 +2,7 @@ package io.dunlin.node.addresses;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dunlin.node.addresses.AddressLedger.Holding;
+import io.dunlin.node.addresses.AddressLedger.Allocation;
 import io.dunlin.node.records.NetworkRecord;
 import io.dunlin.vxlan.wire.Cidr;
 import io.dunlin.vxlan.wire.IpAddress;
@@ -32,7 +32,7 @@ class LedgerMemoryTest {
                 Named.of("pools alone", LedgerFormat.encode(Map.of(), Map.of(), new byte[16 * COUNT])));
     }
 
-    private static byte[] encoded(Map<String, NetworkRecord> networks, Map<String, Map<Holder, Holding>> holdings) {
+    private static byte[] encoded(Map<String, NetworkRecord> networks, Map<String, Map<Holder, Allocation>> holdings) {
         return LedgerFormat.encode(networks, holdings, new byte[0]);
     }
 
@@ -41,10 +41,10 @@ class LedgerMemoryTest {
         return Integer.toString(i, Character.MAX_RADIX);
     }
 
-    private static Map<Holder, Holding> holders(List<IpAddress> addresses) {
-        var holders = new TreeMap<Holder, Holding>();
+    private static Map<Holder, Allocation> holders(List<IpAddress> addresses) {
+        var holders = new TreeMap<Holder, Allocation>();
         for (int i = 0; i < COUNT; i++) {
-            holders.put(new Holder(NODE, name(i)), new Holding(0, addresses));
+            holders.put(new Holder(NODE, name(i)), new Allocation(0, addresses));
         }
         return holders;
     }
@@ -58,10 +58,10 @@ class LedgerMemoryTest {
         return networks;
     }
 
-    private static Map<String, Map<Holder, Holding>> networksOfOne() {
-        var networks = new TreeMap<String, Map<Holder, Holding>>();
+    private static Map<String, Map<Holder, Allocation>> networksOfOne() {
+        var networks = new TreeMap<String, Map<Holder, Allocation>>();
         for (int i = 0; i < COUNT; i++) {
-            networks.put(name(i), Map.of(new Holder(NODE, NODE), new Holding(0, List.of())));
+            networks.put(name(i), Map.of(new Holder(NODE, NODE), new Allocation(0, List.of())));
         }
         return networks;
     }
@@ -74,7 +74,7 @@ class LedgerMemoryTest {
         long taken = used() - before;
         assertThat(taken).as("%d bytes", bytes.length).isLessThan((long) MOST_PER_BYTE * bytes.length);
         byte[] again = LedgerFormat.encode(
-                content.networks(), content.holdings(), content.pools().array());
+                content.networks(), content.allocations(), content.pools().array());
         assertThat(again).isEqualTo(bytes);
     }
 

@@ -166,7 +166,7 @@ final class SimulatedAddresses {
             if (isUp) {
                 try {
                     task.run();
-                    protocol.settle();
+                    protocol.flush();
                 } catch (Killed e) {
                     killed++;
                     crash();
@@ -209,9 +209,9 @@ final class SimulatedAddresses {
             doing(() -> protocol.attach(network, endpoint, List.of(), false, outcome -> {
                 attaching.remove(endpoint);
                 switch (outcome) {
-                    case AddressRequests.Outcome.Has(var addresses) -> attached(endpoint, addresses);
+                    case AddressRequests.Outcome.Allocated(var addresses) -> attached(endpoint, addresses);
                     case AddressRequests.Outcome.Refused _ -> {}
-                    case AddressRequests.Outcome.Unanswered(var reason) -> {
+                    case AddressRequests.Outcome.TimedOut(var reason) -> {
                         unanswered++;
                         lastReason = reason;
                     }
@@ -235,7 +235,7 @@ final class SimulatedAddresses {
 
         /** A message comes, whoever sent it. */
         void hear(AddressMessage message) {
-            doing(() -> protocol.heard(message.encode()));
+            doing(() -> protocol.onMessage(message.encode()));
         }
 
         Optional<String> refusal(String endpoint) {
@@ -399,7 +399,7 @@ final class SimulatedAddresses {
                     later(most, () -> {
                         Station receiver = stations.get(node);
                         if (receiver != null && isUp && reaches(this, receiver)) {
-                            receiver.doing(() -> receiver.protocol.heard(message));
+                            receiver.doing(() -> receiver.protocol.onMessage(message));
                         }
                     });
                 }

@@ -15,11 +15,13 @@ class FlowTest {
     void knowsItsOwnDatagramsAlone(String client, String target, String otherClient, String otherTarget, int udp) {
         Flow flow = Flow.of(datagram(client, 40_000, target, 53), 0, udp);
         assertThat(flow).isEqualTo(new Flow(IpAddress.parse(client), 40_000, IpAddress.parse(target), 53));
-        assertThat(flow.has(datagram(client, 40_000, target, 53), 0, udp)).isTrue();
-        assertThat(flow.has(datagram(otherClient, 40_000, target, 53), 0, udp)).isFalse();
-        assertThat(flow.has(datagram(client, 40_001, target, 53), 0, udp)).isFalse();
-        assertThat(flow.has(datagram(client, 40_000, otherTarget, 53), 0, udp)).isFalse();
-        assertThat(flow.has(datagram(client, 40_000, target, 54), 0, udp)).isFalse();
+        assertThat(flow.matches(datagram(client, 40_000, target, 53), 0, udp)).isTrue();
+        assertThat(flow.matches(datagram(otherClient, 40_000, target, 53), 0, udp))
+                .isFalse();
+        assertThat(flow.matches(datagram(client, 40_001, target, 53), 0, udp)).isFalse();
+        assertThat(flow.matches(datagram(client, 40_000, otherTarget, 53), 0, udp))
+                .isFalse();
+        assertThat(flow.matches(datagram(client, 40_000, target, 54), 0, udp)).isFalse();
     }
 
     private static Memory datagram(String from, int port, String to, int targetPort) {

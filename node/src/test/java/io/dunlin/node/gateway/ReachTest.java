@@ -17,7 +17,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ReachTest {
-    private final Reach reach = new Reach(GatewayRules.DEFAULT.closePort(4789).closePort(7946));
+    private final EgressPolicy reach =
+            new EgressPolicy(GatewayRules.DEFAULT.closePort(4789).closePort(7946));
 
     @ParameterizedTest
     @ValueSource(strings = {"203.0.113.10", "192.168.39.1", "2001:db8::1", "fd00::1"})
@@ -47,7 +48,7 @@ class ReachTest {
 
     @Test
     void rulesSayWhatIsReached() {
-        var some = new Reach(GatewayRules.DEFAULT
+        var some = new EgressPolicy(GatewayRules.DEFAULT
                 .allow(List.of(Cidr.parse("0.0.0.0/0")))
                 .deny(List.of(Cidr.parse("192.168.0.0/16"))));
         assertThat(allows(some, "169.254.169.254", 443))
@@ -80,11 +81,11 @@ class ReachTest {
                 .toList();
         GatewayRules rules = GatewayRules.DEFAULT;
 
-        assertThat(allows(new Reach(rules), address, 80)).isFalse();
-        assertThat(allows(new Reach(rules.deny(List.of())), address, 80)).isFalse();
-        assertThat(allows(new Reach(rules.allow(broadly)), address, 80)).isFalse();
-        assertThat(allows(new Reach(rules.allow(exactly)), address, 80)).isTrue();
-        assertThat(allows(new Reach(rules.allow(exactly).deny(exactly)), address, 80))
+        assertThat(allows(new EgressPolicy(rules), address, 80)).isFalse();
+        assertThat(allows(new EgressPolicy(rules.deny(List.of())), address, 80)).isFalse();
+        assertThat(allows(new EgressPolicy(rules.allow(broadly)), address, 80)).isFalse();
+        assertThat(allows(new EgressPolicy(rules.allow(exactly)), address, 80)).isTrue();
+        assertThat(allows(new EgressPolicy(rules.allow(exactly).deny(exactly)), address, 80))
                 .isFalse();
     }
 
@@ -92,7 +93,7 @@ class ReachTest {
     void aHostPortIsClosedOnlyOnTheCurrentAddressesOfTheHost() {
         var now = new AtomicLong();
         var own = new ArrayList<>(List.of(IpAddress.parse("192.0.2.1"), IpAddress.parse("2001:db8::1")));
-        var closed = new Reach(GatewayRules.DEFAULT.closeHostPort(8080), now::get, () -> List.copyOf(own));
+        var closed = new EgressPolicy(GatewayRules.DEFAULT.closeHostPort(8080), now::get, () -> List.copyOf(own));
 
         assertThat(allows(closed, "192.0.2.1", 8080)).isFalse();
         assertThat(allows(closed, "2001:db8::1", 8080)).isFalse();
@@ -106,7 +107,7 @@ class ReachTest {
 
     @Test
     void aHostPortIsClosedEverywhereIfTheAddressesCannotBeListed() {
-        var closed = new Reach(GatewayRules.DEFAULT.closeHostPort(8080), () -> 0, () -> {
+        var closed = new EgressPolicy(GatewayRules.DEFAULT.closeHostPort(8080), () -> 0, () -> {
             throw new SocketException("Too many open files");
         });
         assertThat(allows(closed, "192.0.2.2", 8080)).isFalse();
@@ -122,7 +123,7 @@ class ReachTest {
         assertThat(isOverlay("10.0.0.77")).isFalse();
     }
 
-    private static boolean allows(Reach reach, String address, int port) {
+    private static boolean allows(EgressPolicy reach, String address, int port) {
         IpAddress host = IpAddress.parse(address);
         return reach.allows(host.high(), host.low(), port);
     }

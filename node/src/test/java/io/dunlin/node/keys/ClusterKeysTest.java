@@ -122,13 +122,13 @@ class ClusterKeysTest {
         public void send(String to, Bytes message) {
             messages.add(() -> {
                 if (!failed.contains(to) && !left.contains(to)) {
-                    station(to).keys.heard(message);
+                    station(to).keys.onMessage(message);
                 }
             });
         }
 
         @Override
-        public void turnGossipKeys(List<byte[]> newestFirst) {
+        public void installGossipKeys(List<byte[]> newestFirst) {
             gossipKeys = newestFirst.stream()
                     .map(key -> HexFormat.of().formatHex(key))
                     .toList();
@@ -376,7 +376,7 @@ class ClusterKeysTest {
         strangers.add(new KeyMessage("b", "a", Bytes.wrap(new byte[200])).encode());
         strangers.add(new KeyMessage("nobody", "a", Bytes.EMPTY).encode());
         strangers.add(new KeyMessage("a", "b", Bytes.EMPTY).encode());
-        strangers.forEach(station("a").keys::heard);
+        strangers.forEach(station("a").keys::onMessage);
         pass(TICK);
         assertThat(station("a").given).isEqualTo(before);
         assertThat(station("a").errors.snapshot()).isEmpty();

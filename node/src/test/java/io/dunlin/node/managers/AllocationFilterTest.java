@@ -9,7 +9,7 @@ import io.dunlin.node.ServiceSpec;
 import io.dunlin.node.background.ErrorLog;
 import io.dunlin.node.background.Refusals;
 import io.dunlin.node.peers.Claim;
-import io.dunlin.node.peers.ClusterMember.News;
+import io.dunlin.node.peers.ClusterMember.Update;
 import io.dunlin.node.peers.GossipedPeers;
 import io.dunlin.node.records.EndpointRecord;
 import io.dunlin.node.records.NodeRecord;
@@ -78,18 +78,18 @@ class AllocationFilterTest {
     }
 
     private void hear(RowChange change) {
-        learn(filter.filter(List.of(new News.Changed(change)), now));
+        learn(filter.filter(List.of(new Update.Changed(change)), now));
     }
 
     private void allocateTo(String node, String... served) {
         learn(filter.update(new Allocated(Map.of(ADDRESS, node), Set.of(served)), now));
     }
 
-    private void learn(List<News> batch) {
-        for (News news : batch) {
+    private void learn(List<Update> batch) {
+        for (Update news : batch) {
             switch (news) {
-                case News.Changed(var change) -> peers.apply(change);
-                case News.Forgot(var table, var owner) -> peers.forgot(table, owner);
+                case Update.Changed(var change) -> peers.apply(change);
+                case Update.Forgotten(var table, var owner) -> peers.discardRetained(table, owner);
             }
         }
     }
@@ -167,7 +167,7 @@ class AllocationFilterTest {
         allocateTo("b");
         assertThat(known()).isEmpty();
 
-        learn(filter.filter(List.of(new News.Forgot(EndpointRecord.TABLE, "a")), now));
+        learn(filter.filter(List.of(new Update.Forgotten(EndpointRecord.TABLE, "a")), now));
         allocateTo("a");
         advance(GRACE);
         assertThat(known()).isEmpty();

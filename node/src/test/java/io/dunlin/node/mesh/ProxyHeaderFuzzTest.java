@@ -16,7 +16,7 @@ class ProxyHeaderFuzzTest {
     private static final byte[] SIGNATURE = {13, 10, 13, 10, 0, 13, 10, 'Q', 'U', 'I', 'T', 10};
 
     /** A header, and how many bytes had been taken at its end. */
-    private record Header(int bytes, Optional<Caller> caller) {}
+    private record Header(int bytes, Optional<ClientAddresses> caller) {}
 
     @FuzzTest
     void anyBytesAreAHeaderOrNot(byte[] data) throws ProtocolException {
@@ -47,7 +47,7 @@ class ProxyHeaderFuzzTest {
         assertThat(read(data, 1 + (data[0] & 0xff))).isEqualTo(whole);
         if (whole.caller().isPresent()) {
             var again = new ProxyHeader();
-            assertThat(again.take(ByteBuffer.wrap(
+            assertThat(again.consume(ByteBuffer.wrap(
                             ProxyHeader.of(Proxy.V2, whole.caller().get()))))
                     .isTrue();
             assertThat(again.caller()).isEqualTo(whole.caller());
@@ -61,7 +61,7 @@ class ProxyHeaderFuzzTest {
         try {
             for (int at = 1; at < data.length; at += length) {
                 var piece = ByteBuffer.wrap(data, at, Math.min(length, data.length - at));
-                if (header.take(piece)) {
+                if (header.consume(piece)) {
                     return new Header(piece.position(), header.caller());
                 }
             }

@@ -21,8 +21,8 @@ class ProxyHeaderTest {
     private static final String IPV4 = SIGNATURE + "2111000c" + "c0a80001" + "c0a8000b" + "dc0401bb";
     private static final byte[] BEHIND = ascii("GET / HTTP/1.1\r\n\r\n");
 
-    private static Caller caller(String client, int port, String called, int calledPort) {
-        return new Caller(
+    private static ClientAddresses caller(String client, int port, String called, int calledPort) {
+        return new ClientAddresses(
                 new InetSocketAddress(InetAddress.ofLiteral(client), port),
                 new InetSocketAddress(InetAddress.ofLiteral(called), calledPort));
     }
@@ -48,7 +48,7 @@ class ProxyHeaderTest {
             int at = 0;
             while (!isComplete) {
                 var piece = ByteBuffer.wrap(all, at, Math.min(length, all.length - at));
-                isComplete = last.take(piece);
+                isComplete = last.consume(piece);
                 at = piece.position();
             }
             assertThat(at).as("in pieces of " + length).isEqualTo(header.length);
@@ -69,7 +69,7 @@ class ProxyHeaderTest {
 
     @Test
     void readsVersion2AndPassesOverWhatFollowsTheAddresses() throws ProtocolException {
-        Caller expected = caller("192.168.0.1", 56324, "192.168.0.11", 443);
+        ClientAddresses expected = caller("192.168.0.1", 56324, "192.168.0.11", 443);
         assertThat(read(hex(IPV4)).caller()).contains(expected);
         String withAuthority = IPV4.replace("2111000c", "21110014") + "020005" + "6261736531";
         assertThat(read(hex(withAuthority)).caller()).contains(expected);
@@ -122,10 +122,10 @@ class ProxyHeaderTest {
                 .isEmpty();
         assertThatThrownBy(() -> read(ascii(start + "x".repeat(106 - start.length()) + "\r\n")))
                 .hasMessageContaining("108 bytes is too long: expected at most 107");
-        assertThatThrownBy(() -> new ProxyHeader().take(ByteBuffer.wrap(ascii("x".repeat(200)))))
+        assertThatThrownBy(() -> new ProxyHeader().consume(ByteBuffer.wrap(ascii("x".repeat(200)))))
                 .isInstanceOf(ProtocolException.class);
-        assertThat(new ProxyHeader().take(local(ProxyHeader.MOST))).isTrue();
-        assertThatThrownBy(() -> new ProxyHeader().take(local(ProxyHeader.MOST + 1)))
+        assertThat(new ProxyHeader().consume(local(ProxyHeader.MAX_LENGTH))).isTrue();
+        assertThatThrownBy(() -> new ProxyHeader().consume(local(ProxyHeader.MAX_LENGTH + 1)))
                 .isInstanceOf(ProtocolException.class);
     }
 
@@ -139,14 +139,14 @@ class ProxyHeaderTest {
 
     @Test
     void writesWhatItReads() throws ProtocolException {
-        Caller ipv4 = caller("192.168.0.1", 56324, "192.168.0.11", 443);
+        ClientAddresses ipv4 = caller("192.168.0.1", 56324, "192.168.0.11", 443);
         assertThat(ProxyHeader.of(Proxy.NONE, ipv4)).isEmpty();
         assertThat(ProxyHeader.of(Proxy.V1, ipv4))
                 .asString(StandardCharsets.US_ASCII)
                 .isEqualTo("PROXY TCP4 192.168.0.1 192.168.0.11 56324 443\r\n");
         assertThat(ProxyHeader.of(Proxy.V2, ipv4)).isEqualTo(hex(IPV4));
-        Caller ipv6 = caller("2001:db8::1", 56324, "2001:db8::2", 443);
-        Caller mixed = caller("192.168.0.1", 56324, "2001:db8::2", 443);
+        ClientAddresses ipv6 = caller("2001:db8::1", 56324, "2001:db8::2", 443);
+        ClientAddresses mixed = caller("192.168.0.1", 56324, "2001:db8::2", 443);
         for (Proxy version : new Proxy[] {Proxy.V1, Proxy.V2}) {
             assertThat(read(ProxyHeader.of(version, ipv6)).caller()).contains(ipv6);
             assertThat(read(ProxyHeader.of(version, mixed)).caller()).contains(mixed);

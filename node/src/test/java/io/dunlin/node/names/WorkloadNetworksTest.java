@@ -24,7 +24,7 @@ class WorkloadNetworksTest {
     private final WorkloadNetworks workloads = new WorkloadNetworks();
 
     private List<Vni> besides(Vni network, String address) {
-        return workloads.besides(network, IpAddress.parse(address));
+        return workloads.otherNetworks(network, IpAddress.parse(address));
     }
 
     @Test

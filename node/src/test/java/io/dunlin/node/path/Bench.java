@@ -9,8 +9,8 @@ import io.dunlin.lb.dns.upstream.Exchange;
 import io.dunlin.lb.dns.upstream.Forwarder;
 import io.dunlin.lb.dns.upstream.UpstreamConfig;
 import io.dunlin.lb.dns.upstream.Upstreams;
-import io.dunlin.node.names.AnsweredAnywhere;
-import io.dunlin.node.names.GatewayNames;
+import io.dunlin.node.names.DnsInterception;
+import io.dunlin.node.names.GatewayDns;
 import io.dunlin.node.names.WorkloadNetworks;
 import io.dunlin.testkit.Frames;
 import io.dunlin.testkit.SimulatedUnderlay;
@@ -48,7 +48,7 @@ final class Bench implements AutoCloseable {
     final OutboundPath outbound;
     final InboundPath inbound;
     /** Answers about names that are to be sent later. */
-    final List<GatewayNames.Late> late = new ArrayList<>();
+    final List<GatewayDns.DeferredResponse> late = new ArrayList<>();
     /** The number that this node's data path answers probes by. */
     static final int DISCRIMINATOR = 77;
 
@@ -71,10 +71,10 @@ final class Bench implements AutoCloseable {
         inboundBatch = new PacketBatch(64, room);
         var limit = new IcmpErrorLimit();
         stage = new ServiceStage(services, counters, limit);
-        var names = new GatewayNames(
+        var names = new GatewayDns(
                 () -> directory,
                 new WorkloadNetworks(),
-                new AnsweredAnywhere(),
+                new DnsInterception(),
                 nobodyUpstream(),
                 new Random(1),
                 counters,
@@ -97,7 +97,7 @@ final class Bench implements AutoCloseable {
         }
 
         @Override
-        public void answered(IpAddress by, int number) {
+        public void onResponse(IpAddress by, int number) {
             answers.add(number);
         }
     }

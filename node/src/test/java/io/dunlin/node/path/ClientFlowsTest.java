@@ -29,7 +29,7 @@ class ClientFlowsTest {
     private ClientKey client(long number, int protocol) {
         key.clientLow = number >>> 16;
         key.backendLow = 3;
-        key.ends((int) number & 0xffff, 80, protocol, 7);
+        key.ports((int) number & 0xffff, 80, protocol, 7);
         return key;
     }
 
@@ -39,8 +39,8 @@ class ClientFlowsTest {
         assertThat(flows.toClient(client(1), DATA, 0)).as("another protocol").isNull();
         assertThat(flows.fromClient(client(1, IpProtocol.UDP), OTHER, 0, 300)).isFalse();
         assertThat(flows.toClient(client(1, IpProtocol.UDP), 0, 300)).isEqualTo(ONE);
-        assertThat(flows.wayOf(client(1, IpProtocol.UDP), 600)).isEqualTo(ONE);
-        assertThat(flows.wayOf(client(1, IpProtocol.UDP), 601))
+        assertThat(flows.routeOf(client(1, IpProtocol.UDP), 600)).isEqualTo(ONE);
+        assertThat(flows.routeOf(client(1, IpProtocol.UDP), 601))
                 .as("news about it does not keep it")
                 .isNull();
         assertThat(flows.fromClient(client(1, IpProtocol.UDP), OTHER, 0, 601)).isTrue();
@@ -53,14 +53,14 @@ class ClientFlowsTest {
         assertThat(flows.toClient(association, TcpHeader.FLAG_RST, 0))
                 .as("INIT ACK")
                 .isEqualTo(ONE);
-        assertThat(flows.wayOf(association, 10)).isEqualTo(ONE);
-        assertThat(flows.wayOf(association, 11)).isNull();
+        assertThat(flows.routeOf(association, 10)).isEqualTo(ONE);
+        assertThat(flows.routeOf(association, 11)).isNull();
 
         assertThat(flows.fromClient(association, ONE, 0, 20)).isTrue();
         assertThat(flows.toClient(association, TcpHeader.FLAG_RST, 20)).isEqualTo(ONE);
         assertThat(flows.fromClient(association, ONE, 0, 21)).as("COOKIE ECHO").isTrue();
-        assertThat(flows.wayOf(association, 321)).isEqualTo(ONE);
-        assertThat(flows.wayOf(association, 322)).isNull();
+        assertThat(flows.routeOf(association, 321)).isEqualTo(ONE);
+        assertThat(flows.routeOf(association, 322)).isNull();
     }
 
     @Test

@@ -49,7 +49,7 @@ class OutboundPathFuzzTest {
         BENCH.send("web", VNI, packet);
         boolean isUsedUp = ends() == ends && (BENCH.count(Counter.NAMES_OVER_TCP) > ofStreams || !BENCH.late.isEmpty());
         assertThat(isUsedUp || ends() == ends + 1).as("one end").isTrue();
-        BENCH.late.forEach(answer -> BENCH.outbound.sendLate(answer, BENCH.table));
+        BENCH.late.forEach(answer -> BENCH.outbound.sendDnsResponse(answer, BENCH.table));
         BENCH.late.clear();
         assertThat(BENCH.arrived("red")).isEmpty();
         List<byte[]> sent = Bench.takeAll(PEER);

@@ -231,11 +231,11 @@ class PathsTest {
     @Test
     void tellsTheSenderWhereTheWayToAVtepCarriesLess() {
         byte[] packet = ipv4().carrying(Transport.udp(1, 2, payload(1351 - 28))).bytes();
-        west.mtus.become(Map.of(IpAddress.parse("192.0.2.77"), 600, eastHost.address(), 1400));
+        west.mtus.replace(Map.of(IpAddress.parse("192.0.2.77"), 600, eastHost.address(), 1400));
         west.send("web", VNI, packet);
         byte[] answer = west.arrived("web").getFirst();
         assertThat((answer[26] & 0xff) << 8 | answer[27] & 0xff).isEqualTo(1350);
-        west.mtus.become(Map.of(IpAddress.parse("192.0.2.77"), 600));
+        west.mtus.replace(Map.of(IpAddress.parse("192.0.2.77"), 600));
         west.send("web", VNI, packet);
         assertThat(eastHost.waiting()).isEqualTo(1);
     }

@@ -43,9 +43,9 @@ class ProbesTest {
 
     /** East asks west. */
     private void ask(int discriminator, int round) {
-        nodes.east.outbound.ask(
+        nodes.east.outbound.sendProbes(
                 nodes.eastHost.address(),
-                List.of(new ProbeStage.Question(nodes.westHost.address(), discriminator, NUMBER, round)));
+                List.of(new ProbeStage.Probe(nodes.westHost.address(), discriminator, NUMBER, round)));
     }
 
     @Test
@@ -76,8 +76,8 @@ class ProbesTest {
         SimulatedUnderlay.Host other = underlay.host("2001:db8::2");
         try (var here = new Bench(one);
                 var there = new Bench(other)) {
-            there.outbound.ask(
-                    other.address(), List.of(new ProbeStage.Question(one.address(), Bench.DISCRIMINATOR, NUMBER, 0)));
+            there.outbound.sendProbes(
+                    other.address(), List.of(new ProbeStage.Probe(one.address(), Bench.DISCRIMINATOR, NUMBER, 0)));
             assertThat(one.take()).isEqualTo(bytes(QUESTION_IPV6));
             one.deliver(other.address(), bytes(QUESTION_IPV6));
             here.receive();
@@ -91,8 +91,8 @@ class ProbesTest {
 
     @Test
     void manyQuestionsGoOutInSeveralBatches() {
-        var question = new ProbeStage.Question(nodes.westHost.address(), Bench.DISCRIMINATOR, NUMBER, 0);
-        nodes.east.outbound.ask(nodes.eastHost.address(), Collections.nCopies(200, question));
+        var question = new ProbeStage.Probe(nodes.westHost.address(), Bench.DISCRIMINATOR, NUMBER, 0);
+        nodes.east.outbound.sendProbes(nodes.eastHost.address(), Collections.nCopies(200, question));
         assertThat(nodes.westHost.waiting()).isEqualTo(200);
     }
 

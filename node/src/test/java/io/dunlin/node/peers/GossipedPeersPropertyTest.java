@@ -142,8 +142,8 @@ class GossipedPeersPropertyTest {
             }
         }
         rows.values().removeIf(seen -> seen.row().owner().equals(owner) && seen.held());
-        peers.forgot(NodeRecord.TABLE, owner);
-        peers.forgot(EndpointRecord.TABLE, owner);
+        peers.discardRetained(NodeRecord.TABLE, owner);
+        peers.discardRetained(EndpointRecord.TABLE, owner);
     }
 
     private void network(Random random) {

@@ -11,7 +11,7 @@ import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.node.ClusterStats;
 import io.dunlin.node.background.ErrorLog;
 import io.dunlin.node.background.Refusals;
-import io.dunlin.node.peers.PeerNews.Event;
+import io.dunlin.node.peers.MembershipLog.Event;
 import io.dunlin.node.records.EndpointRecord;
 import io.dunlin.node.records.NodeRecord;
 import io.dunlin.node.records.RowKey;
@@ -176,8 +176,8 @@ class GossipedPeersTest {
         peers.apply(new Removed(node, Cause.OWNER_FAILED));
         peers.apply(new Removed(web, Cause.OWNER_FAILED));
         assertThat(route("10.0.0.2")).isEqualTo(to("192.0.2.2"));
-        peers.forgot(NodeRecord.TABLE, "a");
-        peers.forgot(EndpointRecord.TABLE, "a");
+        peers.discardRetained(NodeRecord.TABLE, "a");
+        peers.discardRetained(EndpointRecord.TABLE, "a");
         assertThat(route("10.0.0.2")).isNull();
         assertThat(peers.stats(0)).isEqualTo(new ClusterStats(0, 0, 0, 0, Map.of()));
     }
@@ -188,13 +188,14 @@ class GossipedPeersTest {
         Row b = node("b", PORT, "192.0.2.3");
         added(a, b);
         peers.apply(new Updated(a, node("a", PORT, "192.0.2.4"))); // is no news of this kind
-        assertThat(peers.news().take()).isEqualTo(Map.of(Event.JOINED, "peers joined: a, b"));
+        assertThat(peers.membershipLog().take()).isEqualTo(Map.of(Event.JOINED, "peers joined: a, b"));
         peers.apply(new Removed(a, Cause.OWNER_FAILED));
         peers.apply(new Removed(b, Cause.REMOVED));
-        assertThat(peers.news().take()).isEqualTo(Map.of(Event.FAILED, "peers failed: a", Event.LEFT, "peers left: b"));
+        assertThat(peers.membershipLog().take())
+                .isEqualTo(Map.of(Event.FAILED, "peers failed: a", Event.LEFT, "peers left: b"));
         added(a);
-        assertThat(peers.news().take()).isEqualTo(Map.of(Event.RETURNED, "peers returned: a"));
-        assertThat(peers.news().take()).isEmpty();
+        assertThat(peers.membershipLog().take()).isEqualTo(Map.of(Event.RETURNED, "peers returned: a"));
+        assertThat(peers.membershipLog().take()).isEmpty();
     }
 
     @Test
@@ -206,8 +207,8 @@ class GossipedPeersTest {
             peers.apply(new Removed(row, Cause.OWNER_FAILED));
         }
         added(node, endpoint("a", 1, "db", "10.0.0.3"));
-        peers.forgot(NodeRecord.TABLE, "a");
-        peers.forgot(EndpointRecord.TABLE, "a");
+        peers.discardRetained(NodeRecord.TABLE, "a");
+        peers.discardRetained(EndpointRecord.TABLE, "a");
         assertThat(route("10.0.0.2")).isNull();
         assertThat(route("10.0.0.3")).isEqualTo(to("192.0.2.2"));
     }

@@ -14,9 +14,9 @@ import org.junit.jupiter.api.io.TempDir;
 class PeerNewsTest {
     @Test
     void namesAFewNodesAndCountsTheRest() {
-        assertThat(PeerNews.names(List.of("h2"))).isEqualTo("h2");
+        assertThat(MembershipLog.names(List.of("h2"))).isEqualTo("h2");
         List<String> many = IntStream.range(0, 1000).mapToObj(i -> "h" + i).toList();
-        assertThat(PeerNews.names(many)).isEqualTo("h0, h1, h2, h3, h4, h5, h6, h7 and 992 more");
+        assertThat(MembershipLog.names(many)).isEqualTo("h0, h1, h2, h3, h4, h5, h6, h7 and 992 more");
     }
 
     @Test
@@ -24,9 +24,9 @@ class PeerNewsTest {
         Path file = directory.resolve("peers.jfr");
         try (var recording = new Recording()) {
             recording.start();
-            var news = new PeerNews("recorded");
-            news.add(PeerNews.Event.FAILED, "n2");
-            news.add(PeerNews.Event.RETURNED, "n2");
+            var news = new MembershipLog("recorded");
+            news.add(MembershipLog.Event.FAILED, "n2");
+            news.add(MembershipLog.Event.RETURNED, "n2");
             recording.dump(file);
         }
         assertThat(RecordingFile.readAllEvents(file).stream()

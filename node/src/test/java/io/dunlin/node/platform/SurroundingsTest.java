@@ -8,14 +8,14 @@ import org.junit.jupiter.api.Test;
 class SurroundingsTest {
     @Test
     void findsDefaultRoutesOfIpv4() {
-        assertThat(Surroundings.isIpv4Default("eth0\t00000000\t0101A8C0\t0003\t0\t0\t0\t00000000\t0\t0\t0  "))
+        assertThat(NamespaceInfo.isIpv4Default("eth0\t00000000\t0101A8C0\t0003\t0\t0\t0\t00000000\t0\t0\t0  "))
                 .isTrue();
-        assertThat(Surroundings.isIpv4Default("eth0\t0001A8C0\t00000000\t0001\t0\t0\t0\t00FFFFFF\t0\t0\t0"))
+        assertThat(NamespaceInfo.isIpv4Default("eth0\t0001A8C0\t00000000\t0001\t0\t0\t0\t00FFFFFF\t0\t0\t0"))
                 .isFalse();
-        assertThat(Surroundings.isIpv4Default("dunlin0\t00000000\t00000000\t0001\t0\t0\t0\t00000080\t0\t0\t0"))
+        assertThat(NamespaceInfo.isIpv4Default("dunlin0\t00000000\t00000000\t0001\t0\t0\t0\t00000080\t0\t0\t0"))
                 .as("0.0.0.0/1")
                 .isFalse();
-        assertThat(Surroundings.isIpv4Default("Iface\tDestination\tGateway \tFlags\tRefCnt\tUse\tMetric\tMask"))
+        assertThat(NamespaceInfo.isIpv4Default("Iface\tDestination\tGateway \tFlags\tRefCnt\tUse\tMetric\tMask"))
                 .isFalse();
     }
 
@@ -23,14 +23,14 @@ class SurroundingsTest {
     void findsDefaultRoutesOfIpv6() {
         String any = "0".repeat(32);
         String hop = "fe800000000000000000000000000001";
-        assertThat(Surroundings.isIpv6Default(
+        assertThat(NamespaceInfo.isIpv6Default(
                         any + " 00 " + any + " 00 " + hop + " 00000400 00000001 00000000 00000003     eth0"))
                 .isTrue();
-        assertThat(Surroundings.isIpv6Default(
+        assertThat(NamespaceInfo.isIpv6Default(
                         any + " 00 " + any + " 00 " + any + " ffffffff 00000001 00000000 00200200       lo"))
                 .as("the kernel's own, which says that there is none")
                 .isFalse();
-        assertThat(Surroundings.isIpv6Default("fd000000000000000000000000000000 40 " + any + " 00 " + any
+        assertThat(NamespaceInfo.isIpv6Default("fd000000000000000000000000000000 40 " + any + " 00 " + any
                         + " 00000100 00000001 00000000 00000001 dunlin0"))
                 .isFalse();
     }

@@ -45,7 +45,7 @@ class PeerPathsTest {
 
     private void meet(Peer... living) {
         peers = List.of(living);
-        paths.meet(peers, now());
+        paths.updatePeers(peers, now());
     }
 
     private long now() {
@@ -55,7 +55,7 @@ class PeerPathsTest {
     private void pass(int howLong) {
         for (int i = 0; i < howLong; i++) {
             seconds++;
-            for (ProbeStage.Question question : paths.due(now(), name -> !suspected.contains(name))) {
+            for (ProbeStage.Probe question : paths.due(now(), name -> !suspected.contains(name))) {
                 sent++;
                 Peer asked = peers.stream()
                         .filter(peer -> peer.vtep().equals(question.to()))
@@ -63,11 +63,11 @@ class PeerPathsTest {
                         .orElseThrow();
                 assertThat(question.discriminator()).isEqualTo(asked.discriminator());
                 if (!cut.contains(asked.name())) {
-                    paths.answered(asked.vtep(), question.number(), now(), Instant.ofEpochSecond(seconds));
+                    paths.onResponse(asked.vtep(), question.number(), now(), Instant.ofEpochSecond(seconds));
                 }
             }
             paths.takeBlocked().forEach(peer -> news.add(peer.name() + " blocked"));
-            paths.takeMended().forEach(peer -> news.add(peer.name() + " mended"));
+            paths.takeRecovered().forEach(peer -> news.add(peer.name() + " mended"));
         }
     }
 
@@ -155,10 +155,10 @@ class PeerPathsTest {
     void answersFromElsewhereOrToNoQuestionArePassedOver() {
         meet(B);
         int number = paths.due(now(), _ -> true).getFirst().number();
-        paths.answered(C.vtep(), number, now(), Instant.EPOCH);
-        paths.answered(B.vtep(), number + 1, now(), Instant.EPOCH);
+        paths.onResponse(C.vtep(), number, now(), Instant.EPOCH);
+        paths.onResponse(B.vtep(), number + 1, now(), Instant.EPOCH);
         assertThat(state(B)).isEqualTo(State.UNKNOWN);
-        paths.answered(B.vtep(), number, now(), Instant.EPOCH);
+        paths.onResponse(B.vtep(), number, now(), Instant.EPOCH);
         assertThat(state(B)).isEqualTo(State.OPEN);
     }
 
@@ -180,7 +180,7 @@ class PeerPathsTest {
     void manyPeersCostNoMoreThanSome() {
         meet(IntStream.range(0, 5000).mapToObj(n -> peer("n" + n, n)).toArray(Peer[]::new));
         pass(100);
-        assertThat(sent).isEqualTo(100 * PeerPaths.MOST_AT_ONCE);
+        assertThat(sent).isEqualTo(100 * PeerPaths.MAX_PEERS_PER_TICK);
         assertThat(paths.all().values()).allMatch(path -> path.state() == State.OPEN);
         cut.add("n7");
         pass(100 + UNTIL_BLOCKED);

@@ -37,32 +37,32 @@ class SizeSearchTest {
             asked += round(1500, true);
         }
         assertThat(asked).isEqualTo(10);
-        assertThat(search.largest()).isEqualTo(1500);
+        assertThat(search.mtu()).isEqualTo(1500);
     }
 
     @Test
     void findsWhatGetsThroughAfterThreeLosses() {
         rounds(3, 1420);
-        assertThat(search.largest()).isEqualTo(1500);
+        assertThat(search.mtu()).isEqualTo(1500);
         rounds(2, 1420);
-        assertThat(search.largest()).isEqualTo(1420);
+        assertThat(search.mtu()).isEqualTo(1420);
     }
 
     @Test
     void triesLargerOnesAgainAfterTenMinutes() {
         rounds(5, 1400);
-        assertThat(search.largest()).isEqualTo(1400);
+        assertThat(search.mtu()).isEqualTo(1400);
         rounds(280, 1500);
-        assertThat(search.largest()).isEqualTo(1400);
+        assertThat(search.mtu()).isEqualTo(1400);
         rounds(40, 1500);
-        assertThat(search.largest()).isEqualTo(1500);
+        assertThat(search.mtu()).isEqualTo(1500);
     }
 
     @Test
     void goesFurtherDownWhereTheWayBecomesNarrower() {
         rounds(5, 1400);
         rounds(10, 1280);
-        assertThat(search.largest()).isEqualTo(1280);
+        assertThat(search.mtu()).isEqualTo(1280);
     }
 
     @Test
@@ -71,12 +71,12 @@ class SizeSearchTest {
         for (int i = 0; i < 20; i++) {
             round(0, false);
         }
-        assertThat(search.largest()).isEqualTo(1500);
+        assertThat(search.mtu()).isEqualTo(1500);
     }
 
     @Test
     void hasNothingToFindOutOnTheHostItself() {
         assertThat(new SizeSearch(65_535).next(true, 0)).isZero();
-        assertThat(new SizeSearch(65_535).largest()).isZero();
+        assertThat(new SizeSearch(65_535).mtu()).isZero();
     }
 }

@@ -25,7 +25,7 @@ class UnderlayWatchTest {
     private List<String> after(int... mtus) {
         for (int each : mtus) {
             mtu = each;
-            watch.look();
+            watch.poll();
         }
         return warnings;
     }

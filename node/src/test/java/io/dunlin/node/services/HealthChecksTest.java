@@ -60,14 +60,14 @@ class HealthChecksTest {
     }
 
     /** Answers as it is told. */
-    private static final class Scripted implements HealthChecks.Asked {
+    private static final class Scripted implements HealthChecks.Target {
         private final List<Boolean> found = new ArrayList<>();
         private boolean serves = true;
         private boolean fails;
         private int asked;
 
         @Override
-        public boolean answers(HealthCheck how) {
+        public boolean passes(HealthCheck how) {
             asked++;
             if (fails) {
                 throw new OutOfMemoryError("as asked for by a test");
@@ -76,7 +76,7 @@ class HealthChecksTest {
         }
 
         @Override
-        public void found(boolean nowServes) {
+        public void onResult(boolean nowServes) {
             found.add(nowServes);
         }
     }
@@ -100,14 +100,14 @@ class HealthChecksTest {
     @Test
     void asksAtOnceAndTheFirstSilenceCounts() {
         web.serves = false;
-        checks.revise(Map.of(web, CHECK));
+        checks.update(Map.of(web, CHECK));
         goTo(0);
         assertThat(web.found).containsExactly(false);
     }
 
     @Test
     void oneThatAnsweredIsLostAfterAsManySilencesAsItIsGivenAndBackWithOneAnswer() {
-        checks.revise(Map.of(web, CHECK));
+        checks.update(Map.of(web, CHECK));
         goTo(0);
         assertThat(web.found).containsExactly(true);
         web.serves = false;
@@ -131,7 +131,7 @@ class HealthChecksTest {
 
     @Test
     void aFailureOfOurOwnSaysNothingAndIsNotTheLastQuestion() {
-        checks.revise(Map.of(web, CHECK));
+        checks.update(Map.of(web, CHECK));
         goTo(0);
         web.fails = true;
         for (long turn = 1; turn <= 4; turn++) {
@@ -146,7 +146,7 @@ class HealthChecksTest {
 
     @Test
     void aQuestionThatIsDueWhileAnotherIsUnderWayFollowsItAndNoMoreThanOne() {
-        checks.revise(Map.of(web, CHECK));
+        checks.update(Map.of(web, CHECK));
         time.goTo(15_000); // four turns, none answered yet
         assertThat(questions).hasSize(1);
         answerAll();
@@ -157,15 +157,15 @@ class HealthChecksTest {
 
     @Test
     void whatIsAskedOtherwiseOrNoMoreIsNotAnsweredByAnOldQuestion() {
-        checks.revise(Map.of(web, CHECK));
+        checks.update(Map.of(web, CHECK));
         time.goTo(0);
-        checks.revise(Map.of(web, CHECK.retries(2)));
+        checks.update(Map.of(web, CHECK.retries(2)));
         answerAll();
         assertThat(web.found).isEmpty();
         goTo(1); // the new check began at its own time
         assertThat(web.found).containsExactly(true);
         time.goTo(5_001);
-        checks.revise(Map.of());
+        checks.update(Map.of());
         answerAll();
         goTo(60_000);
         assertThat(web.found).containsExactly(true);
@@ -174,21 +174,21 @@ class HealthChecksTest {
 
     @Test
     void whoIsAskedAsBeforeGoesOnAsBefore() {
-        checks.revise(Map.of(web, CHECK));
+        checks.update(Map.of(web, CHECK));
         goTo(0);
-        checks.revise(Map.of(web, CHECK, new Scripted(), CHECK));
+        checks.update(Map.of(web, CHECK, new Scripted(), CHECK));
         goTo(4_999);
         assertThat(web.asked).isOne();
     }
 
     @Test
     void nobodyIsAskedAfterTheEnd() {
-        checks.revise(Map.of(web, CHECK));
+        checks.update(Map.of(web, CHECK));
         time.goTo(0);
         checks.stop();
         answerAll();
         assertThat(web.found).isEmpty();
-        checks.revise(Map.of(new Scripted(), CHECK));
+        checks.update(Map.of(new Scripted(), CHECK));
         assertThat(time.getQueue()).isEmpty();
     }
 

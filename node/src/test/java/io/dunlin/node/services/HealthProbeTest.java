@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Timeout;
 class HealthProbeTest {
     private static final IpAddress LOOPBACK = IpAddress.parse("127.0.0.1");
 
-    private static final HealthProbe.Inside HERE = new HealthProbe.Inside() {
+    private static final HealthProbe.NamespaceRunner HERE = new HealthProbe.NamespaceRunner() {
         @Override
         public <T> T call(Callable<T> code) throws IOException {
             try {
@@ -33,7 +33,7 @@ class HealthProbeTest {
     };
 
     private static boolean answers(HealthCheck check) {
-        return HealthProbe.answers(check.timeout(Duration.ofMillis(200)), LOOPBACK, HERE);
+        return HealthProbe.passes(check.timeout(Duration.ofMillis(200)), LOOPBACK, HERE);
     }
 
     @Test
@@ -63,7 +63,7 @@ class HealthProbeTest {
                 }
             });
             var patient = HealthCheck.udp(port).interval(Duration.ofSeconds(10)).timeout(Duration.ofSeconds(10));
-            assertThat(HealthProbe.answers(patient, LOOPBACK, HERE)).isTrue();
+            assertThat(HealthProbe.passes(patient, LOOPBACK, HERE)).isTrue();
             echo.join();
         }
         assertThat(answers(HealthCheck.udp(port))).as("gone").isFalse();
@@ -71,7 +71,7 @@ class HealthProbeTest {
 
     @Test
     void aNamespaceThatIsGoneIsNoAnswer() {
-        assertThat(HealthProbe.answers(HealthCheck.tcp(1), LOOPBACK, new HealthProbe.Inside() {
+        assertThat(HealthProbe.passes(HealthCheck.tcp(1), LOOPBACK, new HealthProbe.NamespaceRunner() {
                     @Override
                     public <T> T call(Callable<T> code) throws IOException {
                         throw new IOException("gone");

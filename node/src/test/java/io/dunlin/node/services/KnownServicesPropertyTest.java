@@ -67,7 +67,7 @@ class KnownServicesPropertyTest {
         run.open();
         for (int step = 0; step < STEPS; step++) {
             run.step(random);
-            run.services.settle();
+            run.services.publishAndNotify();
             run.check();
         }
     }
@@ -160,7 +160,7 @@ class KnownServicesPropertyTest {
             }
         }
         rows.values().removeIf(seen -> seen.row().owner().equals(owner) && seen.held());
-        services.forgot(ServiceRecord.TABLE, owner);
+        services.discardRetained(ServiceRecord.TABLE, owner);
     }
 
     private void endpoint(Random random) {
@@ -240,7 +240,7 @@ class KnownServicesPropertyTest {
 
     private Stream<Seen> claimants() {
         return rows.values().stream()
-                .sorted(Comparator.comparing(Seen::record, ServiceRecord.ELDEST_FIRST)
+                .sorted(Comparator.comparing(Seen::record, ServiceRecord.OLDEST_FIRST)
                         .thenComparing(seen -> seen.record().spec().name())
                         .thenComparing(Seen::held)
                         .thenComparing(seen -> seen.row().owner()));

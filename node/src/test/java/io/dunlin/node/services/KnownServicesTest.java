@@ -82,7 +82,7 @@ class KnownServicesTest {
     }
 
     private @Nullable Service service(String name) {
-        services.settle();
+        services.publishAndNotify();
         return services.table().getPlain().service(VNI.value(), name);
     }
 
@@ -123,7 +123,7 @@ class KnownServicesTest {
     }
 
     private List<String> addressesOf(String endpoint) {
-        services.settle();
+        services.publishAndNotify();
         return Objects.requireNonNull(services.table().getPlain().endpoint(VNI.value(), endpoint)).addresses().stream()
                 .map(IpAddress::toString)
                 .toList();
@@ -159,15 +159,15 @@ class KnownServicesTest {
     void endpointsOfOneNameThatServeDifferentThingsAreNamedWithTheirPlaces() {
         var claims = new EndpointClaims();
         var agent = NameInNetwork.of(VNI, "agent");
-        claims.enter(backend("a", "agent", "10.0.0.12"), 0, new HashSet<>());
-        claims.enter(backend("b", "agent", "10.0.0.13"), 0, new HashSet<>());
-        assertThat(claims.strangersCalled(agent)).as("one service").isEmpty();
+        claims.add(backend("a", "agent", "10.0.0.12"), 0, new HashSet<>());
+        claims.add(backend("b", "agent", "10.0.0.13"), 0, new HashSet<>());
+        assertThat(claims.unrelatedDuplicates(agent)).as("one service").isEmpty();
         Claim stranger = claim("c", "Agent", "10.0.0.14", null);
-        claims.enter(stranger, 0, new HashSet<>());
-        assertThat(claims.strangersCalled(agent))
+        claims.add(stranger, 0, new HashSet<>());
+        assertThat(claims.unrelatedDuplicates(agent))
                 .containsExactly("10.0.0.12 on node a", "10.0.0.13 on node b", "10.0.0.14 on node c");
         claims.leave(stranger, new HashSet<>());
-        assertThat(claims.strangersCalled(agent)).isEmpty();
+        assertThat(claims.unrelatedDuplicates(agent)).isEmpty();
     }
 
     @Test
@@ -186,7 +186,7 @@ class KnownServicesTest {
         tells("a", record("web", "10.0.0.5", "a", 1));
         services.apply(new Removed(row("a", record("web", "10.0.0.5", "a", 1)), Cause.OWNER_FAILED));
         assertThat(service("web")).isNotNull();
-        services.forgot(ServiceRecord.TABLE, "a");
+        services.discardRetained(ServiceRecord.TABLE, "a");
         assertThat(service("web")).isNull();
     }
 
@@ -305,13 +305,13 @@ class KnownServicesTest {
     @Test
     void aServiceOfThisNodeIsWhatItTellsUntilItTellsNoMore() {
         ServiceRecord web = record("web", "10.0.0.5", "me", 1);
-        services.tell(web.key(), web);
+        services.announce(web.key(), web);
         services.attached("me", "web.1", backend("me", "web.1", "10.0.0.11").endpoint());
         assertThat(namesOfBackends()).containsExactly("web.1");
-        assertThat(services.definitions().tellersOf(NameInNetwork.of(VNI, "WEB")))
+        assertThat(services.definitions().announcersOf(NameInNetwork.of(VNI, "WEB")))
                 .containsExactly("me");
         services.detached("me", "web.1", backend("me", "web.1", "10.0.0.11").endpoint());
-        services.tell(web.key(), null);
+        services.announce(web.key(), null);
         assertThat(service("web")).isNull();
         assertThat(services.definitions().namesIn(VNI)).isEqualTo(Set.of());
     }
@@ -334,14 +334,14 @@ class KnownServicesTest {
     @Test
     void watchersAreToldThatAClosedNetworksServicesAreGoneAndNothingAfterIt() {
         tells("a", record("web", "10.0.0.5", "a", 1));
-        services.settle();
+        services.publishAndNotify();
         var told = new ArrayList<String>();
         services.watches().add(VNI, (name, now) -> told.add(name + " " + now.isPresent()));
         services.closed(VNI);
-        services.settle();
+        services.publishAndNotify();
         assertThat(told).containsExactly("web false");
         open();
-        services.settle();
+        services.publishAndNotify();
         assertThat(service("web")).isNotNull();
         assertThat(told).hasSize(1);
     }
@@ -352,7 +352,7 @@ class KnownServicesTest {
         tells("a", record("web", "10.0.0.5", "a", 10));
         tells("d", elder);
         tells("e", elder);
-        assertThat(services.definitions().tellersOf(NameInNetwork.of(VNI, "web")))
+        assertThat(services.definitions().announcersOf(NameInNetwork.of(VNI, "web")))
                 .containsExactly("d", "e");
     }
 }

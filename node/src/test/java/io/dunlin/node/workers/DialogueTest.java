@@ -8,7 +8,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class DialogueTest {
-    private final Dialogue dialogue = new Dialogue();
+    private final BusyPolling dialogue = new BusyPolling();
     private final Object[] sides = {new Object(), new Object()};
     private long now;
     private int turn;
@@ -16,13 +16,13 @@ class DialogueTest {
     private void talk(int times, int sources, int packets, long gapNanos) {
         for (int i = 0; i < times; i++) {
             now += gapNanos;
-            dialogue.heard(sides[turn++ % sources], packets, now);
+            dialogue.onPackets(sides[turn++ % sources], packets, now);
         }
     }
 
     private int packetsUntilItPolls() {
         int packets = 0;
-        for (; !dialogue.isOn() && packets < 10_000; packets++) {
+        for (; !dialogue.shouldPoll() && packets < 10_000; packets++) {
             talk(1, 2, 1, 1000);
         }
         return packets;
@@ -30,35 +30,35 @@ class DialogueTest {
 
     /** Looks until the worker would sleep; the next packet comes so long after the last. */
     private void waitInVain(long gapNanos) {
-        dialogue.heardNothing(now + Dialogue.PROMPT_NANOS);
-        assertThat(dialogue.isOn()).isTrue();
-        dialogue.heardNothing(now + Dialogue.PROMPT_NANOS + 1);
-        assertThat(dialogue.isOn()).isFalse();
+        dialogue.onIdle(now + BusyPolling.PROMPT_NANOS);
+        assertThat(dialogue.shouldPoll()).isTrue();
+        dialogue.onIdle(now + BusyPolling.PROMPT_NANOS + 1);
+        assertThat(dialogue.shouldPoll()).isFalse();
         talk(1, 2, 1, gapNanos);
     }
 
     private void fallSilent() {
-        waitInVain(Dialogue.PATIENCE_NANOS + 1);
+        waitInVain(BusyPolling.MAX_LATE_NANOS + 1);
     }
 
     @ParameterizedTest
     @CsvSource({"1, 1, 1000", "2, 44, 1000", "2, 1, 1000000"})
     void floodsBulkAndRarePacketsNeverPoll(int sources, int packets, long gapNanos) {
         talk(1000, sources, packets, gapNanos);
-        assertThat(dialogue.isOn()).isFalse();
+        assertThat(dialogue.shouldPoll()).isFalse();
     }
 
     @Test
     void bulkEndsADialogueAtOnce() {
         packetsUntilItPolls();
         talk(1, 2, 44, 1000);
-        assertThat(dialogue.isOn()).isFalse();
+        assertThat(dialogue.shouldPoll()).isFalse();
     }
 
     @Test
     void aPeerThatStillSleepsIsPromptEnough() {
-        talk(Dialogue.PROOF, 2, 1, 300_000);
-        assertThat(dialogue.isOn()).isTrue();
+        talk(BusyPolling.START_THRESHOLD, 2, 1, 300_000);
+        assertThat(dialogue.shouldPoll()).isTrue();
     }
 
     @Test
@@ -67,7 +67,7 @@ class DialogueTest {
             assertThat(packetsUntilItPolls()).isEqualTo(expected);
             fallSilent();
         }
-        talk(4096 + Dialogue.SUCCESS, 2, 1, 1000);
+        talk(4096 + BusyPolling.RESET_THRESHOLD, 2, 1, 1000);
         fallSilent();
         assertThat(packetsUntilItPolls()).isEqualTo(16);
     }
@@ -76,20 +76,20 @@ class DialogueTest {
     void latePacketsEndADialogueOnlyWhenTheyHaveUsedUpItsPatience() {
         packetsUntilItPolls();
         for (int i = 0; i < 20; i++) {
-            waitInVain(Dialogue.PATIENCE_NANOS / 20);
-            talk(Dialogue.SUCCESS - 1, 2, 1, 1000);
+            waitInVain(BusyPolling.MAX_LATE_NANOS / 20);
+            talk(BusyPolling.RESET_THRESHOLD - 1, 2, 1, 1000);
         }
-        waitInVain(Dialogue.PATIENCE_NANOS / 20);
-        assertThat(dialogue.isOn()).isFalse();
+        waitInVain(BusyPolling.MAX_LATE_NANOS / 20);
+        assertThat(dialogue.shouldPoll()).isFalse();
     }
 
     @Test
     void successRenewsThePatience() {
         packetsUntilItPolls();
         for (int i = 0; i < 10; i++) {
-            waitInVain(Dialogue.PATIENCE_NANOS);
-            assertThat(dialogue.isOn()).isTrue();
-            talk(Dialogue.SUCCESS, 2, 1, 1000);
+            waitInVain(BusyPolling.MAX_LATE_NANOS);
+            assertThat(dialogue.shouldPoll()).isTrue();
+            talk(BusyPolling.RESET_THRESHOLD, 2, 1, 1000);
         }
     }
 
@@ -97,9 +97,9 @@ class DialogueTest {
     @ValueSource(booleans = {false, true})
     void aLookThatLostTheProcessorBeginsALongPause(boolean hasFound) {
         packetsUntilItPolls();
-        now += Dialogue.LONGEST_LOOK_NANOS + 1;
+        now += BusyPolling.PREEMPTION_NANOS + 1;
         if (!hasFound) {
-            dialogue.heardNothing(now);
+            dialogue.onIdle(now);
         }
         talk(1, 2, 1, 0);
         assertThat(packetsUntilItPolls()).isEqualTo(1024);
@@ -108,20 +108,20 @@ class DialogueTest {
     @Test
     void aPauseEndsThoughSomeOfItsPacketsAreLate() {
         packetsUntilItPolls();
-        talk(1, 2, 1, Dialogue.LONGEST_LOOK_NANOS + 1);
+        talk(1, 2, 1, BusyPolling.PREEMPTION_NANOS + 1);
         for (int i = 0; i < 20; i++) {
             talk(50, 2, 1, 1000);
-            talk(1, 2, 1, Dialogue.PROMPT_NANOS + 1);
+            talk(1, 2, 1, BusyPolling.PROMPT_NANOS + 1);
         }
         assertThat(packetsUntilItPolls()).isEqualTo(24);
     }
 
     @Test
     void pollingEndsAlsoWhereTheClockStandsStill() {
-        assertThat(packetsUntilItPolls()).isEqualTo(Dialogue.PROOF);
-        for (int i = 0; i < Dialogue.MOST_LOOKS; i++) {
-            dialogue.heardNothing(now);
+        assertThat(packetsUntilItPolls()).isEqualTo(BusyPolling.START_THRESHOLD);
+        for (int i = 0; i < BusyPolling.MAX_POLLS; i++) {
+            dialogue.onIdle(now);
         }
-        assertThat(dialogue.isOn()).isFalse();
+        assertThat(dialogue.shouldPoll()).isFalse();
     }
 }

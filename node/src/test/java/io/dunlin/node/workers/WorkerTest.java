@@ -34,7 +34,7 @@ class WorkerTest {
         }
 
         @Override
-        public void ring(long nowNanos) {
+        public void fire(long nowNanos) {
             throw new AssertionError("not set");
         }
     };
@@ -52,7 +52,7 @@ class WorkerTest {
         }
 
         @Override
-        public void ring(long nowNanos) {
+        public void fire(long nowNanos) {
             throw new StackOverflowError("an alarm's doing");
         }
     };
@@ -75,7 +75,7 @@ class WorkerTest {
             }
 
             @Override
-            public void ring(long nowNanos) {
+            public void fire(long nowNanos) {
                 rang.complete(nowNanos);
             }
         };

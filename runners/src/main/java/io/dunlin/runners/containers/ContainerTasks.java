@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * node adopts them.
  */
 public final class ContainerTasks implements TaskRunner, NodeExtension {
-    private static final Duration LOOK = Duration.ofSeconds(1);
+    private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);
     private static final int EXIT_OF_KILLED = 137;
 
     private final List<Path> sockets;
@@ -190,7 +190,7 @@ public final class ContainerTasks implements TaskRunner, NodeExtension {
 
         private void awaitDaemon() {
             try {
-                var _ = ended.get(LOOK.toMillis(), TimeUnit.MILLISECONDS);
+                var _ = ended.get(RETRY_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
             } catch (TimeoutException e) {
                 completeIfGone();
             } catch (ExecutionException | InterruptedException e) {
@@ -225,7 +225,7 @@ public final class ContainerTasks implements TaskRunner, NodeExtension {
 
         @Override
         public boolean isIdle() {
-            return !NamespaceSockets.isCalled(container.pid());
+            return !NamespaceSockets.hasInboundConnections(container.pid());
         }
 
         @Override
@@ -236,7 +236,7 @@ public final class ContainerTasks implements TaskRunner, NodeExtension {
 
         @Override
         public void end(Duration grace) throws IOException {
-            engine.end(container.id(), grace);
+            engine.stop(container.id(), grace);
             wiring.detach(endpoint, network);
             new SecretFiles(container.task()).remove();
         }

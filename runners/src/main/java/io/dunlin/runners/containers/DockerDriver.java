@@ -26,6 +26,6 @@ public final class DockerDriver {
             throws IOException {
         Supplier<SecureRandom> entropy = SecureRandom::new;
         return DockerPlugin.start(
-                new DockersNetworks(reconciler, participation), run, directory.resolve(STATE_FILE), entropy.get(), log);
+                new DockerNetworks(reconciler, participation), run, directory.resolve(STATE_FILE), entropy.get(), log);
     }
 }

@@ -33,7 +33,7 @@ record PodmanWiring(TaskEngine engine, Path directory) implements Wiring {
         if (Files.notExists(file) || !Files.readAllLines(file).equals(servers)) {
             Files.setPosixFilePermissions(Files.write(file, servers), PosixFilePermissions.fromString("rw-r--r--"));
         }
-        TaskEngine.show(hostConfig.put("NetworkMode", "none"), file, "/etc/resolv.conf");
+        TaskEngine.bindMount(hostConfig.put("NetworkMode", "none"), file, "/etc/resolv.conf");
     }
 
     @Override

@@ -23,12 +23,12 @@ record TaskEngine(EngineClient client) {
     /** The container label that holds the task ID. */
     static final String LABEL = "dunlin.task";
 
-    private static final Duration SOON = Duration.ofSeconds(30);
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(30);
 
     /** The timeout for pulling an image, which allows for large images and slow registries. */
-    private static final Duration PULL = Duration.ofMinutes(30);
+    private static final Duration PULL_TIMEOUT = Duration.ofMinutes(30);
 
-    private static final Duration FOR_EVER = Duration.ofDays(36_500);
+    private static final Duration NO_TIMEOUT = Duration.ofDays(36_500);
     private static final double NANO = 1e9;
     private static final String NETWORK = "dunlin-";
 
@@ -56,7 +56,8 @@ record TaskEngine(EngineClient client) {
         ObjectNode filters = object();
         filters.putArray("label").add(label);
         var all = new ArrayList<Container>();
-        for (JsonNode each : client.get("/containers/json?all=1&filters=" + encoded(filters.toString()), SOON)) {
+        for (JsonNode each :
+                client.get("/containers/json?all=1&filters=" + encoded(filters.toString()), REQUEST_TIMEOUT)) {
             String id = each.path("Id").asText();
             // A container that Podman has initialized already has a process, but has not started yet.
             boolean hasStarted = !List.of("created", "initialized")
@@ -69,7 +70,7 @@ record TaskEngine(EngineClient client) {
     /** Returns the PID of a container's main process, or 0 if the container is not running or has been removed. */
     private long pid(String container) throws IOException {
         try {
-            return client.get("/containers/" + container + "/json", SOON)
+            return client.get("/containers/" + container + "/json", REQUEST_TIMEOUT)
                     .path("State")
                     .path("Pid")
                     .asLong();
@@ -84,26 +85,26 @@ record TaskEngine(EngineClient client) {
     /**
      * Makes an image available locally, pulling it if necessary.
      *
-     * @param isFresh whether to check the registry for a newer image; if that fails, the local image is used
+     * @param checkForUpdate whether to check the registry for a newer image; if that fails, the local image is used
      */
-    void pull(String image, boolean isFresh) throws IOException {
+    void pull(String image, boolean checkForUpdate) throws IOException {
         boolean hasTag = image.contains("@") || image.lastIndexOf(':') > image.lastIndexOf('/');
         String fetch = "/images/create?fromImage=" + encoded(hasTag ? image : image + ":latest");
-        if (isFresh) {
+        if (checkForUpdate) {
             try {
-                client.pull(fetch, PULL);
+                client.pull(fetch, PULL_TIMEOUT);
                 return;
             } catch (IOException e) {
                 // fall back to the local image; the code below fails if there is none
             }
         }
         try {
-            var _ = client.get("/images/" + encoded(image).replace("%2F", "/") + "/json", SOON);
+            var _ = client.get("/images/" + encoded(image).replace("%2F", "/") + "/json", REQUEST_TIMEOUT);
         } catch (EngineException e) {
             if (!e.isUnknown()) {
                 throw e;
             }
-            client.pull(fetch, PULL);
+            client.pull(fetch, PULL_TIMEOUT);
         }
     }
 
@@ -114,7 +115,7 @@ record TaskEngine(EngineClient client) {
     String network(String overlay) throws IOException {
         ObjectNode filters = object();
         filters.putArray("driver").add("dunlin");
-        for (JsonNode each : client.get("/networks?filters=" + encoded(filters.toString()), SOON)) {
+        for (JsonNode each : client.get("/networks?filters=" + encoded(filters.toString()), REQUEST_TIMEOUT)) {
             String name = each.path("Name").asText();
             if (each.path("Options").path("name").asText(name).equalsIgnoreCase(overlay)) {
                 return each.path("Id").asText();
@@ -123,17 +124,20 @@ record TaskEngine(EngineClient client) {
         ObjectNode network = object().put("Name", NETWORK + overlay).put("Driver", "dunlin");
         network.putObject("IPAM").put("Driver", "dunlin");
         network.putObject("Options").put("name", overlay);
-        return client.post("/networks/create", network, SOON).path("Id").asText();
+        return client.post("/networks/create", network, REQUEST_TIMEOUT)
+                .path("Id")
+                .asText();
     }
 
     /** Creates and starts a task's container. */
     Container start(TaskOrder task, Wiring wiring) throws IOException {
-        String id = client.post("/containers/create?name=" + encoded(task.name()), describe(task, wiring), SOON)
+        String id = client.post(
+                        "/containers/create?name=" + encoded(task.name()), describe(task, wiring), REQUEST_TIMEOUT)
                 .path("Id")
                 .asText();
         try {
             wiring.attach(id, task.name(), task.network());
-            var _ = client.post("/containers/" + id + "/start", null, SOON);
+            var _ = client.post("/containers/" + id + "/start", null, REQUEST_TIMEOUT);
             return new Container(id, task.id(), pid(id));
         } catch (IOException | RuntimeException e) {
             wiring.detach(task.name(), task.network());
@@ -148,13 +152,13 @@ record TaskEngine(EngineClient client) {
      */
     long initialize(String container) throws IOException {
         if (pid(container) == 0) {
-            var _ = client.post("/v4.0.0/libpod/containers/" + container + "/init", null, SOON);
+            var _ = client.post("/v4.0.0/libpod/containers/" + container + "/init", null, REQUEST_TIMEOUT);
         }
         return pid(container);
     }
 
     /** Adds a read-only bind mount of a host file. Unlike {@code Binds}, it fails if the engine cannot see the file. */
-    static void show(ObjectNode hostConfig, Path file, String inside) {
+    static void bindMount(ObjectNode hostConfig, Path file, String inside) {
         hostConfig
                 .withArrayProperty("Mounts")
                 .addObject()
@@ -179,7 +183,7 @@ record TaskEngine(EngineClient client) {
         ObjectNode host = container.putObject("HostConfig");
         wiring.describe(task, host);
         var secrets = new SecretFiles(task.id());
-        spec.secrets().forEach(secret -> show(host, secrets.file(secret), secret.path()));
+        spec.secrets().forEach(secret -> bindMount(host, secrets.file(secret), secret.path()));
         spec.mounts().forEach(host.putArray("Binds")::add);
         spec.cpus().ifPresent(cpus -> host.put("NanoCpus", Math.round(cpus * NANO)));
         spec.memory().ifPresent(memory -> host.put("Memory", memory));
@@ -193,7 +197,7 @@ record TaskEngine(EngineClient client) {
 
     /** Waits for a container to exit and returns its exit code. */
     int await(String container) throws IOException {
-        JsonNode status = client.post("/containers/" + container + "/wait", null, FOR_EVER)
+        JsonNode status = client.post("/containers/" + container + "/wait", null, NO_TIMEOUT)
                 .path("StatusCode");
         if (!status.isInt()) {
             throw new IOException("the container engine stopped; the container may still be running");
@@ -202,9 +206,10 @@ record TaskEngine(EngineClient client) {
     }
 
     /** Stops a container if it is running. Its log remains until the container is removed. */
-    void end(String container, Duration grace) throws IOException {
+    void stop(String container, Duration grace) throws IOException {
         try {
-            var _ = client.post("/containers/" + container + "/stop?t=" + grace.toSeconds(), null, grace.plus(SOON));
+            var _ = client.post(
+                    "/containers/" + container + "/stop?t=" + grace.toSeconds(), null, grace.plus(REQUEST_TIMEOUT));
         } catch (EngineException e) {
             if (!e.isUnknown()) {
                 throw e;
@@ -214,7 +219,7 @@ record TaskEngine(EngineClient client) {
 
     void remove(String container) throws IOException {
         try {
-            client.delete("/containers/" + container + "?force=1&v=1", SOON);
+            client.delete("/containers/" + container + "?force=1&v=1", REQUEST_TIMEOUT);
         } catch (EngineException e) {
             if (!e.isUnknown() && !e.isConflict()) { // a conflict means that removal is already in progress
                 throw e;
@@ -227,11 +232,11 @@ record TaskEngine(EngineClient client) {
      *
      * @param position a {@link LogPosition} from an earlier call, or empty to read the last lines
      * @param lines the number of lines to return if no position is given
-     * @param mostBytes the maximum size of the text, in bytes
+     * @param maxBytes the maximum size of the text, in bytes
      */
-    TaskOutput output(String container, String position, int lines, int mostBytes) throws IOException {
+    TaskOutput output(String container, String position, int lines, int maxBytes) throws IOException {
         String log = "/containers/" + container + "/logs?stdout=1&stderr=1&timestamps=1&";
-        var output = new ContainerOutput(parameter -> client.open(log + parameter, SOON), mostBytes);
+        var output = new ContainerOutput(parameter -> client.open(log + parameter, REQUEST_TIMEOUT), maxBytes);
         return position.isEmpty() ? output.last(lines) : output.after(LogPosition.parse(position));
     }
 

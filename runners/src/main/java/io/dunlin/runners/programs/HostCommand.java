@@ -53,12 +53,12 @@ final class HostCommand {
     static String run(String... command) throws IOException {
         Process process = builder(List.of(command)).redirectErrorStream(true).start();
         process.getOutputStream().close();
-        String said = new String(process.getInputStream().readAllBytes(), Charset.defaultCharset()).strip();
+        String output = new String(process.getInputStream().readAllBytes(), Charset.defaultCharset()).strip();
         try {
             if (process.waitFor() != 0) {
-                throw new IOException(String.join(" ", List.of(command)) + ": " + said);
+                throw new IOException(String.join(" ", List.of(command)) + ": " + output);
             }
-            return said;
+            return output;
         } catch (InterruptedException e) {
             process.destroy();
             Thread.currentThread().interrupt();

@@ -17,7 +17,7 @@ record Limits(Path root) {
     private static final String GROUP = "dunlin";
 
     /** The period to which the CPU quota applies, in microseconds. */
-    private static final long PERIOD = 100_000;
+    private static final long PERIOD_MICROS = 100_000;
 
     private boolean isVersion2() {
         return Files.exists(root.resolve("cgroup.controllers"));
@@ -30,10 +30,10 @@ record Limits(Path root) {
      *     no limits
      * @throws IOException if the limits cannot be set on this host
      */
-    List<Path> make(String task, TaskSpec spec) throws IOException {
-        var entrances = new ArrayList<Path>();
+    List<Path> create(String task, TaskSpec spec) throws IOException {
+        var procsFiles = new ArrayList<Path>();
         if (spec.cpus().isEmpty() && spec.memory().isEmpty()) {
-            return entrances;
+            return procsFiles;
         }
         try {
             if (isVersion2()) {
@@ -43,32 +43,32 @@ record Limits(Path root) {
                 Path group = Files.createDirectories(parent.resolve(task));
                 if (spec.cpus().isPresent()) {
                     Files.writeString(
-                            group.resolve("cpu.max"), quota(spec.cpus().get()) + " " + PERIOD);
+                            group.resolve("cpu.max"), quota(spec.cpus().get()) + " " + PERIOD_MICROS);
                 }
                 if (spec.memory().isPresent()) {
                     Files.writeString(
                             group.resolve("memory.max"),
                             Long.toString(spec.memory().get()));
                 }
-                entrances.add(group.resolve("cgroup.procs"));
-                return entrances;
+                procsFiles.add(group.resolve("cgroup.procs"));
+                return procsFiles;
             }
             if (spec.cpus().isPresent()) {
                 Path group = Files.createDirectories(groupOf("cpu", task));
-                Files.writeString(group.resolve("cpu.cfs_period_us"), Long.toString(PERIOD));
+                Files.writeString(group.resolve("cpu.cfs_period_us"), Long.toString(PERIOD_MICROS));
                 Files.writeString(
                         group.resolve("cpu.cfs_quota_us"),
                         Long.toString(quota(spec.cpus().get())));
-                entrances.add(group.resolve("cgroup.procs"));
+                procsFiles.add(group.resolve("cgroup.procs"));
             }
             if (spec.memory().isPresent()) {
                 Path group = Files.createDirectories(groupOf("memory", task));
                 Files.writeString(
                         group.resolve("memory.limit_in_bytes"),
                         Long.toString(spec.memory().get()));
-                entrances.add(group.resolve("cgroup.procs"));
+                procsFiles.add(group.resolve("cgroup.procs"));
             }
-            return entrances;
+            return procsFiles;
         } catch (IOException e) {
             throw new IOException(
                     "cannot set CPU and memory limits on this host: " + e.getMessage()
@@ -78,7 +78,7 @@ record Limits(Path root) {
     }
 
     private static long quota(double cpus) {
-        return Math.max(1000, Math.round(cpus * PERIOD)); // the minimum that Linux accepts
+        return Math.max(1000, Math.round(cpus * PERIOD_MICROS)); // the minimum that Linux accepts
     }
 
     private Path groupOf(String controller, String task) {

@@ -32,15 +32,15 @@ public final class NamespaceSockets {
     }
 
     /** Returns whether a remote peer has an established TCP connection to a listening port in the namespace. */
-    public static boolean isCalled(long pid) {
+    public static boolean hasInboundConnections(long pid) {
         List<Socket> all = sockets(pid);
-        Set<Integer> offered = all.stream()
+        Set<Integer> listening = all.stream()
                 .filter(socket -> socket.state().equals(LISTEN))
                 .map(Socket::port)
                 .collect(Collectors.toSet());
         return all.stream()
                 .anyMatch(socket -> socket.state().equals(ESTABLISHED)
-                        && offered.contains(socket.port())
+                        && listening.contains(socket.port())
                         && !isLoopback(socket.peer()));
     }
 
@@ -58,7 +58,7 @@ public final class NamespaceSockets {
      * Returns whether the process has left the node's network namespace. Until then, the sockets it sees are the
      * node's.
      */
-    private static boolean isStarted(long pid) {
+    private static boolean hasOwnNamespace(long pid) {
         try {
             return !Files.readSymbolicLink(PROC.resolve(Long.toString(pid)).resolve(NAMESPACE))
                     .equals(Files.readSymbolicLink(PROC.resolve("self").resolve(NAMESPACE)));
@@ -68,7 +68,7 @@ public final class NamespaceSockets {
     }
 
     private static List<Socket> sockets(long pid) {
-        return !isStarted(pid)
+        return !hasOwnNamespace(pid)
                 ? List.of()
                 : SOCKETS.stream()
                         .map(name ->

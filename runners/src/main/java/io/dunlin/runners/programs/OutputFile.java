@@ -58,7 +58,7 @@ record OutputFile(Path path) {
         for (Path segment : segments().descendingMap().values()) {
             total += size(segment);
             if (total > limit && isNewest) {
-                keepEnd(segment, (int) (limit / 4));
+                keepTail(segment, (int) (limit / 4));
             } else if (total > limit) {
                 Files.deleteIfExists(segment);
             }
@@ -66,7 +66,7 @@ record OutputFile(Path path) {
         }
     }
 
-    private static void keepEnd(Path segment, int length) throws IOException {
+    private static void keepTail(Path segment, int length) throws IOException {
         try (var file = FileChannel.open(segment, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
             var end = ByteBuffer.allocate(length);
             fill(end, file, Math.max(0, file.size() - length));
@@ -89,19 +89,19 @@ record OutputFile(Path path) {
      *
      * @param position the position from an earlier {@link TaskOutput}, or empty to read the last lines
      * @param lines the number of lines to return if no position is given
-     * @param mostBytes the maximum size of the text, in bytes; its JSON encoding is at most twice as large
+     * @param maxBytes the maximum size of the text, in bytes; its JSON encoding is at most twice as large
      */
-    TaskOutput read(String position, int lines, int mostBytes) throws IOException {
-        int most = Math.clamp(mostBytes, 1, CHUNK);
+    TaskOutput read(String position, int lines, int maxBytes) throws IOException {
+        int max = Math.clamp(maxBytes, 1, CHUNK);
         NavigableMap<Long, Path> segments = segments();
         if (segments.isEmpty()) {
             return position.isEmpty() ? TaskOutput.NOTHING : new TaskOutput("", position);
         }
         long end = segments.lastKey() + size(segments.lastEntry().getValue());
-        long wanted = position.isEmpty() ? end - most : Long.parseLong(position);
+        long wanted = position.isEmpty() ? end - max : Long.parseLong(position);
         // the position is past the end if the file has been trimmed
         long from = Math.max(segments.firstKey(), wanted > end ? 0 : wanted);
-        var bytes = ByteBuffer.allocate(Math.clamp(end - from, 0, most));
+        var bytes = ByteBuffer.allocate(Math.clamp(end - from, 0, max));
         for (Map.Entry<Long, Path> segment :
                 segments.tailMap(segments.floorKey(from), true).entrySet()) {
             if (bytes.position() == 0) {
@@ -113,7 +113,7 @@ record OutputFile(Path path) {
             }
         }
         bytes.flip();
-        return position.isEmpty() ? tail(bytes, from, lines, most) : next(bytes, from, most);
+        return position.isEmpty() ? tail(bytes, from, lines, max) : next(bytes, from, max);
     }
 
     /** Appends a segment's bytes from {@code offset} to the buffer, and returns whether the buffer has space left. */
@@ -126,21 +126,23 @@ record OutputFile(Path path) {
         return bytes.hasRemaining();
     }
 
-    private static TaskOutput tail(ByteBuffer bytes, long from, int lines, int most) {
+    private static TaskOutput tail(ByteBuffer bytes, long from, int lines, int max) {
         int begin = bytes.limit();
-        for (int room = 2 * most; begin > 0 && room >= jsonSize(bytes.get(begin - 1)); begin--) {
-            room -= jsonSize(bytes.get(begin - 1));
+        for (int remaining = 2 * max; begin > 0 && remaining >= jsonSize(bytes.get(begin - 1)); begin--) {
+            remaining -= jsonSize(bytes.get(begin - 1));
         }
         String text = StandardCharsets.UTF_8.decode(bytes.position(begin)).toString();
         return new TaskOutput(last(text, lines), Long.toString(from + bytes.limit()));
     }
 
-    private static TaskOutput next(ByteBuffer bytes, long from, int most) {
+    private static TaskOutput next(ByteBuffer bytes, long from, int max) {
         int end = 0;
-        for (int room = 2 * most; end < bytes.limit() && (end == 0 || room >= jsonSize(bytes.get(end))); end++) {
-            room -= jsonSize(bytes.get(end));
+        for (int remaining = 2 * max;
+                end < bytes.limit() && (end == 0 || remaining >= jsonSize(bytes.get(end)));
+                end++) {
+            remaining -= jsonSize(bytes.get(end));
         }
-        int full = end < bytes.limit() ? end : most;
+        int full = end < bytes.limit() ? end : max;
         bytes.limit(wholeLines(bytes.limit(end), full));
         return new TaskOutput(StandardCharsets.UTF_8.decode(bytes).toString(), Long.toString(from + bytes.limit()));
     }
@@ -160,12 +162,12 @@ record OutputFile(Path path) {
      * Returns the length of the complete lines in the buffer. A partial line is included only if it fills an entire
      * read.
      */
-    private static int wholeLines(ByteBuffer bytes, int most) {
+    private static int wholeLines(ByteBuffer bytes, int max) {
         int end = bytes.limit();
         while (end > 0 && bytes.get(end - 1) != '\n') {
             end--;
         }
-        return end == 0 && bytes.limit() == most ? most : end;
+        return end == 0 && bytes.limit() == max ? max : end;
     }
 
     private static String last(String text, int lines) {

@@ -18,7 +18,7 @@ import java.util.Optional;
  * <ol>
  *   <li>{@code setsid} starts a session, and {@link #JOIN_GROUPS} joins the task's control groups.
  *   <li>{@code ip netns exec} enters the network namespace, and creates a mount namespace.
- *   <li>{@link #RESTORE_GROUPS} and {@link #SHOW_SECRETS} add mounts to the mount namespace.
+ *   <li>{@link #RESTORE_GROUPS} and {@link #MOUNT_SECRETS} add mounts to the mount namespace.
  *   <li>{@link #SUPERVISE} stays as the parent, to record the exit code.
  *   <li>{@code setpriv} changes the user.
  *   <li>A shell reads the {@link ProgramScript} from standard input. It sets the task's variables and executes the program.
@@ -60,7 +60,7 @@ record ProgramLauncher(
             """;
 
     /** Bind-mounts the secrets read-only. The mount is visible only in the task's mount namespace. */
-    private static final String SHOW_SECRETS = """
+    private static final String MOUNT_SECRETS = """
             mkdir -p -m 755 "$2" && mount --bind -o ro "$1" "$2" || exit 125
             shift 2; exec "$@"
             """;
@@ -97,8 +97,8 @@ record ProgramLauncher(
         List<Process> both = ProcessBuilder.startPipeline(List.of(program, logger));
         Process leader = both.getFirst();
         try {
-            files.keepLogger(Started.of(both.getLast().toHandle()));
-            files.keep(Started.of(leader.toHandle()));
+            files.saveLogger(Started.of(both.getLast().toHandle()));
+            files.saveProgram(Started.of(leader.toHandle()));
         } catch (IOException e) {
             both.forEach(Process::destroyForcibly);
             throw e;
@@ -130,20 +130,20 @@ record ProgramLauncher(
 
     private List<String> chain(List<String> command, Path directory) throws IOException {
         List<String> words = inSession();
-        boolean showsGroups = !groups.isEmpty()
+        boolean mountsGroups = !groups.isEmpty()
                 && HostCommand.find("unshare").isPresent()
                 && HostCommand.find("mount").isPresent();
-        if (showsGroups) {
+        if (mountsGroups) {
             words.addAll(List.of(HostCommand.require("unshare"), "--mount", "--propagation", "slave"));
             words.addAll(shell(
                     SAVE_GROUPS, Files.createDirectories(files.mountPoint()).toString()));
         }
         words.addAll(List.of(HostCommand.require("ip"), "netns", "exec", namespace));
-        if (showsGroups) {
+        if (mountsGroups) {
             words.addAll(shell(RESTORE_GROUPS, files.mountPoint().toString()));
         }
         if (secrets.isPresent()) {
-            words.addAll(shell(SHOW_SECRETS, secrets.get().toString(), TaskSecret.DIRECTORY));
+            words.addAll(shell(MOUNT_SECRETS, secrets.get().toString(), TaskSecret.DIRECTORY));
         }
         words.addAll(shell(SUPERVISE, files.status().toString(), directory.toString()));
         if (user.isPresent()) {

@@ -13,24 +13,24 @@ import java.util.concurrent.TimeoutException;
 
 /** A running task that is a host program in its own network namespace. */
 final class ProgramTask implements RunningTask {
-    private static final Duration MOMENT = Duration.ofSeconds(2);
+    private static final Duration KILL_TIMEOUT = Duration.ofSeconds(2);
 
-    private static final Duration BETWEEN_CUTS = Duration.ofSeconds(1);
+    private static final Duration TRIM_INTERVAL = Duration.ofSeconds(1);
 
     private final ProcessHandle process;
-    private final Attaching attaching;
+    private final Attacher attacher;
     private volatile Endpoint endpoint;
     private final String signal;
     private final CompletableFuture<Integer> ended;
-    private final Cleaning after;
+    private final Cleanup cleanup;
 
     /** Attaches a running program to a network. */
-    interface Attaching {
+    interface Attacher {
         Endpoint attach(OverlayNetwork network, long pid) throws IOException;
     }
 
     /** Kills the processes that have left the task's session, and removes the task's leftovers from the host. */
-    interface Cleaning {
+    interface Cleanup {
         void run() throws IOException;
     }
 
@@ -44,18 +44,18 @@ final class ProgramTask implements RunningTask {
             ProcessHandle process,
             CompletableFuture<Integer> ended,
             Endpoint endpoint,
-            Attaching attaching,
+            Attacher attacher,
             String signal,
             TaskFiles files,
-            Cleaning after) {
+            Cleanup cleanup) {
         this.process = process;
         this.endpoint = endpoint;
-        this.attaching = attaching;
+        this.attacher = attacher;
         this.signal = signal;
-        this.after = after;
+        this.cleanup = cleanup;
         this.ended = ended;
         if (files.logger().isEmpty()) {
-            Thread.ofVirtual().name("dunlin-output").start(() -> keepSmall(new OutputFile(files.output())));
+            Thread.ofVirtual().name("dunlin-output").start(() -> trimPeriodically(new OutputFile(files.output())));
         }
     }
 
@@ -63,19 +63,19 @@ final class ProgramTask implements RunningTask {
      * Trims the output periodically. A program started by version 0.2.0 has no logger and writes directly to its file
      * until it restarts.
      */
-    private void keepSmall(OutputFile output) {
+    private void trimPeriodically(OutputFile output) {
         while (!ended.isDone()) {
             try {
-                var _ = ended.get(BETWEEN_CUTS.toMillis(), TimeUnit.MILLISECONDS);
+                var _ = ended.get(TRIM_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
             } catch (TimeoutException e) {
-                cut(output);
+                trim(output);
             } catch (ExecutionException | InterruptedException e) {
                 return;
             }
         }
     }
 
-    private static void cut(OutputFile output) {
+    private static void trim(OutputFile output) {
         try {
             output.trim(OutputBudget.DEFAULT.maxShare());
         } catch (IOException e) {
@@ -100,12 +100,12 @@ final class ProgramTask implements RunningTask {
 
     @Override
     public boolean isIdle() {
-        return !NamespaceSockets.isCalled(process.pid());
+        return !NamespaceSockets.hasInboundConnections(process.pid());
     }
 
     @Override
     public void returnTo(OverlayNetwork network) throws IOException {
-        endpoint = attaching.attach(network, process.pid());
+        endpoint = attacher.attach(network, process.pid());
     }
 
     @Override
@@ -113,14 +113,14 @@ final class ProgramTask implements RunningTask {
         try {
             if (process.isAlive()) {
                 signal(signal);
-                if (!hasEnded(grace)) {
+                if (!awaitExit(grace)) {
                     signal("KILL");
-                    hasEnded(MOMENT);
+                    awaitExit(KILL_TIMEOUT);
                 }
             }
             endpoint.close();
         } finally {
-            after.run();
+            cleanup.run();
         }
     }
 
@@ -133,7 +133,7 @@ final class ProgramTask implements RunningTask {
         }
     }
 
-    private boolean hasEnded(Duration limit) throws IOException {
+    private boolean awaitExit(Duration limit) throws IOException {
         try {
             var _ = process.onExit().get(limit.toMillis(), TimeUnit.MILLISECONDS);
             return true;

@@ -37,7 +37,7 @@ public record Programs(Path directory) implements TaskRunner {
     private static final int EXIT_OF_KILLED = 137; // 128 + SIGKILL, as shells report it
 
     /** The maximum time for a logger to drain its pipe. */
-    private static final Duration DRAIN = Duration.ofSeconds(2);
+    private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(2);
 
     public Programs {
         directory = directory.toAbsolutePath(); // helpers do not run in the node's working directory
@@ -78,15 +78,15 @@ public record Programs(Path directory) implements TaskRunner {
         TaskFiles files = files(task.id());
         Optional<Started> before = files.started();
         if (before.flatMap(Started::process).isPresent()) {
-            return find(task, files, before.get());
+            return adopt(task, files, before.get());
         }
         if (before.isPresent() && Files.exists(files.status())) { // the program exited while the node was not running
-            return new EndedProgram(files.exitCode(EXIT_OF_KILLED), () -> clean(task.id()));
+            return new ExitedProgram(files.exitCode(EXIT_OF_KILLED), () -> clean(task.id()));
         }
         clean(task.id());
-        Path workplace = Path.of(task.spec().directory().orElse("/")).toAbsolutePath();
-        if (!Files.isDirectory(workplace)) {
-            throw new IOException("this host has no directory " + workplace);
+        Path workingDirectory = Path.of(task.spec().directory().orElse("/")).toAbsolutePath();
+        if (!Files.isDirectory(workingDirectory)) {
+            throw new IOException("this host has no directory " + workingDirectory);
         }
         String namespace = NAMESPACE + task.id();
         files.create();
@@ -98,7 +98,7 @@ public record Programs(Path directory) implements TaskRunner {
                     task.network(),
                     EndpointSpec.named(task.name())
                             .namespace(NAMESPACES.resolve(namespace).toString()));
-            Process process = launch(task, namespace, workplace, files);
+            Process process = launch(task, namespace, workingDirectory, files);
             return running(task, process.toHandle(), process.onExit().thenApply(Process::exitValue), endpoint, files);
         } catch (IOException | RuntimeException e) {
             if (endpoint != null) {
@@ -136,7 +136,7 @@ public record Programs(Path directory) implements TaskRunner {
      * Reattaches a program that outlived the node. Its namespace is identified by PID, because the restarted node may
      * be in a mount namespace where earlier namespace names are not visible.
      */
-    private RunningTask find(TaskOrder task, TaskFiles files, Started started) throws IOException {
+    private RunningTask adopt(TaskOrder task, TaskFiles files, Started started) throws IOException {
         ProcessHandle process = started.process()
                 .orElseThrow(() -> new IOException("the program exited before it could be reattached"));
         Endpoint endpoint =
@@ -150,9 +150,10 @@ public record Programs(Path directory) implements TaskRunner {
                 endpoint, network.spec().isInternal() ? EndpointOptions.DEFAULT : EndpointOptions.DEFAULT.gateway());
     }
 
-    private Process launch(TaskOrder task, String namespace, Path workplace, TaskFiles files) throws IOException {
+    private Process launch(TaskOrder task, String namespace, Path workingDirectory, TaskFiles files)
+            throws IOException {
         TaskSpec spec = task.spec();
-        List<Path> groups = new Limits(CONTROL_GROUPS).make(task.id(), spec);
+        List<Path> groups = new Limits(CONTROL_GROUPS).create(task.id(), spec);
         var secrets = new SecretFiles(task.id());
         secrets.write(task);
         Optional<HostUser> user =
@@ -166,12 +167,12 @@ public record Programs(Path directory) implements TaskRunner {
                 spec.secrets().isEmpty() ? Optional.empty() : Optional.of(secrets.directory()),
                 user);
         String home = user.map(HostUser::home).orElse("/root");
-        return launcher.start(spec.command(), environment(task, home, workplace), workplace);
+        return launcher.start(spec.command(), environment(task, home, workingDirectory), workingDirectory);
     }
 
-    private static Map<String, String> environment(TaskOrder task, String home, Path workplace) {
+    private static Map<String, String> environment(TaskOrder task, String home, Path workingDirectory) {
         var environment = new TreeMap<>(Map.of("PATH", HostCommand.PATH, "LANG", "C.UTF-8", "HOME", home));
-        environment.put("PWD", workplace.toString());
+        environment.put("PWD", workingDirectory.toString());
         environment.put("DUNLIN_TASK", task.name());
         for (String variable : task.spec().environment()) {
             int equals = variable.indexOf('=');
@@ -202,7 +203,7 @@ public record Programs(Path directory) implements TaskRunner {
      */
     private static void drain(ProcessHandle logger) {
         var _ = logger.onExit()
-                .completeOnTimeout(logger, DRAIN.toMillis(), TimeUnit.MILLISECONDS)
+                .completeOnTimeout(logger, DRAIN_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                 .join();
         if (logger.isAlive()) {
             List<ProcessHandle> children = logger.descendants().toList();
@@ -216,13 +217,13 @@ public record Programs(Path directory) implements TaskRunner {
         if (!Files.isDirectory(directory)) {
             return;
         }
-        List<String> there;
+        List<String> stale;
         try (Stream<Path> tasks = Files.list(directory)) {
-            there = tasks.map(each -> each.getFileName().toString())
+            stale = tasks.map(each -> each.getFileName().toString())
                     .filter(task -> !wanted.contains(task))
                     .toList();
         }
-        for (String task : there) {
+        for (String task : stale) {
             clean(task);
             files(task).remove();
         }

@@ -15,11 +15,11 @@ import java.util.List;
  * @param task the task ID
  */
 public record SecretFiles(String task) {
-    private static final Path ALL = Path.of("/run/dunlin-secrets");
+    private static final Path ROOT = Path.of("/run/dunlin-secrets");
     private static final String IN_MEMORY = "tmpfs";
 
     Path directory() {
-        return ALL.resolve(task);
+        return ROOT.resolve(task);
     }
 
     /** Returns the host path of a secret. Slashes in the target become percent signs, which a target cannot contain. */
@@ -35,10 +35,10 @@ public record SecretFiles(String task) {
         }
         remove();
         Files.createDirectories(directory());
-        Files.setPosixFilePermissions(ALL, PosixFilePermissions.fromString("rwx------"));
+        Files.setPosixFilePermissions(ROOT, PosixFilePermissions.fromString("rwx------"));
         // Mount a tmpfs only if /run is not one already: a container engine cannot see mounts made by a node that
         // systemd sandboxes.
-        if (!Files.getFileStore(ALL).type().equals(IN_MEMORY)) {
+        if (!Files.getFileStore(ROOT).type().equals(IN_MEMORY)) {
             HostCommand.run(
                     "mount",
                     "-t",
@@ -62,7 +62,7 @@ public record SecretFiles(String task) {
         if (!Files.isDirectory(directory())) {
             return;
         }
-        if (!Files.getAttribute(directory(), "unix:dev").equals(Files.getAttribute(ALL, "unix:dev"))) {
+        if (!Files.getAttribute(directory(), "unix:dev").equals(Files.getAttribute(ROOT, "unix:dev"))) {
             HostCommand.run("umount", "--lazy", directory().toString());
         }
         new TaskFiles(directory()).remove();

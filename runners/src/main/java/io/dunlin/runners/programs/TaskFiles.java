@@ -55,11 +55,11 @@ record TaskFiles(Path directory) {
         return directory.resolve("mount");
     }
 
-    void keep(Started started) throws IOException {
+    void saveProgram(Started started) throws IOException {
         write("started", started);
     }
 
-    void keepLogger(Started started) throws IOException {
+    void saveLogger(Started started) throws IOException {
         write("logger", started);
     }
 

@@ -16,12 +16,12 @@ import java.util.List;
  */
 record TaskProcesses(String task, String namespace) {
     /** The maximum number of kill passes. Several are needed because a process may fork during a pass. */
-    private static final int LOOKS = 10;
+    private static final int MAX_PASSES = 10;
 
     private static final String VARIABLE = "DUNLIN_TASK_ID";
 
     /** Returns the variable, as {@code NAME=VALUE}. */
-    private String mark() {
+    private String marker() {
         return VARIABLE + "=" + task;
     }
 
@@ -30,8 +30,8 @@ record TaskProcesses(String task, String namespace) {
     }
 
     void kill() {
-        ProcessHandle.allProcesses().filter(this::isOfTask).forEach(ProcessHandle::destroyForcibly);
-        for (int i = 0; i < LOOKS; i++) {
+        ProcessHandle.allProcesses().filter(this::belongsToTask).forEach(ProcessHandle::destroyForcibly);
+        for (int i = 0; i < MAX_PASSES; i++) {
             List<ProcessHandle> left = inNamespace();
             if (left.isEmpty()) {
                 return;
@@ -53,11 +53,11 @@ record TaskProcesses(String task, String namespace) {
     }
 
     /** Returns whether the initial environment of a process contains the task's variable (proc(5), environ). */
-    private boolean isOfTask(ProcessHandle process) {
+    private boolean belongsToTask(ProcessHandle process) {
         try {
             Path environment = Path.of("/proc", Long.toString(process.pid()), "environ");
             String all = Files.readString(environment, StandardCharsets.ISO_8859_1);
-            return List.of(all.split("\0")).contains(mark());
+            return List.of(all.split("\0")).contains(marker());
         } catch (IOException e) {
             return false; // the process has already exited
         }

@@ -152,7 +152,7 @@ class ProgramLauncherNamespaceTest {
     @Test
     void aProgramWithLimitsSeesItsControlGroup() throws Exception {
         try {
-            groups = limits.make(id, TaskSpec.program("unused").memory(64L << 20));
+            groups = limits.create(id, TaskSpec.program("unused").memory(64L << 20));
         } catch (IOException e) {
             abort(e.getMessage());
         }

@@ -15,7 +15,7 @@ import io.dunlin.ipam.Usage;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.PoolsStatus;
 import io.dunlin.node.addresses.AddressAuthority;
-import io.dunlin.node.addresses.Holders;
+import io.dunlin.node.addresses.HolderNames;
 import io.dunlin.node.addresses.IpamAddresses;
 import io.dunlin.vxlan.InnerMtu;
 import io.dunlin.vxlan.wire.Cidr;
@@ -198,7 +198,7 @@ final class ManagedAddresses implements AddressAuthority {
 
     @Override
     public List<IpAddress> attach(String network, String name, List<IpAddress> wanted) throws IOException {
-        if (Holders.isVips(name)) {
+        if (HolderNames.isVips(name)) {
             return virtualIps(name, wanted);
         }
         AddressWishes.Endpoint endpoint = endpoint(network, name);
@@ -236,7 +236,7 @@ final class ManagedAddresses implements AddressAuthority {
     /** Returns the virtual IPs unchanged, because the managers allocated them when the service was created. */
     private static List<IpAddress> virtualIps(String holder, List<IpAddress> wanted) {
         if (wanted.isEmpty()) {
-            throw new IllegalStateException(Holders.text(holder)
+            throw new IllegalStateException(HolderNames.text(holder)
                     + " must get its virtual IP from the swarm: run \"overlay-node service create\" on a manager");
         }
         return wanted;
@@ -249,13 +249,13 @@ final class ManagedAddresses implements AddressAuthority {
     }
 
     @Override
-    public void know(String network, Map<String, List<IpAddress>> endpoints) {
+    public void claimStatic(String network, Map<String, List<IpAddress>> endpoints) {
         endpoints.forEach((name, addresses) -> {
             AddressWishes.Endpoint endpoint = endpoint(network, name);
             expected.add(endpoint);
             List<Address> claimed =
                     addresses.stream().map(IpamAddresses::address).toList();
-            if (!Holders.isVips(name)) { // A virtual IP belongs to its service and is released with it.
+            if (!HolderNames.isVips(name)) { // A virtual IP belongs to its service and is released with it.
                 held.put(endpoint, claimed);
             }
             claim(endpoint, claimed);
@@ -269,7 +269,7 @@ final class ManagedAddresses implements AddressAuthority {
 
     @Override
     public void detach(String network, String name) {
-        if (open.containsKey(network) && !Holders.isVips(name)) {
+        if (open.containsKey(network) && !HolderNames.isVips(name)) {
             AddressWishes.Endpoint endpoint = endpoint(network, name);
             expected.remove(endpoint);
             held.remove(endpoint);

@@ -66,7 +66,7 @@ public final class SwarmManagers implements Managers {
     }
 
     @Override
-    public void turnKeysBy(Runnable turn) {
+    public void onKeyRotationRequested(Runnable turn) {
         turner = Thread.ofVirtual().name("dunlin-turner-" + membership.node()).start(() -> {
             try {
                 while (true) {

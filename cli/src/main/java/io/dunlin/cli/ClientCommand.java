@@ -1,0 +1,122 @@
+package io.dunlin.cli;
+
+import io.dunlin.daemon.api.client.ControlClient;
+import io.dunlin.daemon.errors.BadInput;
+import io.dunlin.daemon.errors.ExitCode;
+import io.dunlin.gossip.wire.PrintableText;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** The base class of commands that send a request to a running node and print the reply as text or JSON. */
+abstract class ClientCommand implements Callable<Integer> {
+    @Mixin
+    private ControlOptions nodeOptions = new ControlOptions();
+
+    @Option(names = "--json", description = "Print the result as JSON.")
+    private boolean json;
+
+    @Spec
+    @SuppressWarnings("NullAway.Init") // set by picocli
+    private CommandSpec spec;
+
+    /**
+     * The output of a command in each of its three formats.
+     *
+     * @param json the complete reply, for {@code --json}
+     * @param objects the objects that {@code --format json} prints one per line: the elements of a list, or else the
+     *     reply itself
+     * @param lines the human-readable form
+     * @param warnings the lines to print on standard error after {@code lines}
+     */
+    record Output(Object json, List<?> objects, List<String> lines, List<String> warnings) {
+        Output(Object json, List<?> objects, List<String> lines) {
+            this(json, objects, lines, List.of());
+        }
+
+        Output(Object json, List<String> lines) {
+            this(json, List.of(json), lines);
+        }
+    }
+
+    /** Returns the {@code --format} option, or null if the command does not have it. */
+    @Nullable
+    FormatOption format() {
+        return null;
+    }
+
+    /**
+     * Validates the arguments before the node is contacted.
+     *
+     * @throws BadInput if an argument is invalid
+     */
+    void validate() {}
+
+    abstract Output execute(ControlClient node) throws IOException;
+
+    /** Prints a progress message or a warning on standard error. */
+    final void printNotice(String line) {
+        spec.commandLine().getErr().println(PrintableText.of(line));
+    }
+
+    /** Returns whether to send the request again. May block until it is time to do so. */
+    boolean shouldRepeat(PrintWriter out) {
+        return false;
+    }
+
+    /**
+     * Sleeps between two requests. Returns false if the thread is interrupted, in which case the command should exit.
+     */
+    static boolean pause(Duration time) {
+        try {
+            Thread.sleep(time);
+            return true;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
+    }
+
+    @Override
+    public final Integer call() throws IOException {
+        FormatOption option = format();
+        FormatOption.Format format = option == null ? null : option.value();
+        if (json && format != null) {
+            throw new BadInput("--json and --format " + format + " cannot be combined: use only one");
+        }
+        validate();
+        PrintWriter out = spec.commandLine().getOut();
+        do {
+            print(out, format);
+        } while (shouldRepeat(out));
+        return exitCode();
+    }
+
+    /** Returns the exit code to use after the output has been printed. */
+    int exitCode() {
+        return ExitCode.OK;
+    }
+
+    private void print(PrintWriter out, FormatOption.@Nullable Format format) throws IOException {
+        try (var node = ControlClient.connect(nodeOptions.socket())) {
+            Output output = execute(node);
+            if (json) {
+                out.println(JsonText.indented(output.json()));
+            } else if (format == FormatOption.Format.JSON) {
+                for (Object each : output.objects()) {
+                    out.println(JsonText.line(each));
+                }
+            } else {
+                output.lines().forEach(line -> out.println(PrintableText.of(line)));
+                output.warnings().forEach(this::printNotice);
+            }
+        }
+    }
+}

@@ -1,0 +1,65 @@
+package io.dunlin.cli;
+
+import io.dunlin.daemon.api.ControlPath;
+import io.dunlin.daemon.errors.BadInput;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/**
+ * Selects the running node that a command talks to: by name, by control socket, or by default the only node on this
+ * host.
+ */
+final class ControlOptions {
+    @Option(
+            names = "--node",
+            paramLabel = "NAME",
+            description = "Select the local node by name. Optional if only one node is running.")
+    private @Nullable String node;
+
+    @Option(
+            names = "--control",
+            paramLabel = "PATH",
+            description =
+                    "Select the local node by its control socket. Default: $${XDG_RUNTIME_DIR:-/run}/dunlin/NAME.sock.")
+    private @Nullable Path control;
+
+    /** Returns whether {@code --node} or {@code --control} is present. */
+    boolean isPresent() {
+        return node != null || control != null;
+    }
+
+    Path socket() throws IOException {
+        if (control != null) {
+            if (node != null) {
+                throw new BadInput(
+                        "--node " + node + " and --control " + control + " cannot be combined: use only one");
+            }
+            return control;
+        }
+        return node != null
+                ? ControlPath.of(node, System.getenv())
+                : onlySocket(ControlPath.directory(System.getenv()));
+    }
+
+    private static Path onlySocket(Path directory) throws IOException {
+        List<Path> found = ControlPath.live(directory);
+        return switch (found.size()) {
+            case 1 -> found.getFirst();
+            case 0 ->
+                throw new BadInput("no node is running: no control socket found in " + directory
+                        + " (start a node with \"overlay-node run\", or set its socket with --control)");
+            default ->
+                throw new BadInput("several nodes are running; select one with --node: "
+                        + String.join(
+                                ", ",
+                                found.stream()
+                                        .map(path ->
+                                                path.getFileName().toString().replaceFirst("\\.sock$", ""))
+                                        .sorted()
+                                        .toList()));
+        };
+    }
+}

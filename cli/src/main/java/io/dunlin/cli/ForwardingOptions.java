@@ -1,0 +1,76 @@
+package io.dunlin.cli;
+
+import io.dunlin.cli.log.LogFormat;
+import io.dunlin.cli.log.LogLevel;
+import io.dunlin.cli.log.ProgramLog;
+import io.dunlin.daemon.api.client.ControlClient;
+import io.dunlin.daemon.api.request.EndpointRequests.ForwardPort;
+import io.dunlin.daemon.errors.BadInput;
+import io.dunlin.daemon.forward.ForwardingNode;
+import io.dunlin.daemon.forward.TemporaryNode;
+import io.dunlin.daemon.lifecycle.Readiness;
+import io.dunlin.gossip.GossipConfig;
+import java.io.IOException;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
+
+/**
+ * Selects the node that forwards local connections into a network: a node running on this host or, with {@code --join},
+ * a temporary node in this process.
+ */
+final class ForwardingOptions {
+    @Mixin
+    private ControlOptions nodeOptions = new ControlOptions();
+
+    @Mixin
+    private NetworkOption network = new NetworkOption();
+
+    @Mixin
+    private JoinOptions join = new JoinOptions();
+
+    /** A node running on this host, reached through its control socket. */
+    private record RunningNode(
+            ControlClient client, @Nullable String network) implements ForwardingNode {
+        @Override
+        public void forward(
+                @Nullable String listen,
+                @Nullable String target,
+                boolean isUdp,
+                BiConsumer<String, String> onStart,
+                Consumer<String> onError)
+                throws IOException {
+            client.forward(new ForwardPort(network, listen, target, isUdp), onStart, onError);
+        }
+
+        @Override
+        public void close() throws IOException {
+            client.close();
+        }
+    }
+
+    /**
+     * Connects to the running node, or starts a temporary node that leaves the cluster when the program exits, even on
+     * a signal.
+     *
+     * @param notes receives progress messages and warnings
+     */
+    ForwardingNode open(Consumer<String> notes) throws IOException, InterruptedException {
+        if (!join.isPresent()) {
+            return new RunningNode(ControlClient.connect(nodeOptions.socket()), network.value());
+        }
+        if (nodeOptions.isPresent()) {
+            throw new BadInput(
+                    "--join cannot be combined with --node or --control: it starts a temporary node instead of using a running one");
+        }
+        ProgramLog.configure(LogLevel.ERROR, LogFormat.TEXT); // The command prints its own progress messages.
+        GossipConfig gossip = join.config(HostName.temporary(), notes);
+        var readiness = (TemporaryNode.Readiness) node ->
+                new Readiness(node::waitsFor, System::nanoTime, Thread::sleep).await("node " + node.name(), notes);
+        TemporaryNode node =
+                new CloseOnExit<>(() -> TemporaryNode.join(gossip, network.value(), readiness, notes)).start();
+        notes.accept(node.joinMessage());
+        return node;
+    }
+}

@@ -1,0 +1,76 @@
+package io.dunlin.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.dunlin.daemon.errors.OneLine;
+import io.dunlin.gossip.wire.PrintableText;
+import io.dunlin.vxlan.io.linux.Linux;
+import io.dunlin.vxlan.io.linux.UnixDatagram;
+import java.io.IOException;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/**
+ * Notifies systemd, or a compatible service manager, when the node is ready, reloading or stopping (sd_notify(3)).
+ *
+ * @param socket the address of the notification socket, or empty if there is no service manager
+ * @param trouble receives an error message if a notification cannot be sent
+ */
+record SystemdNotifier(Optional<String> socket, Consumer<String> trouble) {
+    private static final String SOCKET = "NOTIFY_SOCKET";
+
+    static SystemdNotifier of(Map<String, String> environment, Consumer<String> trouble) {
+        return new SystemdNotifier(
+                Optional.ofNullable(environment.get(SOCKET)).filter(_ -> Linux.isAvailable()), trouble);
+    }
+
+    /**
+     * Reports that the service has started. Like {@link #reload} and {@link #stopping}, this method must not be called
+     * on a virtual thread.
+     */
+    void ready() {
+        send("READY=1");
+    }
+
+    /** Runs {@code reload}, and reports its start and its end. */
+    void reload(Runnable reload) {
+        // On Linux, System.nanoTime reads CLOCK_MONOTONIC, which is the clock that systemd expects.
+        send("RELOADING=1\nMONOTONIC_USEC=" + TimeUnit.NANOSECONDS.toMicros(System.nanoTime()));
+        try {
+            reload.run();
+        } finally {
+            ready();
+        }
+    }
+
+    void stopping() {
+        send("STOPPING=1");
+    }
+
+    /**
+     * Sets the line that {@code systemctl status} shows. The update is dropped if the service manager's queue is full.
+     * Thread-safe.
+     */
+    void status(String line) {
+        socket.ifPresent(address -> {
+            try {
+                UnixDatagram.offer(address, ("STATUS=" + PrintableText.of(line) + "\n").getBytes(UTF_8));
+            } catch (IOException | IllegalArgumentException e) {
+                // An unusable socket is reported once, by ready().
+            }
+        });
+    }
+
+    private void send(String state) {
+        socket.ifPresent(address -> {
+            try {
+                UnixDatagram.send(address, (state + "\n").getBytes(UTF_8));
+            } catch (IOException | IllegalArgumentException e) {
+                trouble.accept("cannot notify the service manager of "
+                        + state.lines().findFirst().orElse("") + ": " + OneLine.of(e));
+            }
+        });
+    }
+}

@@ -1,0 +1,66 @@
+package io.dunlin.cli.demo;
+
+import io.dunlin.daemon.errors.ExitCode;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Checks the demo's requirements and launches it, inside a user namespace if the user is not root. */
+public final class DemoLauncher {
+    private final Demo.Options options;
+    private final OverlayNodeProgram program;
+    private final PrintWriter out;
+    private final PrintWriter err;
+
+    /**
+     * Creates the launcher.
+     *
+     * @param program runs the commands that the demo prints
+     */
+    public DemoLauncher(Demo.Options options, OverlayNodeProgram program, PrintWriter out, PrintWriter err) {
+        this.options = options;
+        this.program = program;
+        this.out = out;
+        this.err = err;
+    }
+
+    /**
+     * Runs the demo, directly as root and otherwise in a user namespace.
+     *
+     * @return the exit code
+     */
+    public int run() throws IOException, InterruptedException {
+        boolean inside = UserNamespace.outside().isPresent();
+        boolean root = inside || isRoot();
+        if (!inside) {
+            List<String> missing;
+            try (var programs = new Programs()) {
+                missing = Requirements.missing(programs, root);
+            }
+            if (!missing.isEmpty()) {
+                missing.forEach(err::println);
+                return ExitCode.BAD_INPUT;
+            }
+        }
+        if (!root) {
+            return UserNamespace.run(arguments());
+        }
+        return new Demo(options, program, out, System.out.charset()).run() ? ExitCode.OK : ExitCode.FAILED;
+    }
+
+    private List<String> arguments() {
+        var arguments = new ArrayList<>(List.of("--megabytes", Integer.toString(options.megabytes())));
+        options.json()
+                .ifPresent(file ->
+                        arguments.addAll(List.of("--json", file.toAbsolutePath().toString())));
+        if (options.keep()) {
+            arguments.add("--keep");
+        }
+        return arguments;
+    }
+
+    private static boolean isRoot() throws IOException {
+        return (int) java.nio.file.Files.getAttribute(java.nio.file.Path.of("/proc/self"), "unix:uid") == 0;
+    }
+}

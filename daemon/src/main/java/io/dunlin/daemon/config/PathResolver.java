@@ -1,0 +1,87 @@
+package io.dunlin.daemon.config;
+
+import io.dunlin.daemon.errors.BadInput;
+import io.dunlin.daemon.errors.OneLine;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Resolves the paths in a configuration file. Relative paths are resolved against the directory of that file, so they
+ * do not depend on where the node is started.
+ *
+ * <p>Version 0.1.0 resolved them against the working directory. Files there are still found, with a warning that says
+ * where to move them.
+ */
+final class PathResolver {
+    private final String nodeFile;
+    private final Path configDirectory;
+    private final Path workingDirectory;
+    private final List<String> warnings = new ArrayList<>();
+
+    PathResolver(String nodeFile, Path configDirectory, Path workingDirectory) {
+        this.nodeFile = nodeFile;
+        this.configDirectory = configDirectory;
+        this.workingDirectory = workingDirectory;
+    }
+
+    static PathResolver of(String nodeFile) {
+        Path workingDirectory = Path.of("").toAbsolutePath();
+        Path file = workingDirectory.resolve(nodeFile).normalize();
+        Path directory = file.getParent();
+        // A piped file, as in --config <(make-config), has no directory to resolve against.
+        boolean isPiped = file.startsWith("/dev") || file.startsWith("/proc");
+        return new PathResolver(
+                nodeFile, directory == null || isPiped ? workingDirectory : directory, workingDirectory);
+    }
+
+    /** Resolves the path of a file that the node creates at every start. */
+    Path generatedFile(String path) {
+        return configDirectory.resolve(path);
+    }
+
+    /** Resolves the path of an existing file that the user provides. */
+    Path inputFile(String path) {
+        Path preferred = configDirectory.resolve(path);
+        Path legacy = workingDirectory.resolve(path);
+        return Files.exists(preferred) || !Files.exists(legacy) ? preferred : useLegacyPath(path, legacy, preferred);
+    }
+
+    /** Resolves the path of a key file, and records a warning if an unexpected user owns it. */
+    Path secret(String path) {
+        Path file = inputFile(path);
+        SecretFile.warning(file).ifPresent(warnings::add);
+        return file;
+    }
+
+    /**
+     * Resolves the path of a state file. If the file exists in both directories, the more recently modified one is
+     * used.
+     */
+    Path stateFile(String path) {
+        Path preferred = configDirectory.resolve(path);
+        Path legacy = workingDirectory.resolve(path);
+        try {
+            boolean useLegacy = !preferred.equals(legacy)
+                    && Files.exists(legacy)
+                    && (!Files.exists(preferred)
+                            || Files.getLastModifiedTime(legacy).compareTo(Files.getLastModifiedTime(preferred)) > 0);
+            return useLegacy ? useLegacyPath(path, legacy, preferred) : preferred;
+        } catch (IOException e) {
+            throw new BadInput("cannot access " + path + ": " + OneLine.reason(e), e);
+        }
+    }
+
+    private Path useLegacyPath(String path, Path legacy, Path preferred) {
+        warnings.add(nodeFile + ": \"" + path + "\" resolved to " + legacy + ", in the working directory. Move it to "
+                + preferred + ": relative paths are resolved against the directory of the configuration file");
+        return legacy;
+    }
+
+    /** Returns a warning for each file that was found in the working directory or is owned by an unexpected user. */
+    List<String> warnings() {
+        return List.copyOf(warnings);
+    }
+}

@@ -1,0 +1,164 @@
+package io.dunlin.daemon.forward;
+
+import io.dunlin.daemon.errors.BadInput;
+import io.dunlin.gossip.Gossip;
+import io.dunlin.gossip.GossipConfig;
+import io.dunlin.gossip.TableLimits;
+import io.dunlin.gossip.transport.HostPort;
+import io.dunlin.node.records.NodeRecord;
+import java.io.IOException;
+import java.net.BindException;
+import java.net.DatagramSocket;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.SocketException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.function.Consumer;
+
+/**
+ * The cluster settings that a temporary node needs before it can start. A gossip member without a data path discovers
+ * them; the node then takes over that member's name and address.
+ *
+ * @param gossip the gossip configuration, with a port that is free on this host
+ * @param dataPathPort the UDP port that all nodes of the cluster use for the data path
+ */
+record ClusterDiscovery(GossipConfig gossip, int dataPathPort) {
+    private static final Duration RETRY_INTERVAL = Duration.ofMillis(500);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
+    private static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(1);
+
+    /**
+     * The maximum wait for node records after a member has responded. They normally arrive within a fraction of a
+     * second.
+     */
+    private static final Duration NODE_RECORD_TIMEOUT = Duration.ofSeconds(10);
+
+    private static final int CONNECT_MILLIS = 1000;
+
+    /**
+     * Contacts the cluster, retrying until a member responds.
+     *
+     * @param gossip the gossip configuration of the new node, including its seeds
+     * @param progress receives a progress message if no member responds at first
+     * @throws BadInput if the cluster rejects this node, or its data-path port is not available on this host
+     */
+    static ClusterDiscovery find(GossipConfig gossip, Consumer<String> progress)
+            throws IOException, InterruptedException {
+        try (Gossip member = listen(gossip.seeds(List.of()).tables(TableLimits.DEFAULT))) {
+            boolean isFound = false;
+            try {
+                join(member, gossip.seeds(), progress);
+                int port = dataPathPort(member, gossip.seeds());
+                String host = gossip.listen().host();
+                requireFree(host, port);
+                isFound = true;
+                int own = member.local().address().getPort();
+                return new ClusterDiscovery(gossip.listen(new HostPort(host, own).toString()), port);
+            } finally {
+                if (!isFound) {
+                    leave(member);
+                }
+            }
+        }
+    }
+
+    /**
+     * Starts gossip, on an ephemeral port if another node on this host uses the configured one. The chosen port is
+     * advertised to the other members.
+     */
+    private static Gossip listen(GossipConfig config) throws IOException {
+        try {
+            return Gossip.start(config);
+        } catch (IOException e) {
+            if (!(e.getCause() instanceof BindException)) {
+                throw e;
+            }
+            return Gossip.start(config.listen(new HostPort(config.listen().host(), 0).toString()));
+        }
+    }
+
+    private static void join(Gossip member, List<HostPort> seeds, Consumer<String> progress)
+            throws InterruptedException {
+        boolean isReported = false;
+        while (true) {
+            Gossip.Joined joined = call(member, seeds);
+            if (joined.answered() > 0) {
+                return;
+            }
+            Optional<HostPort> rejecting =
+                    seeds.stream().filter(ClusterDiscovery::isListening).findFirst();
+            if (rejecting.isPresent()) {
+                throw new BadInput(
+                        "the member at " + rejecting.get()
+                                + " rejected this node: pass the cluster's keys with --key-file and its label with --label, if it has them (--join does not work with a swarm: join the local node to it with \"overlay-node swarm join\")");
+            }
+            if (!isReported) {
+                progress.accept("waiting for a member to respond: " + String.join(", ", joined.errors()));
+                isReported = true;
+            }
+            Thread.sleep(RETRY_INTERVAL);
+        }
+    }
+
+    private static Gossip.Joined call(Gossip member, List<HostPort> seeds) throws InterruptedException {
+        try {
+            return member.join(seeds).get();
+        } catch (ExecutionException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    private static boolean isListening(HostPort seed) {
+        try (var socket = new Socket()) {
+            socket.connect(new InetSocketAddress(seed.host(), seed.port()), CONNECT_MILLIS);
+            return true;
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    private static int dataPathPort(Gossip member, List<HostPort> seeds) throws InterruptedException {
+        long begin = System.nanoTime();
+        while (System.nanoTime() - begin < NODE_RECORD_TIMEOUT.toNanos()) {
+            Optional<NodeRecord> node = member.tables().table(NodeRecord.TABLE).rows().stream()
+                    .flatMap(row -> NodeRecord.decode(row.value()).stream())
+                    .findFirst();
+            if (node.isPresent()) {
+                return node.get().port();
+            }
+            Thread.sleep(POLL_INTERVAL);
+        }
+        throw new BadInput(
+                "the cluster of " + seeds
+                        + " has no node with a data path: start one with \"overlay-node run\" (\"overlay-node gossip\" has none)");
+    }
+
+    private static void requireFree(String host, int port) throws IOException {
+        try (var _ = new DatagramSocket(new InetSocketAddress(host, port))) {
+            // only a probe: the node binds the port when it starts
+        } catch (SocketException e) {
+            throw new BadInput(
+                    "the cluster's data path needs UDP port " + port + " on " + host + ", which is not available ("
+                            + e.getMessage()
+                            + "): omit --join to use the node that runs on this host, or pass another local address with --data-path-addr",
+                    e);
+        }
+    }
+
+    private static void leave(Gossip member) {
+        boolean isInterrupted = Thread.interrupted(); // announce the departure even if this thread was interrupted
+        try {
+            member.leave(LEAVE_TIMEOUT).get();
+        } catch (InterruptedException _) {
+            isInterrupted = true;
+        } catch (ExecutionException _) {
+            // The announcement is a courtesy: the other members' failure detectors will notice the departure.
+        }
+        if (isInterrupted) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

@@ -1,0 +1,35 @@
+package io.dunlin.daemon.forward;
+
+import io.dunlin.daemon.errors.OneLine;
+import io.dunlin.gossip.transport.HostPort;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.channels.SocketChannel;
+import javax.net.SocketFactory;
+
+/** Opens the overlay connection for a client of a forwarded port. */
+@FunctionalInterface
+public interface Dialer {
+    /**
+     * Connects to the workload.
+     *
+     * @param client the accepted connection, from which a proxy reads the destination
+     * @throws IOException if the connection fails; the message names the destination
+     */
+    Socket dial(SocketChannel client) throws IOException;
+
+    /** Returns a dialer that always connects to the given target. */
+    static Dialer to(HostPort target, SocketFactory overlay) {
+        return _ -> {
+            Socket socket = overlay.createSocket();
+            try {
+                socket.connect(InetSocketAddress.createUnresolved(target.host(), target.port()));
+                return socket;
+            } catch (IOException e) {
+                socket.close();
+                throw new IOException(target + ": " + OneLine.of(e), e);
+            }
+        };
+    }
+}

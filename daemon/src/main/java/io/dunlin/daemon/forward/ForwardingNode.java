@@ -1,0 +1,26 @@
+package io.dunlin.daemon.forward;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** A node that forwards connections from this host into an overlay network until it is closed. */
+public interface ForwardingNode extends Closeable {
+    /**
+     * Starts forwarding and blocks until the node stops.
+     *
+     * @param listen the listen address; this and the next two parameters are as in {@link ForwardingSpec#parse}
+     * @param onStart receives the bound listen address and the name of the network
+     * @param errors receives a message for each forwarding failure
+     * @throws io.dunlin.daemon.errors.BadInput if forwarding cannot be started with these arguments
+     */
+    void forward(
+            @Nullable String listen,
+            @Nullable String target,
+            boolean isUdp,
+            BiConsumer<String, String> onStart,
+            Consumer<String> errors)
+            throws IOException;
+}

@@ -1,0 +1,138 @@
+package io.dunlin.node;
+
+import io.dunlin.node.gateway.DefaultRoutes;
+import io.dunlin.node.gateway.NetworkGateway;
+import io.dunlin.node.platform.NamespaceInfo;
+import io.dunlin.vxlan.Route;
+import io.dunlin.vxlan.wire.Cidr;
+import io.dunlin.vxlan.wire.IpAddress;
+import io.dunlin.vxlan.wire.MacAddress;
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Manages the egress gateway of one network on one node. The gateway exists as long as a local endpoint uses it. */
+final class NetworkEgress {
+    /** The unspecified addresses, which represent the default route in the forwarding table. */
+    private static final List<IpAddress> ANY = List.of(IpAddress.parse("0.0.0.0"), IpAddress.parse("::"));
+
+    private final NodeContext node;
+    private final OverlayNetwork network;
+
+    // Guarded by the node's lock.
+    private final Set<String> egressEndpoints = new HashSet<>();
+    private @Nullable NetworkGateway gateway;
+
+    NetworkEgress(NodeContext node, OverlayNetwork network) {
+        this.node = node;
+        this.network = network;
+    }
+
+    /**
+     * Sets up egress for an endpoint that is about to be attached.
+     *
+     * @param endpoint the endpoint, with its addresses already allocated
+     * @return the endpoint with the default routes that it needs
+     * @throws IllegalArgumentException if the network is internal, or the workload shares the node's network namespace
+     */
+    EndpointSpec admit(EndpointSpec endpoint, EndpointOptions options) throws IOException {
+        if (!options.hasGateway()) {
+            return options.isAnsweredAnywhere() ? withDnsRoutes(endpoint, options) : endpoint;
+        }
+        String subject = "endpoint \"" + endpoint.name() + "\"";
+        if (network.spec().isInternal()) {
+            throw new IllegalArgumentException(
+                    subject + ": network \"" + network.spec().name() + "\" is internal and has no gateway");
+        }
+        if (options.looseDevice().isPresent()) { // the program that moves the device adds its routes
+            open(endpoint);
+            return endpoint;
+        }
+        NamespaceInfo namespaceInfo = node.platform().namespaceInfo(endpoint.place());
+        if (namespaceInfo.equals(NamespaceInfo.NONE)) { // there is no routing table to configure
+            open(endpoint);
+            return endpoint;
+        }
+        if (namespaceInfo.namespace().equals(node.namespace())) {
+            if (options.yieldsToRoutes()) {
+                return endpoint; // the workload uses the node's own default route
+            }
+            throw new IllegalArgumentException(
+                    subject
+                            + " is in the node's own network namespace, where a gateway would create a routing loop: disable its gateway");
+        }
+        open(endpoint);
+        return withDefaultRoutes(endpoint, options.yieldsToRoutes(), namespaceInfo);
+    }
+
+    /** Adds a default route, if the workload has none, so that its DNS queries to any server reach the node. */
+    private EndpointSpec withDnsRoutes(EndpointSpec endpoint, EndpointOptions options) throws IOException {
+        if (options.looseDevice().isPresent()) {
+            return endpoint;
+        }
+        NamespaceInfo namespaceInfo = node.platform().namespaceInfo(endpoint.place());
+        boolean isUnmanaged = namespaceInfo.equals(NamespaceInfo.NONE)
+                || namespaceInfo.namespace().equals(node.namespace());
+        return isUnmanaged ? endpoint : withDefaultRoutes(endpoint, true, namespaceInfo);
+    }
+
+    private static EndpointSpec withDefaultRoutes(EndpointSpec endpoint, boolean yields, NamespaceInfo namespaceInfo) {
+        EndpointSpec result = endpoint;
+        for (Cidr route :
+                DefaultRoutes.missing(endpoint, yields, namespaceInfo.hasIpv4Route(), namespaceInfo.hasIpv6Route())) {
+            result = result.route(route.toString());
+        }
+        return result;
+    }
+
+    private void open(EndpointSpec endpoint) throws IOException {
+        node.change(() -> {
+            network.requireOpen();
+            NetworkGateway current = gateway == null ? open() : gateway;
+            gateway = current;
+            egressEndpoints.add(endpoint.name());
+            current.admit(endpoint.addresses());
+        });
+    }
+
+    private NetworkGateway open() throws IOException {
+        NetworkGateway opened =
+                node.gateway().open(network.spec().name(), network.mtu(), node.hostSockets(), node.bufferBudget());
+        try {
+            node.devices()
+                    .serve(
+                            opened.device(),
+                            opened.device().name(),
+                            network.vni().value());
+        } catch (IOException | RuntimeException e) {
+            opened.device().close();
+            throw e;
+        }
+        for (IpAddress any : ANY) {
+            var route = new Route.Local(opened.device(), MacAddress.ofEndpoint(any.low()));
+            node.route(table -> table.putRoute(network.vni(), any, route));
+        }
+        return opened;
+    }
+
+    /** Closes the external flows of an endpoint that was detached or failed to attach. */
+    void remove(EndpointSpec endpoint) throws IOException {
+        node.change(() -> {
+            NetworkGateway current = gateway;
+            if (current == null || !egressEndpoints.remove(endpoint.name())) {
+                return;
+            }
+            current.remove(endpoint.addresses());
+            if (egressEndpoints.isEmpty()) {
+                gateway = null;
+                for (IpAddress any : ANY) {
+                    node.route(table -> table.removeRoute(network.vni(), any));
+                }
+                node.publishRoutes(); // before the device is released, because workers reach it through these routes
+                node.devices().release(current.device());
+            }
+        });
+    }
+}

@@ -1,0 +1,83 @@
+package io.dunlin.node;
+
+import io.dunlin.gossip.Row;
+import io.dunlin.gossip.wire.Bytes;
+import io.dunlin.ipsec.SecurityAssociations;
+import io.dunlin.node.keys.ClusterKeys;
+import io.dunlin.node.managers.Managers;
+import io.dunlin.node.peers.ClusterMember;
+import io.dunlin.vxlan.wire.IpAddress;
+import java.io.IOException;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Adapts a node to {@link ClusterKeys}: exposes the cluster membership, and installs the keys in gossip and the data
+ * path. Thread-safe.
+ */
+final class NodeKeyAdapter implements ClusterKeys.Node {
+    private final NodeContext node;
+    private final ClusterMember member;
+    private final @Nullable Managers managers;
+    private final DataPathKeys dataPath;
+
+    /** Receives the security associations that are derived from the cluster's keys. */
+    interface DataPathKeys {
+        /** Installs the associations. When this method returns, no worker holds the previous ones. */
+        void derive(SecurityAssociations associations) throws IOException;
+    }
+
+    /** @param managers the swarm's managers, or null without a swarm, in which case every member receives keys */
+    NodeKeyAdapter(NodeContext node, ClusterMember member, @Nullable Managers managers, DataPathKeys dataPath) {
+        this.managers = managers;
+        this.node = node;
+        this.member = member;
+        this.dataPath = dataPath;
+    }
+
+    @Override
+    public List<Row> nodes() {
+        return managers == null
+                ? member.nodes()
+                : member.nodes().stream()
+                        .filter(row -> !managers.isRemoved(row.owner()))
+                        .toList();
+    }
+
+    @Override
+    public boolean knowsAllNodes() {
+        return node.addresses().knowsCluster();
+    }
+
+    @Override
+    public boolean isGone(String name) {
+        return member.isGone(name) || managers != null && managers.isRemoved(name);
+    }
+
+    @Override
+    public @Nullable IpAddress vtepOf(String name) {
+        synchronized (node.lock()) {
+            return node.peers().vtepOf(name);
+        }
+    }
+
+    @Override
+    public void send(String name, Bytes message) {
+        member.send(name, message);
+    }
+
+    @Override
+    public void installGossipKeys(List<byte[]> newestFirst) {
+        member.installKeys(newestFirst);
+    }
+
+    @Override
+    public long sealedByGossipKey() {
+        return member.sealedByNewestKey();
+    }
+
+    @Override
+    public void associate(SecurityAssociations associations) throws IOException {
+        dataPath.derive(associations);
+    }
+}

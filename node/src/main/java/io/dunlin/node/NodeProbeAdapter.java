@@ -1,0 +1,45 @@
+package io.dunlin.node;
+
+import io.dunlin.gossip.Row;
+import io.dunlin.node.path.ProbeStage;
+import io.dunlin.node.peers.ClusterMember;
+import io.dunlin.node.probes.PathProber;
+import io.dunlin.vxlan.wire.IpAddress;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Adapts a node to {@link PathProber}: exposes the cluster membership, and sends probes through the workers.
+ * Thread-safe.
+ */
+final class NodeProbeAdapter implements PathProber.Node {
+    private final NodeContext node;
+    private final ClusterMember member;
+
+    NodeProbeAdapter(NodeContext node, ClusterMember member) {
+        this.node = node;
+        this.member = member;
+    }
+
+    @Override
+    public List<Row> nodes() {
+        return member.nodes();
+    }
+
+    @Override
+    public @Nullable IpAddress vtepOf(String name) {
+        synchronized (node.lock()) {
+            return node.peers().vtepOf(name);
+        }
+    }
+
+    @Override
+    public boolean isAlive(String name) {
+        return member.isAlive(name);
+    }
+
+    @Override
+    public void sendProbes(List<ProbeStage.Probe> questions) {
+        node.dataPaths().sendProbes(node.dataPath(), questions);
+    }
+}

@@ -1,0 +1,48 @@
+package io.dunlin.node;
+
+import java.util.EnumMap;
+import java.util.Map;
+
+/**
+ * Stops the components of a node in the order of {@link Component}, regardless of the order in which they were started.
+ * Components that were never started are skipped.
+ */
+final class ShutdownSequence {
+    /** The components of a node, in shutdown order. */
+    enum Component {
+        /** The path prober, which uses gossip and the workers. */
+        PROBES,
+        /** Key rotation, which installs keys in gossip and the workers. */
+        KEY_TURNS,
+        /** Address allocation, whose requests and responses travel over gossip. */
+        ADDRESSES,
+        /** Health checks, whose results are announced through gossip. */
+        HEALTH,
+        GOSSIP,
+        /** The filter that validates the rows delivered by gossip. */
+        ALLOCATION_CHECK,
+        /** The host sockets, which only workloads and their clients use. */
+        HOST_SOCKETS,
+        /** DNS, which stops before the workers because they process the responses of upstream servers. */
+        NAMES,
+        WORKERS,
+        /** The key material, which is wiped once no worker uses it. */
+        KEYS
+    }
+
+    private final Map<Component, Runnable> started = new EnumMap<>(Component.class);
+
+    void add(Component part, Runnable stop) {
+        started.put(part, stop);
+    }
+
+    /** Stops each started component exactly once. */
+    void run() {
+        for (Component part : Component.values()) {
+            Runnable stop = started.remove(part);
+            if (stop != null) {
+                stop.run();
+            }
+        }
+    }
+}

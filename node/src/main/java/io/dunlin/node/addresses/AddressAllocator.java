@@ -1,0 +1,276 @@
+package io.dunlin.node.addresses;
+
+import static io.dunlin.node.background.NodeLog.LOG;
+
+import io.dunlin.gossip.Row;
+import io.dunlin.lb.LegalName;
+import io.dunlin.node.addresses.AddressLedger.Allocation;
+import io.dunlin.node.addresses.AddressLedger.AllocationResult;
+import io.dunlin.node.addresses.AddressMessage.Attempt;
+import io.dunlin.node.addresses.AddressMessage.Content;
+import io.dunlin.node.records.EndpointRecord;
+import io.dunlin.node.records.NetworkRecord;
+import io.dunlin.node.records.RowKey;
+import io.dunlin.vxlan.wire.IpAddress;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+
+/**
+ * The owner's side of the allocation protocol: allocates addresses in this node's networks, and reclaims unused ones.
+ * Confined to the thread of {@link AddressProtocol}.
+ *
+ * <p>An address that a node announces counts as allocated to it. If an allocated address is not announced and its node
+ * is alive, the owner asks whether it is still in use. If the node has failed or stopped, its addresses are retained
+ * for {@code PoolsConfig.reclaimAfter}. A full subnet reclaims earlier, starting with the endpoint that has been gone
+ * the longest.
+ */
+final class AddressAllocator {
+    /** The interval between comparisons of the allocations with the announcements. */
+    static final Duration AUDIT_INTERVAL = Duration.ofSeconds(5);
+
+    /** The time allowed between an allocation and its announcement. */
+    static final Duration ANNOUNCEMENT_GRACE = Duration.ofSeconds(10);
+
+    private final String self;
+    private final AddressLedger ledger;
+    private final NetworkDefinitions definitions;
+    private final AddressCluster cluster;
+    private final AddressTimes times;
+    private final Sender sender;
+    private final VirtualIps virtualIps;
+    private final Map<Unannounced, Long> unannouncedSince = new TreeMap<>(Unannounced.ORDER);
+    private final Set<String> audited = new HashSet<>();
+    private long auditedAt = AddressTimes.NEVER;
+
+    /** An allocation that its holder does not announce. */
+    private record Unannounced(String network, Holder holder, long attempt) {
+        static final Comparator<Unannounced> ORDER = Comparator.comparing(Unannounced::network)
+                .thenComparing(Unannounced::holder)
+                .thenComparingLong(Unannounced::attempt);
+    }
+
+    /** Sends a message to a node, which may be this one, once the state that the message depends on is durable. */
+    @FunctionalInterface
+    interface Sender {
+        void send(String to, Attempt attempt, Content content);
+    }
+
+    AddressAllocator(
+            String self,
+            AddressLedger ledger,
+            NetworkDefinitions definitions,
+            AddressCluster cluster,
+            AddressTimes times,
+            Sender sender) {
+        this.self = self;
+        this.ledger = ledger;
+        this.definitions = definitions;
+        this.cluster = cluster;
+        this.times = times;
+        this.sender = sender;
+        this.virtualIps = new VirtualIps(cluster);
+    }
+
+    /**
+     * Handles an allocation request. There is no response if this node is not, or not yet, entitled to allocate; the
+     * requester then retries. Existing allocations are confirmed immediately, so that a node that starts alone gets its
+     * endpoints back. Only new allocations wait until the node has had time to hear from the others.
+     */
+    void requested(String from, Attempt attempt, List<IpAddress> wanted, long now) {
+        var holder = new Holder(from, attempt.endpoint());
+        boolean hasAllocation = wanted.isEmpty() && ledger.known(attempt.network(), holder) != null;
+        boolean mayAnswer =
+                hasAllocation ? definitions.isOwn(attempt.network()) : definitions.mayAllocate(attempt.network(), now);
+        if (!mayAnswer) {
+            return;
+        }
+        NetworkRecord own = ledger.own(attempt.network());
+        if (own != null && audited.add(attempt.network())) {
+            recordAnnounced(attempt.network(), own, announced(own));
+        }
+        Optional<String> conflict = own == null ? Optional.empty() : conflict(attempt.network(), own, holder, wanted);
+        if (conflict.isPresent()) {
+            ledger.release(attempt.network(), holder, attempt.number());
+            sender.send(from, attempt, new Content.Refused(conflict.get()));
+            return;
+        }
+        Predicate<IpAddress> isVip = each -> own != null
+                && conflict(attempt.network(), own, holder, List.of(each)).isPresent();
+        switch (ledger.request(attempt.network(), holder, attempt.number(), wanted, isVip)) {
+            case AllocationResult.Allocated(var addresses) ->
+                sender.send(from, attempt, new Content.Granted(addresses));
+            case AllocationResult.Denied(var reason) -> {
+                boolean isFreeSoon = wanted.isEmpty() && reclaimLongestGone(attempt.network());
+                String more = isFreeSoon ? "; an address will be free soon" : "";
+                sender.send(from, attempt, new Content.Refused(reason + more));
+            }
+            case AllocationResult.Stale(long newest) -> sender.send(from, attempt, new Content.Stale(newest));
+            case AllocationResult.Quarantined() -> {}
+        }
+    }
+
+    /**
+     * Releases the addresses of the endpoint that has been gone the longest, unless a quarantined address is about to
+     * become free anyway.
+     *
+     * @return whether an address is now in quarantine
+     */
+    private boolean reclaimLongestGone(String network) {
+        NetworkRecord own = ledger.own(network);
+        boolean isFreeSoon = own != null
+                && own.subnets().stream()
+                        .allMatch(subnet -> ledger.usage(subnet)
+                                .filter(usage -> usage.inQuarantine() > 0)
+                                .isPresent());
+        if (isFreeSoon) {
+            return true;
+        }
+        Optional<Unannounced> longest = unannouncedSince.entrySet().stream()
+                .filter(each -> each.getKey().network().equals(network)
+                        && isGone(each.getKey().holder()))
+                .min(Map.Entry.comparingByValue())
+                .map(Map.Entry::getKey);
+        longest.ifPresent(unannounced -> {
+            unannouncedSince.remove(unannounced);
+            ledger.release(network, unannounced.holder(), unannounced.attempt());
+            LOG.warn(
+                    "node {}: network {} is full: reclaimed the address of {}, which has been gone the longest",
+                    self,
+                    network,
+                    unannounced.holder());
+        });
+        return longest.isPresent();
+    }
+
+    private boolean isGone(Holder holder) {
+        return !holder.node().equals(self) && !cluster.isAlive(holder.node());
+    }
+
+    void released(String from, Attempt attempt) {
+        if (ledger.own(attempt.network()) != null) {
+            ledger.release(attempt.network(), new Holder(from, attempt.endpoint()), attempt.number());
+            sender.send(from, attempt, new Content.Released());
+        } else if (!self.equals(definitions.ownerOf(attempt.network()))) {
+            sender.send(from, attempt, new Content.Released()); // the network no longer exists, or has another owner
+        }
+    }
+
+    /**
+     * Immediately releases the addresses of a node that is gone.
+     *
+     * @return the number of endpoints whose addresses were released
+     */
+    int reclaim(String node) {
+        int freed = 0;
+        for (String network : List.copyOf(ledger.networks().keySet())) {
+            for (Holder holder : List.copyOf(ledger.allocations(network).keySet())) {
+                if (holder.node().equals(node) && ledger.release(network, holder, Attempt.LAST)) {
+                    freed++;
+                }
+            }
+        }
+        return freed;
+    }
+
+    void tick(long now) {
+        if (auditedAt != AddressTimes.NEVER && now - auditedAt < AUDIT_INTERVAL.toNanos()) {
+            return;
+        }
+        auditedAt = now;
+        var unannounced = new TreeSet<>(Unannounced.ORDER);
+        for (String network : List.copyOf(ledger.networks().keySet())) {
+            NetworkRecord own = ledger.own(network);
+            if (own != null) {
+                audited.add(network);
+                Map<Holder, List<IpAddress>> announced = announced(own);
+                recordAnnounced(network, own, announced);
+                List.copyOf(ledger.allocations(network).entrySet()).forEach(each -> {
+                    List<IpAddress> seen = announced.getOrDefault(each.getKey(), List.of());
+                    boolean isAnnounced = virtualIps.isAnnounced(
+                            network, each.getKey().name(), each.getValue().addresses());
+                    if (!isAnnounced && !seen.containsAll(each.getValue().addresses())) {
+                        var missing = new Unannounced(
+                                network, each.getKey(), each.getValue().attempt());
+                        unannounced.add(missing);
+                        audit(missing, each.getValue(), now);
+                    }
+                });
+            }
+        }
+        unannouncedSince.keySet().retainAll(unannounced);
+    }
+
+    private Map<Holder, List<IpAddress>> announced(NetworkRecord network) {
+        var announced = new HashMap<Holder, List<IpAddress>>();
+        for (Row row : cluster.endpoints(network.vni())) {
+            String endpoint = RowKey.name(row.key());
+            if (LegalName.isLegal(endpoint) && LegalName.isLegal(row.owner())) {
+                EndpointRecord.decode(row.value())
+                        .filter(record -> RowKey.isOf(record.vni(), row.key()))
+                        .ifPresent(record -> announced.put(holder(row.owner(), endpoint, record), record.addresses()));
+            }
+        }
+        VirtualIps.announced(cluster, network.vni())
+                .forEach(each ->
+                        announced.put(new Holder(each.node(), HolderNames.ofVips(each.service())), each.vips()));
+        return announced;
+    }
+
+    private static Holder holder(String node, String endpoint, EndpointRecord record) {
+        return new Holder(node, record.reservation().isEmpty() ? endpoint : record.reservation());
+    }
+
+    /**
+     * Records announced addresses as allocated, so that they are not allocated again. An endpoint whose address belongs
+     * to another holder is sent a refusal, which makes it repeat its claim.
+     */
+    private void recordAnnounced(String network, NetworkRecord own, Map<Holder, List<IpAddress>> announced) {
+        virtualIps.refresh(network, own);
+        announced.forEach((holder, addresses) -> {
+            Optional<String> conflict = conflict(network, own, holder, addresses);
+            if (conflict.isPresent()) {
+                ledger.release(network, holder, Attempt.LAST);
+            } else if (!ledger.allocations(network).containsKey(holder)
+                    && ledger.request(network, holder, Attempt.SEEN, addresses)
+                            instanceof AllocationResult.Denied(var reason)) {
+                conflict = Optional.of(reason);
+            }
+            if (conflict.isPresent() && !HolderNames.isVips(holder.name())) {
+                var seen = new Attempt(network, holder.name(), Attempt.SEEN);
+                sender.send(holder.node(), seen, new Content.Refused(conflict.get()));
+            }
+        });
+    }
+
+    private Optional<String> conflict(String network, NetworkRecord own, Holder holder, List<IpAddress> addresses) {
+        return HolderNames.isVips(holder.name()) ? Optional.empty() : virtualIps.conflict(network, own, addresses);
+    }
+
+    private void audit(Unannounced unannounced, Allocation holding, long now) {
+        Holder holder = unannounced.holder();
+        long since = now - unannouncedSince.computeIfAbsent(unannounced, _ -> now);
+        if (!isGone(holder)) {
+            if (since >= ANNOUNCEMENT_GRACE.toNanos()) {
+                var asked = new Attempt(unannounced.network(), holder.name(), holding.attempt());
+                sender.send(holder.node(), asked, new Content.Granted(holding.addresses()));
+            }
+            return;
+        }
+        if (since >= times.reclaimNanos() && ledger.release(unannounced.network(), holder, holding.attempt())) {
+            LOG.info(
+                    "node {}: released the address of {} in network {}, because its node is gone",
+                    self,
+                    holder,
+                    unannounced.network());
+        }
+    }
+}

@@ -1,0 +1,17 @@
+package io.dunlin.node.background;
+
+import java.util.HashSet;
+import java.util.Set;
+
+/** Remembers which messages have been logged, so that each is logged only once. Not thread-safe. */
+public final class LogOnce {
+    /** The maximum number of keys. Remote nodes influence the keys, so nothing more is logged beyond this limit. */
+    private static final int MAX = 1024;
+
+    private final Set<String> keys = new HashSet<>();
+
+    /** Records the key, and returns whether its message should be logged. */
+    public boolean isNew(String key) {
+        return keys.size() < MAX && keys.add(key);
+    }
+}

@@ -1,0 +1,22 @@
+package io.dunlin.node.mesh;
+
+import io.dunlin.node.host.HostSockets;
+import io.dunlin.tcp.BufferBudget;
+import io.dunlin.tcp.sockets.SocketHost;
+import java.nio.ByteBuffer;
+
+/**
+ * The resources that all TCP clients of a port share.
+ *
+ * @param sockets the event loop on the host's side
+ * @param overlay the user-space socket stack on the backends' side
+ * @param budget the memory limit for all connections of the node
+ * @param responseBuffer a scratch buffer for short responses, guarded by the overlay's lock
+ */
+record RelayContext(HostSockets sockets, SocketHost overlay, BufferBudget budget, ByteBuffer responseBuffer) {
+    private static final int MAX_INLINE_RESPONSE = 1 << 13;
+
+    RelayContext(HostSockets sockets, SocketHost overlay) {
+        this(sockets, overlay, overlay.budget(), ByteBuffer.allocate(MAX_INLINE_RESPONSE));
+    }
+}

@@ -1,0 +1,177 @@
+package io.dunlin.node.names;
+
+import io.dunlin.lb.dns.DnsResponder;
+import io.dunlin.lb.dns.NameAnswer;
+import io.dunlin.lb.dns.NameStreams;
+import io.dunlin.lb.dns.ServiceDirectory;
+import io.dunlin.lb.dns.UpstreamQuery;
+import io.dunlin.lb.dns.Zone;
+import io.dunlin.lb.dns.upstream.Forwarder;
+import io.dunlin.vxlan.ForwardingTable;
+import io.dunlin.vxlan.packet.Counter;
+import io.dunlin.vxlan.packet.Counters;
+import io.dunlin.vxlan.packet.PacketBatch;
+import io.dunlin.vxlan.wire.IpAddress;
+import io.dunlin.vxlan.wire.IpHeader;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One worker's DNS server at the gateway address, over UDP and TCP. A query for one of the network's names is replaced
+ * in place by its response. Other queries are forwarded upstream, and their responses are injected later, between two
+ * batches.
+ *
+ * <p>Confined to the worker's thread. Allocates only for forwarded queries and TCP connections.
+ */
+public final class GatewayDns {
+    /** The result of processing a packet. */
+    public enum Outcome {
+        /** The packet has been replaced with a response for its sender. */
+        ANSWERED,
+        /** The packet was consumed. A response may follow later. */
+        TAKEN,
+        /** The packet is not DNS traffic, and is unchanged. */
+        NO_NAME
+    }
+
+    /**
+     * A response that is delivered asynchronously.
+     *
+     * @param vni the network of the querying workload
+     * @param client the workload's address
+     * @param packet appends the response to a batch that is not full, on the worker's thread. It returns the packet's
+     *     index, or a negative value if the response is no longer awaited
+     */
+    public record DeferredResponse(int vni, IpAddress client, ToIntFunction<PacketBatch> packet) {}
+
+    private final DnsResponder responder = new DnsResponder();
+    private final NameStreams streams;
+    private final Supplier<ServiceDirectory> directory;
+    private final WorkloadNetworks workloads;
+    private final DnsInterception interception;
+    private final Forwarder forwarder;
+    private final Counters counters;
+    private final Consumer<DeferredResponse> deferred;
+
+    /**
+     * @param directory supplies the current names
+     * @param workloads the other networks whose names each workload may resolve
+     * @param interception the workloads whose queries to other servers are intercepted
+     * @param forwarder forwards queries to the upstream servers
+     * @param random an unpredictable random source
+     * @param deferred hands a response to the worker for delivery between two batches; may be called on any thread
+     */
+    public GatewayDns(
+            Supplier<ServiceDirectory> directory,
+            WorkloadNetworks workloads,
+            DnsInterception interception,
+            Forwarder forwarder,
+            RandomGenerator random,
+            Counters counters,
+            Consumer<DeferredResponse> deferred) {
+        this.directory = directory;
+        this.workloads = workloads;
+        this.interception = interception;
+        this.forwarder = forwarder;
+        this.streams = new NameStreams(random);
+        this.counters = counters;
+        this.deferred = deferred;
+    }
+
+    /** Returns whether a validated packet to an external address is a DNS query that the node intercepts. */
+    public boolean isIntercepted(PacketBatch batch, int index, int vni) {
+        return interception.isQuery(batch, index, vni);
+    }
+
+    /**
+     * Processes a validated packet to a gateway address, if it is DNS traffic.
+     *
+     * @param endpoint the identity of the sending endpoint, which is the same for all its addresses and is used to
+     *     limit its share of pending queries
+     */
+    public Outcome answer(
+            PacketBatch batch, int index, Object endpoint, ForwardingTable.Network network, long nowNanos) {
+        int vni = network.vni().value();
+        Zone zone = zoneOf(batch, index, vni);
+        if (zone == null) {
+            return Outcome.NO_NAME;
+        }
+        return switch (NameAnswer.answer(batch, index, network.mtu(), responder, zone)) {
+            case ANSWERED -> {
+                counters.add(Counter.NAMES_ANSWERED, 1);
+                yield Outcome.ANSWERED;
+            }
+            case ASK_UPSTREAM -> {
+                var query = UpstreamQuery.of(batch, index, network.mtu());
+                forward(
+                        endpoint,
+                        vni,
+                        query.asker(),
+                        query.message(),
+                        false,
+                        (into, answer) -> query.answer(into, responder, answer));
+                yield Outcome.TAKEN;
+            }
+            case NO_QUERY -> answerStream(batch, index, endpoint, vni, network.mtu(), zone, nowNanos);
+        };
+    }
+
+    private @Nullable Zone zoneOf(PacketBatch batch, int index, int vni) {
+        ServiceDirectory now = directory.get();
+        Zone zone = now.zone(vni);
+        return zone == null || workloads.areAllInOne()
+                ? zone
+                : workloads.zoneOf(IpHeader.source(batch.memory(), batch.start(index)), vni, zone, now);
+    }
+
+    private Outcome answerStream(
+            PacketBatch batch, int index, Object endpoint, int vni, int mtu, Zone zone, long nowNanos) {
+        NameStreams.Outcome outcome = streams.answer(batch, index, endpoint, vni, mtu, responder, zone, nowNanos);
+        if (outcome == NameStreams.Outcome.NO_STREAM) {
+            return Outcome.NO_NAME;
+        }
+        counters.add(Counter.NAMES_OVER_TCP, 1);
+        if (outcome == NameStreams.Outcome.ASK_UPSTREAM) {
+            NameStreams.Query query = streams.takeQuery();
+            forward(
+                    endpoint,
+                    vni,
+                    query.asker(),
+                    query.message(),
+                    true,
+                    (into, answer) -> streams.answer(into, query, responder, answer));
+        }
+        return outcome == NameStreams.Outcome.REPLY ? Outcome.ANSWERED : Outcome.TAKEN;
+    }
+
+    /** Appends an upstream response to a batch, or a failure response if it is null. */
+    private interface Packet {
+        int append(PacketBatch batch, byte @Nullable [] answer);
+    }
+
+    private void forward(Object endpoint, int vni, IpAddress client, byte[] query, boolean isStream, Packet packet) {
+        Consumer<byte @Nullable []> answered =
+                answer -> deferred.accept(new DeferredResponse(vni, client, batch -> append(batch, packet, answer)));
+        byte[] cached = forwarder.known(query, isStream);
+        if (cached != null) {
+            counters.add(Counter.NAMES_FROM_CACHE, 1);
+            answered.accept(cached);
+            return;
+        }
+        counters.add(Counter.NAMES_ASKED_UPSTREAM, 1);
+        if (!forwarder.forward(endpoint, query, isStream, answered)) {
+            // too many pending queries; the failure is delivered after this batch, like any upstream result
+            answered.accept(null);
+        }
+    }
+
+    private int append(PacketBatch batch, Packet packet, byte @Nullable [] answer) {
+        if (answer == null) {
+            counters.add(Counter.NAMES_FAILED_UPSTREAM, 1);
+        }
+        return packet.append(batch, answer);
+    }
+}

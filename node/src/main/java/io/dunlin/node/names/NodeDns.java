@@ -1,0 +1,155 @@
+package io.dunlin.node.names;
+
+import static io.dunlin.node.background.NodeLog.LOG;
+
+import io.dunlin.lb.dns.NamespaceResolvConf;
+import io.dunlin.lb.dns.ServiceDirectory;
+import io.dunlin.lb.dns.upstream.Forwarder;
+import io.dunlin.lb.dns.upstream.SocketExchange;
+import io.dunlin.lb.dns.upstream.UpstreamConfig;
+import io.dunlin.lb.dns.upstream.Upstreams;
+import io.dunlin.node.EndpointSpec;
+import io.dunlin.node.NamesConfig;
+import io.dunlin.node.NetworkSpec;
+import io.dunlin.node.NodeConfig;
+import io.dunlin.node.background.Agent;
+import io.dunlin.node.background.ErrorLog;
+import io.dunlin.vxlan.packet.Counters;
+import io.dunlin.vxlan.wire.IpAddress;
+import io.dunlin.vxlan.wire.Vni;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The DNS state that all networks of a node share: the upstream forwarder, and the resolv.conf files that point
+ * workloads to their gateway. Each worker has its own {@link GatewayDns}. Guarded by the node's lock, except for
+ * upstream responses, which arrive on their own threads.
+ */
+public final class NodeDns implements AutoCloseable {
+    private static final Path HOST_FILE = Path.of("/etc/resolv.conf");
+
+    private final Supplier<ServiceDirectory> directory;
+    private final RandomGenerator random;
+    private final Forwarder forwarder;
+    /** Supplies the host's current search domains. */
+    private final Supplier<List<String>> search;
+
+    private final @Nullable NamespaceFiles files;
+    private final WorkloadNetworks workloads = new WorkloadNetworks();
+    private final DnsInterception interception = new DnsInterception();
+
+    /**
+     * The gateway addresses of all networks, which must never be used as upstream servers. Also read by the upstream
+     * threads.
+     */
+    private final Map<Vni, List<IpAddress>> gateways = new ConcurrentHashMap<>();
+
+    /**
+     * @param directory supplies the current names
+     * @param random a thread-safe, unpredictable random source
+     * @param nanoClock a monotonic clock
+     */
+    public NodeDns(
+            NodeConfig node,
+            Supplier<ServiceDirectory> directory,
+            RandomGenerator random,
+            LongSupplier nanoClock,
+            ErrorLog errors) {
+        this.directory = directory;
+        this.random = random;
+        NamesConfig config = node.names();
+        UpstreamConfig given = config.upstream();
+        Supplier<UpstreamConfig> upstream;
+        if (given == null) {
+            var host = new HostResolvConf(HOST_FILE, node.name());
+            upstream = host::upstream;
+            search = host::search;
+        } else {
+            upstream = () -> given;
+            search = List::of;
+            LOG.info("node {}: forwarding external DNS queries to {}", node.name(), given.servers());
+        }
+        this.forwarder = new Forwarder(
+                upstream.get(),
+                new Upstreams(upstream, this::isOwnGateway, new SocketExchange(random, nanoClock), random, nanoClock),
+                search);
+        Path root = config.namespaceFiles();
+        this.files = root == null
+                ? null
+                : new NamespaceFiles(
+                        new NamespaceResolvConf(root, node.name()),
+                        errors,
+                        Agent.thread("dunlin-resolv-conf-" + node.name()));
+        if (files != null) {
+            files.setAsideAbandoned();
+        }
+    }
+
+    private boolean isOwnGateway(IpAddress address) {
+        return gateways.values().stream().anyMatch(ofNetwork -> ofNetwork.contains(address));
+    }
+
+    /**
+     * Creates the DNS server of one worker.
+     *
+     * @param counters the worker's counters
+     * @param deferred receives asynchronous responses; see {@link GatewayDns}
+     */
+    public GatewayDns forWorker(Counters counters, Consumer<GatewayDns.DeferredResponse> deferred) {
+        return new GatewayDns(directory, workloads, interception, forwarder, random, counters, deferred);
+    }
+
+    /** Registers a network and the gateway addresses at which the node serves DNS. */
+    public void opened(Vni network, List<IpAddress> gatewaysOfNetwork) {
+        gateways.put(network, List.copyOf(gatewaysOfNetwork));
+    }
+
+    public void closed(Vni network) {
+        gateways.remove(network);
+    }
+
+    /**
+     * Registers an attached endpoint, and points the resolv.conf of its namespace to the gateways.
+     *
+     * @param isAnsweredAnywhere whether the endpoint's queries to other servers are intercepted
+     * @param reachable the gateways that the endpoint can reach
+     */
+    public void attached(
+            Vni vni,
+            NetworkSpec network,
+            EndpointSpec endpoint,
+            boolean isAnsweredAnywhere,
+            List<IpAddress> reachable) {
+        workloads.attached(vni, endpoint);
+        if (isAnsweredAnywhere) {
+            interception.add(vni, endpoint.addresses());
+        }
+        if (files != null) {
+            files.attached(vni, endpoint, reachable, network.isInternal() ? List.of() : search.get());
+        }
+    }
+
+    public void detached(Vni vni, EndpointSpec endpoint) {
+        workloads.detached(vni, endpoint);
+        interception.remove(vni, endpoint.addresses());
+        if (files != null) {
+            files.detached(vni, endpoint);
+        }
+    }
+
+    /** Cancels the pending upstream queries. Workers that are still running are notified. */
+    @Override
+    public void close() {
+        forwarder.close();
+        if (files != null) {
+            files.close();
+        }
+    }
+}

@@ -1,0 +1,70 @@
+package io.dunlin.node.peers;
+
+import static io.dunlin.node.background.NodeLog.PEERS;
+
+import io.dunlin.node.background.RareEvents;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Logs membership changes, with one line for each kind of event in a batch of updates, however many nodes it affects.
+ * Guarded by the node's lock.
+ */
+public final class MembershipLog {
+    private static final int MAX_NAMES = 8;
+
+    /** A change in a node's membership. */
+    enum Event {
+        JOINED("joined"),
+        RETURNED("returned"),
+        LEFT("left"),
+        FAILED("failed");
+
+        private final String text;
+
+        Event(String text) {
+            this.text = text;
+        }
+    }
+
+    private final String self;
+    private final Map<Event, List<String>> pending = new EnumMap<>(Event.class);
+
+    MembershipLog(String self) {
+        this.self = self;
+    }
+
+    void add(Event event, String node) {
+        RareEvents.peer(self, node, event.text);
+        pending.computeIfAbsent(event, _ -> new ArrayList<>()).add(node);
+    }
+
+    /** Logs the events added since the previous call. */
+    void flush() {
+        take().forEach((event, text) -> {
+            if (event == Event.FAILED) {
+                PEERS.warn(
+                        "node {}: {}; their endpoints are retained, because only gossip may be affected", self, text);
+            } else {
+                PEERS.info("node {}: {}", self, text);
+            }
+        });
+    }
+
+    /** Returns and clears the pending events, as one line for each kind. */
+    Map<Event, String> take() {
+        var lines = new EnumMap<Event, String>(Event.class);
+        pending.forEach((event, nodes) -> lines.put(event, "peers " + event.text + ": " + names(nodes)));
+        pending.clear();
+        return lines;
+    }
+
+    /** Formats a list of names, replacing all but the first few with a count. */
+    public static String names(List<String> nodes) {
+        int more = nodes.size() - MAX_NAMES;
+        String first = String.join(", ", nodes.subList(0, Math.min(nodes.size(), MAX_NAMES)));
+        return more > 0 ? first + " and " + more + " more" : first;
+    }
+}

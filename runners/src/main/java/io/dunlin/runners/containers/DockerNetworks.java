@@ -1,0 +1,66 @@
+package io.dunlin.runners.containers;
+
+import io.dunlin.docker.Participation;
+import io.dunlin.node.NetworkSpec;
+import io.dunlin.node.OverlayNetwork;
+import io.dunlin.node.reconcile.DesiredState;
+import io.dunlin.node.reconcile.NetworkReconciler;
+import io.dunlin.node.reconcile.RejectedStateException;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Adds the networks that Docker uses to the node's desired state, alongside those from the configuration file and from
+ * commands.
+ */
+final class DockerNetworks implements Participation {
+    private static final String DOCKER = "Docker";
+
+    private final NetworkReconciler networks;
+    private final io.dunlin.node.reconcile.Participation participation;
+
+    /** The networks that the node has joined only for Docker. */
+    private final Set<String> joined = ConcurrentHashMap.newKeySet();
+
+    DockerNetworks(NetworkReconciler networks, io.dunlin.node.reconcile.Participation participation) {
+        this.networks = networks;
+        this.participation = participation;
+    }
+
+    @Override
+    public OverlayNetwork join(NetworkSpec network) throws IOException {
+        networks.hold(network.name(), DOCKER);
+        Optional<OverlayNetwork> existing = networks.network(network.name());
+        if (existing.isPresent()) {
+            return existing.get();
+        }
+        try {
+            var _ = networks.change(desired -> joined(desired, network));
+        } catch (RejectedStateException e) {
+            networks.letGo(network.name(), DOCKER);
+            joined.remove(network.name()); // if a command creates the network later, it must remain when Docker leaves
+            throw new IllegalStateException(DesiredState.toCommand(e).getMessage(), e);
+        }
+        return networks.network(network.name())
+                .orElseThrow(() -> new IOException("network " + network.name() + " is being removed from this node"));
+    }
+
+    private DesiredState joined(DesiredState desired, NetworkSpec network) {
+        if (desired.network(network.name()).isPresent()) {
+            return desired;
+        }
+        joined.add(network.name());
+        DesiredState inSwarm = participation.joined(desired, network.name());
+        return inSwarm.network(network.name()).isPresent() ? inSwarm : inSwarm.create(network);
+    }
+
+    @Override
+    public void leave(String network) {
+        networks.letGo(network, DOCKER);
+        if (joined.remove(network)) {
+            var _ = networks.change(desired -> desired.release(network));
+        }
+    }
+}

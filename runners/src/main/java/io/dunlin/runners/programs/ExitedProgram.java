@@ -1,0 +1,28 @@
+package io.dunlin.runners.programs;
+
+import io.dunlin.swarm.RunningTask;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * A program that exited while the node was not running.
+ *
+ * @param after removes the task's leftovers from the host
+ */
+record ExitedProgram(int code, ProgramTask.Cleanup after) implements RunningTask {
+    @Override
+    public String endpoint() {
+        return "";
+    }
+
+    @Override
+    public CompletableFuture<Integer> ended() {
+        return CompletableFuture.completedFuture(code);
+    }
+
+    @Override
+    public void end(Duration grace) throws IOException {
+        after.run();
+    }
+}
