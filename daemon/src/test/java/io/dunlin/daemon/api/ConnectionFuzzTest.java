@@ -23,7 +23,10 @@ import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 
-/** Any bytes from a client of the control socket, as lines and as HTTP: refused with a reason, or a request whose values are the same when they are sent again. */
+/**
+ * Sends arbitrary bytes to both framings. They must either be rejected with a reason, or form a request whose values
+ * survive a round trip.
+ */
 class ConnectionFuzzTest {
     private static Path directory;
     private static ServerSocketChannel listener;

@@ -169,7 +169,7 @@ class ControlLoadTest {
 
         SocketChannel cutOff = send("POST /v1/status HTTP/1.1\r\nContent-Length: 9\r\n\r\n{");
         cutOff.shutdownOutput();
-        assertThat(answer(cutOff)).contains("connection ended inside a request");
+        assertThat(answer(cutOff)).contains("the connection was closed in the middle of a request");
     }
 
     @Test

@@ -19,7 +19,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** The control socket of a running node, and those who mean it no good. */
+/** Tests the control socket's file, its permissions, and its handling of malformed requests. */
 class ControlServerTest extends NodeUnderControl {
     @Test
     void isItsOwnersAlone() throws IOException {
@@ -91,7 +91,7 @@ class ControlServerTest extends NodeUnderControl {
 
         assertThatThrownBy(() -> ControlServer.start(requests(node, false), file))
                 .isInstanceOf(BadInput.class)
-                .hasMessage("control socket path " + file + " is taken by a file: remove it, or name another path");
+                .hasMessage("control socket path " + file + " is taken by a file: remove it, or specify another path");
         assertThat(file).hasContent("data");
     }
 
@@ -126,7 +126,8 @@ class ControlServerTest extends NodeUnderControl {
         try (var channel = SocketChannel.open(UnixDomainSocketAddress.of(path))) {
             channel.write(ByteBuffer.wrap("{\"ask\"".getBytes(StandardCharsets.UTF_8)));
             channel.shutdownOutput();
-            assertThat(everything(channel)).isEqualTo("{\"error\":\"connection ended inside a line\"}\n");
+            assertThat(everything(channel))
+                    .isEqualTo("{\"error\":\"the connection was closed in the middle of a line\"}\n");
         }
     }
 
@@ -145,7 +146,8 @@ class ControlServerTest extends NodeUnderControl {
 
         assertThatThrownBy(() -> ControlPath.checked(path))
                 .isInstanceOf(BadInput.class)
-                .hasMessage("control socket path " + path
-                        + " has 125 bytes: allowed are 97: name a shorter one (\"control\" in the node's file)");
+                .hasMessage(
+                        "control socket path " + path
+                                + " is too long: it has 125 bytes, and the maximum is 97 (set a shorter one with \"control\" in the configuration file)");
     }
 }

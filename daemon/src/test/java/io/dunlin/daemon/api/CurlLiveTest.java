@@ -11,7 +11,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A node's control socket, asked by curl. */
+/** Tests the HTTP framing with curl as the client. */
 @Tag("slow")
 class CurlLiveTest extends NodeUnderControl {
     @BeforeEach

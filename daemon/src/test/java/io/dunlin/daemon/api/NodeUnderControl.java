@@ -29,7 +29,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node that carries nothing yet, and its control socket, for each test anew. */
+/** A base class that starts a node without networks, and its control socket, for each test. */
 @Timeout(30)
 public class NodeUnderControl {
     @TempDir
@@ -41,7 +41,7 @@ public class NodeUnderControl {
 
     protected ControlServer server;
 
-    /** What the node's file says; nothing at the start. */
+    /** The node's configuration, which initially has no networks. */
     protected NodePlan file;
 
     protected final Upkeep upkeep = new Upkeep();
@@ -73,7 +73,7 @@ public class NodeUnderControl {
                 List.of());
     }
 
-    /** All requests, to a node whose file says nothing of networks. */
+    /** Returns the routes of a standalone node whose configuration has no networks. */
     public static RouteTable requests(OverlayNode node, boolean mayReveal) {
         return requests(node, mayReveal, Optional.empty());
     }

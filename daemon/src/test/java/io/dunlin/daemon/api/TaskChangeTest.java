@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What scripts may say about tasks, and what is refused. */
+/** Tests which task options are accepted, and the errors for the others. */
 class TaskChangeTest {
     private static final JsonMapper JSON = new JsonMapper();
 

@@ -38,7 +38,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A port of the host leads to a workload for as long as somebody wants it to. */
+/** Tests forwarding a host port to a workload, which lasts while the client stays connected. */
 class ForwardTest extends NodeUnderControl {
     private final BlockingQueue<String> lines = new LinkedBlockingQueue<>();
     private Endpoint endpoint;
@@ -60,7 +60,7 @@ class ForwardTest extends NodeUnderControl {
         });
     }
 
-    /** Returns the port that leads to a target. */
+    /** Starts forwarding to a target, and returns the host port. */
     private int forward(ControlClient client, @Nullable String target) throws InterruptedException {
         Thread.ofVirtual().start(() -> {
             try {
@@ -106,7 +106,7 @@ class ForwardTest extends NodeUnderControl {
             try (Socket socket = dial(forward(client, "nowhere:80"))) {
                 assertThat(socket.getInputStream().read()).isEqualTo(-1);
             }
-            assertThat(lines.take()).startsWith("nowhere:80: nowhere: no network of this endpoint knows that name");
+            assertThat(lines.take()).startsWith("nowhere:80: nowhere: name not found in any network of this endpoint");
         }
     }
 
@@ -129,24 +129,30 @@ class ForwardTest extends NodeUnderControl {
         }
     }
 
-    /** Client's bytes, and the proxy's, in hexadecimal digits (RFC 1928). */
+    /**
+     * Each case has the client's bytes and the proxy's reply in hexadecimal (RFC 1928), and the start of the reported
+     * failure.
+     */
     @ParameterizedTest
     @CsvSource({
-        "04, ''", // SOCKS 4
-        "050102, 05ff", // with a password alone
-        "050100 050200010a0000020050, 0500 05070001000000000000", // BIND
-        "050100 05010002, 0500 05080001000000000000", // an address of no kind
-        "050100 050100030120 0050, 0500 05040001000000000000", // a blank for a name
-        "050100 050100, 0500", // and gone
+        "04, '', a client did not use SOCKS 5", // SOCKS 4
+        "050102, 05ff, a SOCKS client requires authentication", // password authentication only
+        "050100 050200010a0000020050, 0500 05070001000000000000, rejected a SOCKS request: unsupported command", // BIND
+        "050100 05010002, 0500 05080001000000000000, rejected a SOCKS request: unsupported address type", // unknown
+        // address
+        // type
+        "050100 050100030120 0050, 0500 05040001000000000000, rejected a SOCKS request: invalid host", // a space as the
+        // host name
+        "050100 050100, 0500, a SOCKS client disconnected", // truncated request
     })
-    void refusesOtherSocksClientsInTheirOwnWords(String sent, String answer) throws Exception {
+    void refusesOtherSocksClientsInTheirOwnWords(String sent, String answer, String failure) throws Exception {
         HexFormat hex = HexFormat.of();
         try (var client = ControlClient.connect(path);
                 Socket socket = dial(forward(client, null))) {
             socket.getOutputStream().write(hex.parseHex(sent.replace(" ", "")));
             socket.shutdownOutput();
             assertThat(hex.formatHex(socket.getInputStream().readAllBytes())).isEqualTo(answer.replace(" ", ""));
-            assertThat(lines.take()).contains("client");
+            assertThat(lines.take()).startsWith(failure);
         }
     }
 
@@ -216,10 +222,10 @@ class ForwardTest extends NodeUnderControl {
             taken = other.getLocalPort();
             refuses(String.valueOf(taken), "web:80", "\"listen\" \"127.0.0.1:" + taken + "\": Address already in use");
         }
-        refuses("nowhere.invalid:0", "web:80", "\"listen\" \"nowhere.invalid:0\": nobody knows the name");
-        refuses("0", "web", "\"to\" \"web\": the port is missing, as in web:80");
-        refuses("0", "web:many", "\"to\" \"web:many\": the port is no number");
-        refuses("99999", "web:80", "\"listen\" port 99999: allowed are 0 to 65535");
+        refuses("nowhere.invalid:0", "web:80", "\"listen\" \"nowhere.invalid:0\": unknown host nowhere.invalid");
+        refuses("0", "web", "\"to\" \"web\": the port is missing: expected an address such as web:80");
+        refuses("0", "web:many", "\"to\" \"web:many\": the port is not a number");
+        refuses("99999", "web:80", "\"listen\" invalid port 99999: expected 0 to 65535");
         assertThat(ask("{\"ask\":\"endpoints\"}\n")).doesNotContain("forward");
     }
 

@@ -42,7 +42,7 @@ import java.util.Map;
 import java.util.concurrent.ArrayBlockingQueue;
 import org.junit.jupiter.api.Test;
 
-/** What a node tells of itself through its control socket: counters, pools, keys and packets. */
+/** Tests the requests for a node's counters, pools, keys and packet traces. */
 class NodeRequestsTest extends NodeUnderControl {
     @Test
     void answersWhatTheNodeCounted() throws IOException {
@@ -127,7 +127,7 @@ class NodeRequestsTest extends NodeUnderControl {
             assertThatThrownBy(() -> client.send(new ReclaimAddresses("n")))
                     .isInstanceOf(BadInput.class)
                     .hasMessage(
-                            "the node refused: node \"n\" is there, and has its addresses: only those of a node that is gone can be taken");
+                            "the node refused: node \"n\" is still alive: only the addresses of a node that is gone can be reclaimed");
         }
     }
 
@@ -162,7 +162,7 @@ class NodeRequestsTest extends NodeUnderControl {
             }
         });
 
-        // The trace begins at some moment; packets go out until it has had its two.
+        // The trace starts asynchronously, so packets are sent until it has captured two.
         while (!tracing.join(Duration.ofMillis(20))) {
             endpoint.packets().write(ByteBuffer.wrap(new byte[] {0x45}));
         }

@@ -27,7 +27,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Whom a backend in memory sees as the client of a published port, with load balancers in front of that and without. */
+/**
+ * Tests which client address an in-memory backend sees on a published port, with and without a load balancer in front.
+ */
 class ProxyProtocolTest extends NodeUnderControl {
     private static final String HOST = "127.0.89.1";
     private static final String BALANCER = "127.0.89.2";
@@ -37,7 +39,7 @@ class ProxyProtocolTest extends NodeUnderControl {
 
     private String published = "";
 
-    /** Publishes a service with these options, and returns where its backend takes connections. */
+    /** Publishes a service with the given options, and returns its backend's listening socket. */
     private ServerSocket publish(String options) throws IOException {
         try (var client = ControlClient.connect(path)) {
             client.sendAndWait(new CreateNetwork(
@@ -59,7 +61,7 @@ class ProxyProtocolTest extends NodeUnderControl {
         return backend;
     }
 
-    /** Calls the port from an address of this host, as soon as it is open. */
+    /** Connects to the port from the given local address as soon as the port is open. */
     private static Socket call(String from, String bytes) throws IOException {
         var called = new AtomicReference<Socket>();
         await(() -> {

@@ -39,12 +39,12 @@ import java.util.Random;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/** Ports of a host that lead to a service whose backend is in memory: everything but other hosts. */
+/** Tests published ports on a single host, with an in-memory backend. */
 class PublishedPortsTest extends NodeUnderControl {
     private static final String HOST = "127.0.88.1";
     private static final int PORT = 18_080;
 
-    /** A backend, and where it takes connections. */
+    /** A backend and its listening socket. */
     private record Web(Endpoint endpoint, ServerSocket listener) {}
 
     private <T> T ask(Question<T> question) throws IOException {
@@ -88,13 +88,13 @@ class PublishedPortsTest extends NodeUnderControl {
         } catch (ConnectException e) {
             return false;
         } catch (SocketException e) {
-            return true; // a reset: it was closed a moment later
+            return true; // A reset means that the port was open and closed just afterwards.
         } catch (IOException e) {
             throw new AssertionError(e);
         }
     }
 
-    /** A connection that the backend has accepted; those that only looked for the port are over. */
+    /** Both ends of a connection that the backend has accepted, other than those that only probed the port. */
     private record Pair(Socket client, Socket accepted) implements AutoCloseable {
         @Override
         public void close() throws IOException {
@@ -210,7 +210,7 @@ class PublishedPortsTest extends NodeUnderControl {
     private static final int DNS = 18_053;
     private static final int PATIENCE = 20_000;
 
-    /** Says back what it gets, with its name before it. */
+    /** Echoes each datagram, prefixed with the endpoint's name. */
     private static void serveEchoes(Endpoint endpoint) throws IOException {
         var socket = endpoint.datagramSocket(53);
         Thread.ofVirtual().start(() -> {
@@ -253,7 +253,7 @@ class PublishedPortsTest extends NodeUnderControl {
         serveEchoes(endpoint);
         await(() -> !isFree());
         try (var socket = new DatagramSocket()) {
-            socket.connect(new InetSocketAddress(HOST, DNS)); // which takes nobody else's answers
+            socket.connect(new InetSocketAddress(HOST, DNS)); // A connected socket drops replies from other addresses.
             socket.setSoTimeout(PATIENCE);
             for (int i = 0; i < 100; i++) {
                 assertThat(ask(socket, "no " + i)).isEqualTo("web.1 no " + i);
@@ -263,7 +263,10 @@ class PublishedPortsTest extends NodeUnderControl {
         await(PublishedPortsTest::isFree);
     }
 
-    /** Whether the node has the port not. A kernel may be silent about closed ports (docs/adr/0009). */
+    /**
+     * Returns whether the node has released the port. Binding is the test, because a kernel may not report closed ports
+     * (docs/adr/0009).
+     */
     private static boolean isFree() {
         try (var socket = new DatagramSocket(new InetSocketAddress(HOST, DNS))) {
             return socket.isBound();
@@ -328,7 +331,7 @@ class PublishedPortsTest extends NodeUnderControl {
             begin();
             await(() -> upkeep.waiting().stream()
                     .anyMatch(each -> each.what().equals("port " + PORT + "/tcp")
-                            && each.why().contains("another program on this host listens there")));
+                            && each.why().contains("the port is in use by another program on this host")));
             assertThat(other.isBound()).isTrue();
         }
         await(() -> upkeep.waiting().isEmpty());

@@ -26,7 +26,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Services, as they are made, shown, drained and removed through the control socket. */
+/** Tests creating, listing, draining and removing services through the control socket. */
 class ServiceRequestsTest extends NodeUnderControl {
     private static ServiceSpec web(String... ports) {
         var spec = ServiceSpec.named("web")
@@ -88,7 +88,7 @@ class ServiceRequestsTest extends NodeUnderControl {
 
         refuses(
                 client -> client.sendAndWait(CreateService.of(null, web("80"), List.of(), null)),
-                "network \"backend\" has a service \"web\" already");
+                "network \"backend\" already has a service \"web\"");
         refuses(
                 client -> client.send(new InspectService("front", "web")),
                 "node n is not attached to network \"front\" (attached: backend)");
@@ -98,7 +98,7 @@ class ServiceRequestsTest extends NodeUnderControl {
         refuses(
                 client -> client.send(new DrainBackend(
                         null, "web", "web.1", Duration.ofDays(2).toMillis(), false)),
-                "drain of PT48H: allowed are 0 s to PT24H");
+                "invalid drain timeout PT48H: expected 0 s to PT24H");
         assertThat(ask(client -> client.send(new DrainBackend(
                                 null, "web", "web.1", Duration.ofMinutes(1).toMillis(), false)))
                         .services()
@@ -136,9 +136,9 @@ class ServiceRequestsTest extends NodeUnderControl {
                 "{\"name\":\"web\",\"health\":\"tcp:1\",\"retries\":\"1\"}",
                         "invalid value \"1\" for \"retries\": expected a 32-bit integer",
                 "{\"name\":\"web\",\"health\":\"tcp:1\",\"intervalMillis\":0}",
-                        "health check with interval PT0S: allowed are PT0.1S to PT1H",
+                        "invalid health check interval PT0S: expected PT0.1S to PT1H",
                 "{\"name\":\"web\",\"health\":\"tcp:1\",\"timeoutMillis\":9223372036854775807}",
-                        "health check with timeout PT2562047788015H12M55.807S: allowed are PT0.01S to PT1M");
+                        "invalid health check timeout PT2562047788015H12M55.807S: expected PT0.01S to PT1M");
         for (var refusal : refusals.entrySet()) {
             assertThat(error(ask("{\"ask\":\"create-service\",\"service\":" + refusal.getKey() + "}\n")))
                     .isEqualTo(refusal.getValue());
@@ -165,7 +165,7 @@ class ServiceRequestsTest extends NodeUnderControl {
         return new ObjectMapper().readTree(answer).path("error").asText();
     }
 
-    /** A time that is missing or misread would be none: all connections would be reset at once. */
+    /** A missing or misread time would mean zero, which resets all connections at once. */
     @Test
     void aDrainWithoutAUsableTimeIsRefused() throws IOException {
         var network = node.network(NetworkSpec.named("backend").vni(7).subnet("10.0.0.0/24"));
@@ -190,7 +190,7 @@ class ServiceRequestsTest extends NodeUnderControl {
                 ",\"millis\":99999999999999999999",
                 "invalid value 99999999999999999999" + whole,
                 ",\"millis\":-1",
-                "drain of PT-0.001S: allowed are 0 s to PT24H",
+                "invalid drain timeout PT-0.001S: expected 0 s to PT24H",
                 ",\"resume\":1",
                 "invalid value 1 for \"resume\": expected true or false");
         for (var refusal : refusals.entrySet()) {

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The control socket's other end, beside a node that takes its time: a network's owner is away, and the node waits for it. */
+/** Tests the client against a slow node, such as one that waits for the owner of a network. */
 @Timeout(30)
 class ControlClientTest {
     private static final Duration AT_ONCE = Duration.ofMillis(1);
@@ -50,7 +50,7 @@ class ControlClientTest {
             isWaited.await();
             try (var node = listener.accept();
                     var asking = ControlClient.connect(path, AT_ONCE, SHORT)) {
-                // Any other question is given up; one that began later, so the first has waited for longer than that.
+                // This request started later and times out, so the first one has already outlasted the timeout.
                 assertThatThrownBy(() -> asking.send(new ListServices()))
                         .isInstanceOf(IOException.class)
                         .hasMessageStartingWith("the node did not answer within");

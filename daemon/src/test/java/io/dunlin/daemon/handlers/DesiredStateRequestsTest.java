@@ -32,8 +32,8 @@ import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What a running node is to have, changed by its file and by commands. */
-class WantedRequestsTest extends NodeUnderControl {
+/** Tests changes to a node's desired state, made by reloading its configuration and by commands. */
+class DesiredStateRequestsTest extends NodeUnderControl {
     private static final NetworkSpec BACKEND =
             NetworkSpec.named("backend").vni(7).subnet("10.0.0.0/24");
 
@@ -147,7 +147,7 @@ class WantedRequestsTest extends NodeUnderControl {
                         "backend", 7, List.of("10.0.0.0/24"), 1450, false, true, 0, "command", null));
         refuses(
                 client -> client.sendAndWait(new CreateNetwork(NetworkJson.of(BACKEND))),
-                "network \"backend\" is there already (made by a command): give each its own name");
+                "network \"backend\" is already defined (made by a command): use a unique name");
         refuses(
                 client -> client.send(new RemoveNetwork("front", false)),
                 "node \"n\" is not part of network \"front\": it is of [backend]");
