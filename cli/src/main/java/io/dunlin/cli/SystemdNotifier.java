@@ -16,14 +16,14 @@ import java.util.function.Consumer;
  * Notifies systemd, or a compatible service manager, when the node is ready, reloading or stopping (sd_notify(3)).
  *
  * @param socket the address of the notification socket, or empty if there is no service manager
- * @param trouble receives an error message if a notification cannot be sent
+ * @param onError receives an error message if a notification cannot be sent
  */
-record SystemdNotifier(Optional<String> socket, Consumer<String> trouble) {
+record SystemdNotifier(Optional<String> socket, Consumer<String> onError) {
     private static final String SOCKET = "NOTIFY_SOCKET";
 
-    static SystemdNotifier of(Map<String, String> environment, Consumer<String> trouble) {
+    static SystemdNotifier of(Map<String, String> environment, Consumer<String> onError) {
         return new SystemdNotifier(
-                Optional.ofNullable(environment.get(SOCKET)).filter(_ -> Linux.isAvailable()), trouble);
+                Optional.ofNullable(environment.get(SOCKET)).filter(_ -> Linux.isAvailable()), onError);
     }
 
     /**
@@ -68,7 +68,7 @@ record SystemdNotifier(Optional<String> socket, Consumer<String> trouble) {
             try {
                 UnixDatagram.send(address, (state + "\n").getBytes(UTF_8));
             } catch (IOException | IllegalArgumentException e) {
-                trouble.accept("cannot notify the service manager of "
+                onError.accept("cannot notify the service manager of "
                         + state.lines().findFirst().orElse("") + ": " + OneLine.of(e));
             }
         });

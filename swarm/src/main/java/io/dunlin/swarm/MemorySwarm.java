@@ -1,8 +1,8 @@
 package io.dunlin.swarm;
 
 import io.dunlin.cluster.manager.Host;
+import io.dunlin.cluster.manager.MemoryClusterMember;
 import io.dunlin.cluster.manager.MemoryManagers;
-import io.dunlin.cluster.manager.MemoryPart;
 import io.dunlin.cluster.state.Role;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.Profile;
@@ -65,7 +65,7 @@ public final class MemorySwarm implements AutoCloseable {
     private int addresses;
 
     /** A node, with the handles needed to disconnect it. */
-    private record Member(SwarmNode node, MemoryPart part, InetAddress address) {}
+    private record Member(SwarmNode node, MemoryClusterMember part, InetAddress address) {}
 
     private MemorySwarm(IpamConfig pools) {
         this.managers = new MemoryManagers(host, pools, NodeConfig.VXLAN_PORT);
@@ -115,9 +115,9 @@ public final class MemorySwarm implements AutoCloseable {
         }
         IpAddress address = IpAddress.ofIpv4((int) (FIRST_ADDRESS + ++addresses));
         InetAddress at = address.toInetAddress();
-        MemoryPart part = managers.join(name, new InetSocketAddress(at, SwarmConfig.MANAGER_PORT), role);
+        MemoryClusterMember part = managers.join(name, new InetSocketAddress(at, SwarmConfig.MANAGER_PORT), role);
         if (members.isEmpty()) {
-            Ingress.make(part.requireManager(), host);
+            Ingress.create(part.requireManager(), host);
         }
         SwarmGossip gossip = SwarmGossip.of(part);
         GossipConfig settings =

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dunlin.cluster.manager.Host;
+import io.dunlin.cluster.manager.MemoryClusterMember;
 import io.dunlin.cluster.manager.MemoryManagers;
-import io.dunlin.cluster.manager.MemoryPart;
 import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.Outcome;
 import io.dunlin.cluster.state.Resources;
@@ -57,7 +57,7 @@ class InvalidServicesTest {
     private final List<String> log = new CopyOnWriteArrayList<>();
     private final Host host = ThisHost.get();
     private volatile boolean isRunnerBroken;
-    private MemoryPart part;
+    private MemoryClusterMember part;
     private SwarmGossip gossip;
     private OverlayNode node;
     private final Upkeep upkeep = new Upkeep();
@@ -140,7 +140,7 @@ class InvalidServicesTest {
     private void commit(String name, TaskSpec spec, int replicas, Map<String, String> overrides) throws IOException {
         ServiceEntry entry = ServiceSettings.entry(name, part.network("backend").id(), ServiceSpec.named(name));
         var settings =
-                new TreeMap<>(TaskSettings.of(spec, Replicas.of(replicas)).in(entry.settings(), 0));
+                new TreeMap<>(TaskSettings.of(spec, Replicas.of(replicas)).applyTo(entry.settings(), 0));
         settings.putAll(overrides);
         var _ = part.change(new Command.RaiseLevel(4));
         assertThat(part.change(new Command.CreateService(entry.settings(settings))))

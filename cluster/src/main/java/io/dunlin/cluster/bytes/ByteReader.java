@@ -31,12 +31,12 @@ public final class ByteReader {
         }
     }
 
-    public long number() {
+    public long int64() {
         require(Long.BYTES);
         return bytes.getLong();
     }
 
-    public int small() {
+    public int int32() {
         require(Integer.BYTES);
         return bytes.getInt();
     }
@@ -46,7 +46,7 @@ public final class ByteReader {
         return Byte.toUnsignedInt(bytes.get());
     }
 
-    public boolean flag() {
+    public boolean bool() {
         int value = octet();
         if (value > 1) {
             throw new MalformedBytes("invalid boolean value " + value);
@@ -55,27 +55,27 @@ public final class ByteReader {
     }
 
     public <E extends Enum<E>> E constant(Class<E> type) {
-        int place = octet();
+        int ordinal = octet();
         E[] constants = type.getEnumConstants();
-        if (place >= constants.length) {
-            throw new MalformedBytes("unknown " + type.getSimpleName() + " ordinal " + place);
+        if (ordinal >= constants.length) {
+            throw new MalformedBytes("unknown " + type.getSimpleName() + " ordinal " + ordinal);
         }
-        return constants[place];
+        return constants[ordinal];
     }
 
-    public byte[] raw() {
-        int length = small();
+    public byte[] byteArray() {
+        int length = int32();
         require(length);
-        byte[] raw = new byte[length];
-        bytes.get(raw);
-        return raw;
+        byte[] byteArray = new byte[length];
+        bytes.get(byteArray);
+        return byteArray;
     }
 
-    public String text() {
+    public String string() {
         try {
             return StandardCharsets.UTF_8
                     .newDecoder()
-                    .decode(ByteBuffer.wrap(raw()))
+                    .decode(ByteBuffer.wrap(byteArray()))
                     .toString();
         } catch (CharacterCodingException e) {
             throw new MalformedBytes("a string is not valid UTF-8");
@@ -83,7 +83,7 @@ public final class ByteReader {
     }
 
     public Address address() {
-        return valid(() -> new Address(number(), number()));
+        return valid(() -> new Address(int64(), int64()));
     }
 
     public Subnet subnet() {
@@ -105,7 +105,7 @@ public final class ByteReader {
     }
 
     public <T> List<T> all(Function<ByteReader, T> read) {
-        int count = small();
+        int count = int32();
         require(count); // Each element takes at least one byte, so a list cannot be larger than the input.
         var all = new ArrayList<T>();
         for (int i = 0; i < count; i++) {
@@ -114,21 +114,21 @@ public final class ByteReader {
         return List.copyOf(all);
     }
 
-    public SortedMap<String, String> texts() {
-        var texts = new TreeMap<String, String>();
+    public SortedMap<String, String> stringMap() {
+        var stringMap = new TreeMap<String, String>();
         all(ByteReader::entry).forEach(entry -> {
-            if (!texts.isEmpty() && texts.lastKey().compareTo(entry.key()) >= 0) {
+            if (!stringMap.isEmpty() && stringMap.lastKey().compareTo(entry.key()) >= 0) {
                 throw new MalformedBytes("\"" + entry.key() + "\" is out of order");
             }
-            texts.put(entry.key(), entry.value());
+            stringMap.put(entry.key(), entry.value());
         });
-        return Collections.unmodifiableSortedMap(texts);
+        return Collections.unmodifiableSortedMap(stringMap);
     }
 
     private record Entry(String key, String value) {}
 
     private Entry entry() {
-        return new Entry(text(), text());
+        return new Entry(string(), string());
     }
 
     /** Returns whether all input has been read. */
@@ -136,7 +136,7 @@ public final class ByteReader {
         return !bytes.hasRemaining();
     }
 
-    public void end() {
+    public void requireEnd() {
         if (bytes.hasRemaining()) {
             throw new MalformedBytes(bytes.remaining() + " unexpected trailing bytes");
         }

@@ -15,18 +15,18 @@ import java.util.function.BiConsumer;
 public final class ByteWriter {
     private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
 
-    public ByteWriter number(long number) {
-        return small((int) (number >>> Integer.SIZE)).small((int) number);
+    public ByteWriter int64(long int64) {
+        return int32((int) (int64 >>> Integer.SIZE)).int32((int) int64);
     }
 
-    public ByteWriter small(int number) {
+    public ByteWriter int32(int int64) {
         for (int shift = Integer.SIZE - Byte.SIZE; shift >= 0; shift -= Byte.SIZE) {
-            bytes.write(number >>> shift);
+            bytes.write(int64 >>> shift);
         }
         return this;
     }
 
-    public ByteWriter flag(boolean isSet) {
+    public ByteWriter bool(boolean isSet) {
         bytes.write(isSet ? 1 : 0);
         return this;
     }
@@ -38,9 +38,9 @@ public final class ByteWriter {
         return this;
     }
 
-    public ByteWriter raw(byte[] raw) {
-        small(raw.length);
-        bytes.writeBytes(raw);
+    public ByteWriter byteArray(byte[] byteArray) {
+        int32(byteArray.length);
+        bytes.writeBytes(byteArray);
         return this;
     }
 
@@ -50,12 +50,12 @@ public final class ByteWriter {
         return this;
     }
 
-    public ByteWriter text(String text) {
-        return raw(text.getBytes(StandardCharsets.UTF_8));
+    public ByteWriter string(String string) {
+        return byteArray(string.getBytes(StandardCharsets.UTF_8));
     }
 
     public ByteWriter address(Address address) {
-        return number(address.high()).number(address.low());
+        return int64(address.high()).int64(address.low());
     }
 
     public ByteWriter subnet(Subnet subnet) {
@@ -65,14 +65,15 @@ public final class ByteWriter {
     }
 
     public <T> ByteWriter all(Collection<T> all, BiConsumer<ByteWriter, T> write) {
-        small(all.size());
+        int32(all.size());
         all.forEach(each -> write.accept(this, each));
         return this;
     }
 
     /** Writes a map in iteration order. The map must be sorted by key, so that equal states have equal encodings. */
-    public ByteWriter texts(Map<String, String> texts) {
-        return all(texts.entrySet(), (out, each) -> out.text(each.getKey()).text(each.getValue()));
+    public ByteWriter stringMap(Map<String, String> stringMap) {
+        return all(
+                stringMap.entrySet(), (out, each) -> out.string(each.getKey()).string(each.getValue()));
     }
 
     public byte[] toBytes() {

@@ -20,24 +20,24 @@ public final class Certificates {
      * @throws Untrusted if no trusted root CA signed the certificate, or it is outside its validity period
      */
     public static Subject check(
-            X509Certificate shown, Collection<X509Certificate> roots, boolean mayBeExpired, Instant now)
+            X509Certificate presented, Collection<X509Certificate> roots, boolean mayBeExpired, Instant now)
             throws IOException {
-        if (roots.stream().noneMatch(root -> isSignedBy(shown, root)) || shown.getBasicConstraints() >= 0) {
-            throw new Untrusted("the certificate of " + name(shown) + " was not issued by this swarm");
+        if (roots.stream().noneMatch(root -> isSignedBy(presented, root)) || presented.getBasicConstraints() >= 0) {
+            throw new Untrusted("the certificate of " + name(presented) + " was not issued by this swarm");
         }
-        Instant from = shown.getNotBefore().toInstant();
-        Instant until = shown.getNotAfter().toInstant();
+        Instant from = presented.getNotBefore().toInstant();
+        Instant until = presented.getNotAfter().toInstant();
         if (now.isBefore(from)) {
-            throw new Untrusted("the certificate of " + name(shown) + " is not valid before " + from
+            throw new Untrusted("the certificate of " + name(presented) + " is not valid before " + from
                     + ", and the local time is " + now
                     + ": the clocks differ by at least " + hours(Duration.between(now, from))
                     + ". Synchronize them");
         }
         if (now.isAfter(until) && !mayBeExpired) {
-            throw new Untrusted(
-                    "the certificate of " + name(shown) + " expired at " + until + ", and the local time is " + now);
+            throw new Untrusted("the certificate of " + name(presented) + " expired at " + until
+                    + ", and the local time is " + now);
         }
-        return Subject.of(shown);
+        return Subject.of(presented);
     }
 
     private static String hours(Duration difference) {
@@ -52,7 +52,7 @@ public final class Certificates {
     /** Returns the digest of a certificate's public key, in the form of a node id. */
     public static String keyDigest(X509Certificate certificate) {
         try {
-            return RootAuthority.node(certificate.getPublicKey());
+            return RootCa.node(certificate.getPublicKey());
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("the JDK does not provide SHA-256", e);
         }
@@ -62,12 +62,12 @@ public final class Certificates {
      * Returns whether {@code endorsement} is a certificate from this root CA with the same subject and key as the
      * presented one.
      */
-    public static boolean endorses(byte[] endorsement, X509Certificate shown, X509Certificate root) {
+    public static boolean endorses(byte[] endorsement, X509Certificate presented, X509Certificate root) {
         try {
             X509Certificate other = Pem.certificate(endorsement);
             return isSignedBy(other, root)
-                    && other.getSubjectX500Principal().equals(shown.getSubjectX500Principal())
-                    && other.getPublicKey().equals(shown.getPublicKey());
+                    && other.getSubjectX500Principal().equals(presented.getSubjectX500Principal())
+                    && other.getPublicKey().equals(presented.getPublicKey());
         } catch (GeneralSecurityException e) {
             return false;
         }

@@ -106,23 +106,23 @@ public final class Credentials {
     }
 
     /** Returns whether the node trusts this root CA. */
-    public boolean trusts(RootAuthority root) {
+    public boolean trusts(RootCa root) {
         return roots.contains(root.certificate());
     }
 
     /** Returns whether this root CA issued the node's certificate. */
-    public boolean isSignedBy(RootAuthority root) {
+    public boolean isSignedBy(RootCa root) {
         return Certificates.isSignedBy(certificate, root.certificate());
     }
 
     /** Returns whether the certificate was issued by a root CA that is being rotated out. */
-    public boolean isOfEarlierRoot() {
+    public boolean isFromOldRoot() {
         return !Certificates.isSignedBy(certificate, roots.getLast());
     }
 
     /** Returns whether the certificate is due for renewal, which it is after half of its validity period. */
-    public boolean isDue(Instant now) {
-        Instant from = certificate.getNotBefore().toInstant().plus(RootAuthority.BACKDATED);
+    public boolean isRenewalDue(Instant now) {
+        Instant from = certificate.getNotBefore().toInstant().plus(RootCa.BACKDATED);
         Instant until = certificate.getNotAfter().toInstant();
         return now.isAfter(from.plus(Duration.between(from, until).dividedBy(2)));
     }

@@ -16,11 +16,11 @@ public final class Identifiers {
     public static String next(RandomGenerator random) {
         byte[] bytes = new byte[BYTES];
         random.nextBytes(bytes);
-        return text(bytes, DIGITS);
+        return toBase36(bytes, DIGITS);
     }
 
     /** Formats bytes as a base-36 number with leading zeros. */
-    static String text(byte[] bytes, int digits) {
+    static String toBase36(byte[] bytes, int digits) {
         String number = new BigInteger(1, bytes).toString(Character.MAX_RADIX);
         return "0".repeat(digits - number.length()) + number;
     }

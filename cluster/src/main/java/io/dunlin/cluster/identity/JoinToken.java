@@ -13,7 +13,7 @@ public final class JoinToken {
     static final int DIGEST_DIGITS = 50;
     static final int SECRET_DIGITS = 25;
 
-    private static final Pattern FORM =
+    private static final Pattern PATTERN =
             Pattern.compile("SWMTKN-1-([0-9a-z]{" + DIGEST_DIGITS + "})-([0-9a-z]{" + SECRET_DIGITS + "})");
 
     private final String rootDigest;
@@ -30,7 +30,7 @@ public final class JoinToken {
      * @throws IllegalArgumentException if the text is not a token. The message does not repeat the text
      */
     public static JoinToken parse(String text) {
-        Matcher matcher = FORM.matcher(text.strip());
+        Matcher matcher = PATTERN.matcher(text.strip());
         if (!matcher.matches()) {
             throw new IllegalArgumentException(
                     "invalid join token: expected 85 characters starting with SWMTKN-1-; run \"swarm join-token worker\" on a manager to print it");
@@ -43,7 +43,7 @@ public final class JoinToken {
         return "SWMTKN-1-" + rootDigest + "-" + secret;
     }
 
-    boolean isOf(String digest) {
+    boolean hasRootDigest(String digest) {
         return rootDigest.equals(digest);
     }
 

@@ -22,7 +22,7 @@ public final class Keys {
     private Keys() {}
 
     /** Generates a key pair. */
-    public static KeyPair make(SecureRandom random) throws GeneralSecurityException {
+    public static KeyPair generate(SecureRandom random) throws GeneralSecurityException {
         KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
         generator.initialize(new ECGenParameterSpec("secp256r1"), random);
         return generator.generateKeyPair();
@@ -51,16 +51,16 @@ public final class Keys {
     }
 
     /** Creates a certificate signing request (PKCS #10, RFC 2986). The issuer chooses the subject. */
-    public static byte[] request(KeyPair keys) throws GeneralSecurityException {
-        return request(keys, new JcaContentSignerBuilder(SIGNATURE));
+    public static byte[] signingRequest(KeyPair keys) throws GeneralSecurityException {
+        return signingRequest(keys, new JcaContentSignerBuilder(SIGNATURE));
     }
 
     /** Creates a certificate signing request, using the given source of randomness for its signature. */
-    public static byte[] request(KeyPair keys, SecureRandom random) throws GeneralSecurityException {
-        return request(keys, new JcaContentSignerBuilder(SIGNATURE).setSecureRandom(random));
+    public static byte[] signingRequest(KeyPair keys, SecureRandom random) throws GeneralSecurityException {
+        return signingRequest(keys, new JcaContentSignerBuilder(SIGNATURE).setSecureRandom(random));
     }
 
-    private static byte[] request(KeyPair keys, JcaContentSignerBuilder signer) throws GeneralSecurityException {
+    private static byte[] signingRequest(KeyPair keys, JcaContentSignerBuilder signer) throws GeneralSecurityException {
         try {
             return new JcaPKCS10CertificationRequestBuilder(new X500Name("CN=node"), keys.getPublic())
                     .build(signer.build(keys.getPrivate()))

@@ -46,7 +46,7 @@ public final class Seal {
      * Encrypts bytes. The label is authenticated as associated data, so that one ciphertext cannot be substituted for
      * another.
      */
-    public String close(String label, byte[] plain, SecureRandom random) throws GeneralSecurityException {
+    public String encrypt(String label, byte[] plain, SecureRandom random) throws GeneralSecurityException {
         var nonce = new byte[NONCE_BYTES];
         random.nextBytes(nonce);
         byte[] sealed = cipher(Cipher.ENCRYPT_MODE, nonce, label).doFinal(plain);
@@ -55,8 +55,8 @@ public final class Seal {
         return Base64.getEncoder().encodeToString(whole);
     }
 
-    /** Decrypts the output of {@link #close}. */
-    public byte[] open(String label, String text) throws GeneralSecurityException {
+    /** Decrypts the output of {@link #encrypt}. */
+    public byte[] decrypt(String label, String text) throws GeneralSecurityException {
         byte[] whole;
         try {
             whole = Base64.getDecoder().decode(text);

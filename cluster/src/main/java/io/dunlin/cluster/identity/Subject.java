@@ -15,14 +15,14 @@ import org.bouncycastle.asn1.x500.style.IETFUtils;
  * @param role the node's role when the certificate was issued; the cluster state is authoritative for its current role
  */
 public record Subject(String swarm, String node, Role role) {
-    static String word(Role role) {
+    static String organizationalUnit(Role role) {
         return role == Role.MANAGER ? "swarm-manager" : "swarm-worker";
     }
 
     X500Name name() {
         return new X500NameBuilder(BCStyle.INSTANCE)
                 .addRDN(BCStyle.O, swarm)
-                .addRDN(BCStyle.OU, word(role))
+                .addRDN(BCStyle.OU, organizationalUnit(role))
                 .addRDN(BCStyle.CN, node)
                 .build();
     }
@@ -36,9 +36,9 @@ public record Subject(String swarm, String node, Role role) {
         try {
             X500Name name =
                     X500Name.getInstance(certificate.getSubjectX500Principal().getEncoded());
-            String word = value(name, BCStyle.OU);
+            String organizationalUnit = value(name, BCStyle.OU);
             for (Role role : Role.values()) {
-                if (word(role).equals(word)) {
+                if (organizationalUnit(role).equals(organizationalUnit)) {
                     return new Subject(value(name, BCStyle.O), value(name, BCStyle.CN), role);
                 }
             }

@@ -50,27 +50,28 @@ public final class Tls {
         store.setKeyEntry("node", own.key(), IN_MEMORY, new Certificate[] {own.certificate(), root});
         var keys = KeyManagerFactory.getInstance("PKIX");
         keys.init(store, IN_MEMORY);
-        return context(keys.getKeyManagers(), new OfSwarm(shown -> requireManager(shown[0], own.roots(), clock)));
+        return context(
+                keys.getKeyManagers(), new SwarmTrust(presented -> requireManager(presented[0], own.roots(), clock)));
     }
 
     /** Creates the context of a joining node, which has only a token. */
     public static SSLContext of(JoinToken token, Clock clock) throws GeneralSecurityException {
-        return context(new KeyManager[0], new OfSwarm(shown -> {
-            List<X509Certificate> roots = Arrays.asList(shown).subList(1, shown.length);
+        return context(new KeyManager[0], new SwarmTrust(presented -> {
+            List<X509Certificate> roots = Arrays.asList(presented).subList(1, presented.length);
             Optional<X509Certificate> root = Optional.empty();
             for (X509Certificate each : roots) {
-                if (token.isOf(RootAuthority.digest(each))) {
+                if (token.hasRootDigest(RootCa.digest(each))) {
                     root = Optional.of(each);
                 }
             }
-            requireManager(shown[0], root.stream().toList(), clock);
+            requireManager(presented[0], root.stream().toList(), clock);
         }));
     }
 
     /** Requires a manager's certificate. Otherwise a worker could pose as a manager and collect tokens and requests. */
-    private static void requireManager(X509Certificate shown, List<X509Certificate> roots, Clock clock)
+    private static void requireManager(X509Certificate presented, List<X509Certificate> roots, Clock clock)
             throws IOException {
-        Subject subject = Certificates.check(shown, roots, false, clock.instant());
+        Subject subject = Certificates.check(presented, roots, false, clock.instant());
         if (subject.role() != Role.MANAGER) {
             throw new Untrusted("the peer is node " + subject.node() + ", which is not a manager of this swarm");
         }
@@ -89,10 +90,10 @@ public final class Tls {
     }
 
     /** Trusts only the swarm's root CAs. Host names are not verified, because nodes are identified by their ids. */
-    private static final class OfSwarm extends X509ExtendedTrustManager {
+    private static final class SwarmTrust extends X509ExtendedTrustManager {
         private final Check server;
 
-        OfSwarm(Check server) {
+        SwarmTrust(Check server) {
             this.server = server;
         }
 

@@ -16,16 +16,16 @@ import java.util.TreeMap;
  */
 public final class AddressBook {
     /** The maximum number of entries, which no swarm reaches even with its former managers. */
-    private static final int MOST = 100;
+    private static final int MAX_ENTRIES = 100;
 
-    private final Map<String, Place> places = new TreeMap<>(); // guarded by this
+    private final Map<String, Entry> entries = new TreeMap<>(); // guarded by this
 
     /**
      * A manager's address.
      *
      * @param since when the manager first announced this address, in milliseconds since the epoch on its own clock
      */
-    private record Place(String host, int port, long since) {
+    private record Entry(String host, int port, long since) {
         boolean isAt(String otherHost, int otherPort) {
             return host.equals(otherHost) && port == otherPort;
         }
@@ -37,11 +37,11 @@ public final class AddressBook {
 
     /** Records the local manager's own address. */
     public synchronized void put(String node, String host, int port, long nowMillis) {
-        Place before = places.get(node);
+        Entry before = entries.get(node);
         if (before == null || !before.isAt(host, port)) {
             // Keeps the timestamp increasing if the clock was set back.
             long since = before == null ? nowMillis : Math.max(nowMillis, before.since + 1);
-            places.put(node, new Place(host, port, since));
+            entries.put(node, new Entry(host, port, since));
         }
     }
 
@@ -50,44 +50,44 @@ public final class AddressBook {
      * propagate to other nodes, and that manager's next announcement replaces it.
      */
     synchronized void correct(String node, String host, int port) {
-        Place before = places.get(node);
-        places.put(node, new Place(host, port, before == null ? 0 : before.since));
+        Entry before = entries.get(node);
+        entries.put(node, new Entry(host, port, before == null ? 0 : before.since));
     }
 
     /** Merges the newer entries of another node's address book, encoded by {@link #toBytes}. */
-    synchronized void learn(ByteReader heard) {
-        heard.all(in -> {
-            String node = in.text();
-            var place = new Place(in.text(), in.small(), in.number());
-            Place before = places.get(node);
-            boolean isNews = before == null ? places.size() < MOST : before.since < place.since;
-            return isNews && places.put(node, place) == null;
+    synchronized void merge(ByteReader received) {
+        received.all(in -> {
+            String node = in.string();
+            var entry = new Entry(in.string(), in.int32(), in.int64());
+            Entry before = entries.get(node);
+            boolean isNewer = before == null ? entries.size() < MAX_ENTRIES : before.since < entry.since;
+            return isNewer && entries.put(node, entry) == null;
         });
     }
 
     /** Removes the entries of nodes that are no longer managers. */
     synchronized void forget(Collection<String> nodes) {
-        places.keySet().removeAll(nodes);
+        entries.keySet().removeAll(nodes);
     }
 
     /** Returns a manager's address; empty if it is unknown. */
     public synchronized Optional<InetSocketAddress> find(String node) {
-        return Optional.ofNullable(places.get(node)).map(Place::address);
+        return Optional.ofNullable(entries.get(node)).map(Entry::address);
     }
 
     /** Returns the addresses of all managers. */
     public synchronized List<InetSocketAddress> all() {
-        return places.values().stream().map(Place::address).toList();
+        return entries.values().stream().map(Entry::address).toList();
     }
 
     /** Returns the ids of the nodes that have an entry. */
     synchronized List<String> nodes() {
-        return List.copyOf(places.keySet());
+        return List.copyOf(entries.keySet());
     }
 
     /** Returns the addresses of all managers except the given one. */
     synchronized List<InetSocketAddress> others(String self) {
-        return places.entrySet().stream()
+        return entries.entrySet().stream()
                 .filter(each -> !each.getKey().equals(self))
                 .map(each -> each.getValue().address())
                 .toList();
@@ -96,11 +96,11 @@ public final class AddressBook {
     synchronized byte[] toBytes() {
         return new ByteWriter()
                 .all(
-                        places.entrySet(),
-                        (out, each) -> out.text(each.getKey())
-                                .text(each.getValue().host)
-                                .small(each.getValue().port)
-                                .number(each.getValue().since))
+                        entries.entrySet(),
+                        (out, each) -> out.string(each.getKey())
+                                .string(each.getValue().host)
+                                .int32(each.getValue().port)
+                                .int64(each.getValue().since))
                 .toBytes();
     }
 }

@@ -2,7 +2,7 @@ package io.dunlin.cluster.manager;
 
 import io.dunlin.cluster.bytes.ByteReader;
 import io.dunlin.cluster.bytes.ByteWriter;
-import io.dunlin.cluster.raft.Seat;
+import io.dunlin.cluster.raft.RaftIdentity;
 import java.util.List;
 import java.util.Optional;
 
@@ -14,45 +14,45 @@ final class Admission {
     /** The addresses of the managers, encoded by {@link AddressBook}. */
     final byte[] managers;
 
-    final Optional<Managing> managing;
+    final Optional<ManagerData> managerData;
 
     /** The additional data that a manager receives. */
-    static final class Managing {
+    static final class ManagerData {
         /** The root CA including its private key, in PEM format, which the manager stores. */
         final String root;
 
-        final Seat seat;
+        final RaftIdentity identity;
 
-        Managing(String root, Seat seat) {
+        ManagerData(String root, RaftIdentity identity) {
             this.root = root;
-            this.seat = seat;
+            this.identity = identity;
         }
     }
 
-    Admission(byte[] certificate, List<String> roots, byte[] managers, Optional<Managing> managing) {
+    Admission(byte[] certificate, List<String> roots, byte[] managers, Optional<ManagerData> managerData) {
         this.certificate = certificate;
         this.roots = roots;
         this.managers = managers;
-        this.managing = managing;
+        this.managerData = managerData;
     }
 
     byte[] toBytes() {
         var out = new ByteWriter()
-                .raw(certificate)
-                .all(roots, ByteWriter::text)
-                .raw(managers)
-                .flag(managing.isPresent());
-        managing.ifPresent(each -> each.seat.write(out.text(each.root)));
+                .byteArray(certificate)
+                .all(roots, ByteWriter::string)
+                .byteArray(managers)
+                .bool(managerData.isPresent());
+        managerData.ifPresent(each -> each.identity.write(out.string(each.root)));
         return out.toBytes();
     }
 
     static Admission read(ByteReader in) {
         var admission = new Admission(
-                in.raw(),
-                in.all(ByteReader::text),
-                in.raw(),
-                in.flag() ? Optional.of(new Managing(in.text(), Seat.read(in))) : Optional.empty());
-        in.end();
+                in.byteArray(),
+                in.all(ByteReader::string),
+                in.byteArray(),
+                in.bool() ? Optional.of(new ManagerData(in.string(), RaftIdentity.read(in))) : Optional.empty());
+        in.requireEnd();
         return admission;
     }
 }

@@ -22,22 +22,27 @@ import java.util.concurrent.TimeoutException;
  * manager for its assignments, and receives the query with the response. The node then sends its answer to the manager
  * that asked. Thread-safe.
  *
- * @param asked the unanswered queries, by query number
+ * @param pending the unanswered queries, by query number
  */
 record AgentQueries(
-        Consensus consensus, Watches watches, AddressBook book, RpcClient calls, Host host, Map<Long, Asked> asked) {
-    private static final Duration PATIENCE = Duration.ofSeconds(1);
+        Consensus consensus,
+        Watches watches,
+        AddressBook book,
+        RpcClient rpc,
+        Host host,
+        Map<Long, PendingQuery> pending) {
+    private static final Duration RPC_TIMEOUT = Duration.ofSeconds(1);
 
     /**
      * The interval at which a query is resent. A node that has just received a response polls again within this time.
      */
-    private static final Duration AGAIN = Duration.ofMillis(500);
+    private static final Duration RESEND_INTERVAL = Duration.ofMillis(500);
 
     /** A query that awaits a node's answer. */
-    record Asked(String node, CompletableFuture<byte[]> answer) {}
+    record PendingQuery(String node, CompletableFuture<byte[]> answer) {}
 
-    AgentQueries(Consensus consensus, Watches watches, AddressBook book, RpcClient calls, Host host) {
-        this(consensus, watches, book, calls, host, new ConcurrentHashMap<>());
+    AgentQueries(Consensus consensus, Watches watches, AddressBook book, RpcClient rpc, Host host) {
+        this(consensus, watches, book, rpc, host, new ConcurrentHashMap<>());
     }
 
     /**
@@ -45,17 +50,17 @@ record AgentQueries(
      *
      * @throws IOException if the node does not answer in time
      */
-    byte[] ask(String self, String node, byte[] question, Duration limit) throws IOException {
+    byte[] ask(String self, String node, byte[] request, Duration timeout) throws IOException {
         long number = host.random().nextLong();
         var answer = new CompletableFuture<byte[]>();
-        asked.put(number, new Asked(node, answer));
-        byte[] errand = new ByteWriter().number(number).raw(question).toBytes();
+        pending.put(number, new PendingQuery(node, answer));
+        byte[] query = new ByteWriter().int64(number).byteArray(request).toBytes();
         try {
-            long end = host.end(limit);
-            while (!host.isOver(end)) {
-                send(self, node, errand);
+            long deadline = host.deadline(timeout);
+            while (!host.isExpired(deadline)) {
+                send(self, node, query);
                 try {
-                    return answer.get(AGAIN.toMillis(), TimeUnit.MILLISECONDS);
+                    return answer.get(RESEND_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
                 } catch (TimeoutException e) {
                     // The node may have been switching from one manager to another.
                 }
@@ -67,41 +72,41 @@ record AgentQueries(
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("interrupted");
         } finally {
-            asked.remove(number);
+            pending.remove(number);
         }
     }
 
     /** Passes a query to all managers, because the node may be polling any of them. */
-    private void send(String self, String node, byte[] errand) throws IOException {
-        byte[] question = new ByteWriter()
+    private void send(String self, String node, byte[] query) throws IOException {
+        byte[] request = new ByteWriter()
                 .constant(RpcMethod.CARRY)
-                .text(node)
-                .raw(errand)
+                .string(node)
+                .byteArray(query)
                 .toBytes();
         try (var others = Executors.newVirtualThreadPerTaskExecutor()) {
             for (InetSocketAddress manager : book.others(self)) {
                 others.execute(() -> {
                     try {
-                        calls.call(manager, question, PATIENCE).end();
+                        rpc.call(manager, request, RPC_TIMEOUT).requireEnd();
                     } catch (IOException e) {
                         // If this manager is unreachable, the node polls another one.
                     }
                 });
             }
-            carry(node, errand);
+            deliver(node, query);
         }
     }
 
     /** Delivers a query with the node's next assignments, if the node is polling this manager. */
-    void carry(String node, byte[] errand) throws IOException {
-        var _ = consensus.readNow(_ -> watches.carry(node, errand));
+    void deliver(String node, byte[] query) throws IOException {
+        var _ = consensus.readNow(_ -> watches.deliver(node, query));
     }
 
     /**
      * Completes a pending query with a node's answer. Returns false if this manager has no such query for that node.
      */
-    boolean take(String node, ByteReader in) {
-        Asked open = asked.get(in.number());
-        return open != null && open.node().equals(node) && open.answer().complete(in.raw());
+    boolean complete(String node, ByteReader in) {
+        PendingQuery open = pending.get(in.int64());
+        return open != null && open.node().equals(node) && open.answer().complete(in.byteArray());
     }
 }

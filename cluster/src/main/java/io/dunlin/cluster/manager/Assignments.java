@@ -106,9 +106,9 @@ public final class Assignments {
                         new ByteReader(Arrays.copyOfRange(known, VIEW_DIGEST_BYTES, known.length)).all(Digest::read))
                 : Set.of();
         var out = new ByteWriter()
-                .number(index)
-                .raw(hasView ? new byte[0] : view.toBytes())
-                .all(gossipKeys, ByteWriter::raw);
+                .int64(index)
+                .byteArray(hasView ? new byte[0] : view.toBytes())
+                .all(gossipKeys, ByteWriter::byteArray);
         allocations.ifPresent(all -> out.all(all, (each, network) -> network.write(each, hasShards)));
         return out.toBytes();
     }
@@ -130,10 +130,10 @@ public final class Assignments {
      */
     static Assignments read(byte[] update, Optional<Assignments> before) {
         var in = new ByteReader(update);
-        long index = in.number();
-        byte[] viewBytes = in.raw();
+        long index = in.int64();
+        byte[] viewBytes = in.byteArray();
         NodeView view = viewBytes.length == 0 && before.isPresent() ? before.get().view : NodeView.read(viewBytes);
-        List<byte[]> keys = in.all(ByteReader::raw);
+        List<byte[]> keys = in.all(ByteReader::byteArray);
         if (in.isAtEnd()) {
             return new Assignments(index, view, keys);
         }
@@ -141,7 +141,7 @@ public final class Assignments {
         before.flatMap(Assignments::allocations)
                 .ifPresent(all -> shards(all).forEach(one -> known.put(one.digest(), one)));
         List<NetworkAllocations> allocations = in.all(each -> NetworkAllocations.read(each, known));
-        in.end();
+        in.requireEnd();
         return new Assignments(index, view, keys, Optional.of(allocations));
     }
 }

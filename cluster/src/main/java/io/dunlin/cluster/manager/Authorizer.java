@@ -2,7 +2,7 @@ package io.dunlin.cluster.manager;
 
 import io.dunlin.cluster.bytes.ByteReader;
 import io.dunlin.cluster.identity.Certificates;
-import io.dunlin.cluster.identity.RootAuthority;
+import io.dunlin.cluster.identity.RootCa;
 import io.dunlin.cluster.identity.Subject;
 import io.dunlin.cluster.identity.Untrusted;
 import io.dunlin.cluster.raft.Consensus;
@@ -26,10 +26,10 @@ import org.jspecify.annotations.Nullable;
  * retries or tries another manager: that is the response wherever this manager's state may be stale. Not thread-safe.
  */
 final class Authorizer {
-    private final Agreement swarm;
+    private final ClusterStore store;
     private final Consensus consensus;
-    private final Identity identity;
-    private final Roots roots;
+    private final ManagerCredentials identity;
+    private final RootCaStore roots;
     private final Clock clock;
     private @Nullable Verified verified;
 
@@ -40,8 +40,8 @@ final class Authorizer {
      */
     private record Verified(Subject subject, String key, List<X509Certificate> roots) {}
 
-    Authorizer(Agreement swarm, Consensus consensus, Identity identity, Roots roots, Clock clock) {
-        this.swarm = swarm;
+    Authorizer(ClusterStore store, Consensus consensus, ManagerCredentials identity, RootCaStore roots, Clock clock) {
+        this.store = store;
         this.consensus = consensus;
         this.identity = identity;
         this.roots = roots;
@@ -49,28 +49,28 @@ final class Authorizer {
     }
 
     /** Throws unless the caller may make this call now. */
-    void authorize(RpcMethod call, Optional<X509Certificate> shown, byte[] request) throws IOException {
+    void authorize(RpcMethod call, Optional<X509Certificate> presented, byte[] request) throws IOException {
         switch (call.access()) {
             case ANYONE -> {}
-            case EXPIRED_NODE -> requireNode(verify(shown, true));
-            case NODE -> requireNode(caller(shown));
-            case RAFT_PEER -> requireRaftPeer(caller(shown), shown.orElseThrow(), call, request);
-            case MANAGER -> requireManager(shown);
+            case EXPIRED_NODE -> requireNode(verify(presented, true));
+            case NODE -> requireNode(caller(presented));
+            case RAFT_PEER -> requireRaftPeer(caller(presented), presented.orElseThrow(), call, request);
+            case MANAGER -> requireManager(presented);
         }
     }
 
     /** Returns the subject of a valid certificate. A valid certificate does not by itself authorize anything. */
-    Subject subject(Optional<X509Certificate> shown) throws IOException {
-        return caller(shown).subject();
+    Subject subject(Optional<X509Certificate> presented) throws IOException {
+        return caller(presented).subject();
     }
 
-    private Verified caller(Optional<X509Certificate> shown) throws IOException {
+    private Verified caller(Optional<X509Certificate> presented) throws IOException {
         Verified before = verified;
         if (before != null && before.roots().equals(identity.roots())) {
             return before;
         }
         try {
-            Verified now = verify(shown, false);
+            Verified now = verify(presented, false);
             verified = now;
             return now;
         } catch (Refused e) {
@@ -81,14 +81,14 @@ final class Authorizer {
         }
     }
 
-    private Verified verify(Optional<X509Certificate> shown, boolean mayBeExpired) throws IOException {
-        if (shown.isEmpty()) {
+    private Verified verify(Optional<X509Certificate> presented, boolean mayBeExpired) throws IOException {
+        if (presented.isEmpty()) {
             throw new Refused("this request requires a certificate of this swarm, and the caller presented none");
         }
         List<X509Certificate> trusted = identity.roots();
         try {
-            Subject subject = Certificates.check(shown.get(), trusted, mayBeExpired, clock.instant());
-            return new Verified(subject, Certificates.keyDigest(shown.get()), trusted);
+            Subject subject = Certificates.check(presented.get(), trusted, mayBeExpired, clock.instant());
+            return new Verified(subject, Certificates.keyDigest(presented.get()), trusted);
         } catch (Untrusted e) {
             throw new Refused(String.valueOf(e.getMessage()));
         }
@@ -100,8 +100,8 @@ final class Authorizer {
     }
 
     /** Refuses a certificate that names one node and was issued for the key of another. */
-    void requireOwnKey(Optional<X509Certificate> shown) throws IOException {
-        requireOwnKey(caller(shown));
+    void requireOwnKey(Optional<X509Certificate> presented) throws IOException {
+        requireOwnKey(caller(presented));
     }
 
     private void requireOwnKey(Verified caller) throws IOException {
@@ -112,7 +112,7 @@ final class Authorizer {
         if (!roots.nodeKeys().isEnforced()) {
             throw new IOException("this manager is behind, and does not know the key of node " + node + " yet");
         }
-        if (!swarm.read(state -> state.node(node)
+        if (!store.read(state -> state.node(node)
                 .filter(entry -> state.nodeKeys().accepts(entry, caller.key()))
                 .isPresent())) {
             requireNotRemoved(node);
@@ -123,7 +123,7 @@ final class Authorizer {
     }
 
     private void requireNotRemoved(String node) throws IOException {
-        if (swarm.read(state -> state.wasRemoved(node))) {
+        if (store.read(state -> state.wasRemoved(node))) {
             throw Refused.removed(node);
         }
     }
@@ -135,15 +135,15 @@ final class Authorizer {
     private boolean hasOwnKey(Verified caller) {
         NodeKeys keys = roots.nodeKeys();
         return keys.owns(caller.subject().node(), caller.key())
-                || !keys.isEnforced() && roots.inUse().successor().isEmpty();
+                || !keys.isEnforced() && roots.active().successor().isEmpty();
     }
 
     /**
      * Requires the manager role in both the certificate and the state: a certificate outlives a demotion, and this
      * manager's state may not reflect a demotion yet.
      */
-    void requireManager(Optional<X509Certificate> shown) throws IOException {
-        Verified caller = caller(shown);
+    void requireManager(Optional<X509Certificate> presented) throws IOException {
+        Verified caller = caller(presented);
         requireNode(caller);
         if (caller.subject().role() != Role.MANAGER || !isManagerByState(caller)) {
             throw notAManager(caller);
@@ -152,7 +152,7 @@ final class Authorizer {
 
     private boolean isManagerByState(Verified caller) throws IOException {
         return !roots.isAheadOfState()
-                && swarm.read(state -> state.isManager(caller.subject().node()));
+                && store.read(state -> state.isManager(caller.subject().node()));
     }
 
     private static IOException notAManager(Verified caller) {
@@ -168,7 +168,7 @@ final class Authorizer {
      *       may have missed the promotion of the current leader.
      * </ol>
      */
-    private void requireRaftPeer(Verified caller, X509Certificate shown, RpcMethod call, byte[] request)
+    private void requireRaftPeer(Verified caller, X509Certificate presented, RpcMethod call, byte[] request)
             throws IOException {
         String node = caller.subject().node();
         if (caller.subject().role() != Role.MANAGER) {
@@ -178,12 +178,12 @@ final class Authorizer {
             return;
         }
         Optional<String> leader = consensus.leader().map(Peer::node);
-        if (leader.equals(Optional.of(node)) && holdsNewestRoot(shown, call, request)) {
+        if (leader.equals(Optional.of(node)) && holdsNewestRoot(presented, call, request)) {
             return;
         }
         requireNotRemoved(node);
         boolean isAccepted = hasOwnKey(caller) && isManagerByState(caller)
-                || leader.isEmpty() && holdsNewestRoot(shown, call, request);
+                || leader.isEmpty() && holdsNewestRoot(presented, call, request);
         if (!isAccepted) {
             throw notAManager(caller);
         }
@@ -193,14 +193,14 @@ final class Authorizer {
      * Returns whether the caller holds the newest root CA key. During a rotation managers present certificates from the
      * old root CA, and attach one from the new root CA to their messages.
      */
-    private boolean holdsNewestRoot(X509Certificate shown, RpcMethod call, byte[] request) throws IOException {
-        Optional<RootAuthority> next = roots.inUse().successor();
+    private boolean holdsNewestRoot(X509Certificate presented, RpcMethod call, byte[] request) throws IOException {
+        Optional<RootCa> next = roots.active().successor();
         if (next.isEmpty() && !roots.nodeKeys().isEnforced()) {
             return true;
         }
         X509Certificate newest =
-                next.map(RootAuthority::certificate).orElse(identity.roots().getLast());
-        if (Certificates.isSignedBy(shown, newest)) {
+                next.map(RootCa::certificate).orElse(identity.roots().getLast());
+        if (Certificates.isSignedBy(presented, newest)) {
             return true;
         }
         if (call != RpcMethod.AGREE) {
@@ -208,7 +208,7 @@ final class Authorizer {
         }
         var in = new ByteReader(request);
         var _ = in.constant(RpcMethod.class);
-        var _ = in.all(ByteReader::raw);
-        return !in.isAtEnd() && Certificates.endorses(in.raw(), shown, newest);
+        var _ = in.all(ByteReader::byteArray);
+        return !in.isAtEnd() && Certificates.endorses(in.byteArray(), presented, newest);
     }
 }

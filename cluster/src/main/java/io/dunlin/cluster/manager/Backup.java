@@ -2,7 +2,7 @@ package io.dunlin.cluster.manager;
 
 import io.dunlin.cluster.bytes.ByteWriter;
 import io.dunlin.cluster.bytes.MalformedBytes;
-import io.dunlin.cluster.identity.RootAuthority;
+import io.dunlin.cluster.identity.RootCa;
 import io.dunlin.cluster.state.ClusterState;
 import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
@@ -26,7 +26,7 @@ import java.util.Arrays;
  * </pre>
  */
 public final class Backup {
-    private static final byte[] MAGIC = new ByteWriter().text("dunlin swarm").toBytes();
+    private static final byte[] MAGIC = new ByteWriter().string("dunlin swarm").toBytes();
     private static final int VERSION_WITHOUT_CHECKSUM = 1;
     private static final int VERSION = 2;
     private static final int MAX_ROOT_BYTES = 64 << 10;
@@ -47,8 +47,8 @@ public final class Backup {
         this.state = state;
     }
 
-    RootAuthority root() throws IOException {
-        return RootAuthority.read(root);
+    RootCa root() throws IOException {
+        return RootCa.read(root);
     }
 
     long index() {
@@ -68,10 +68,10 @@ public final class Backup {
     public byte[] toBytes() {
         ByteWriter out = new ByteWriter()
                 .bytes(MAGIC)
-                .small(VERSION)
-                .text(root)
-                .number(index)
-                .raw(state);
+                .int32(VERSION)
+                .string(root)
+                .int64(index)
+                .byteArray(state);
         return out.bytes(sha256().digest(out.toBytes())).toBytes();
     }
 

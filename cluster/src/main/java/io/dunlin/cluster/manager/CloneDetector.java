@@ -12,7 +12,7 @@ final class CloneDetector {
      * The number of alternations that prove a clone. A request of an earlier process may arrive late once, but clones
      * keep alternating.
      */
-    private static final int RETURNS = 3;
+    private static final int MAX_ALTERNATIONS = 3;
 
     private final Map<String, Pair> byNode = new HashMap<>();
 
@@ -21,7 +21,7 @@ final class CloneDetector {
         private final long first;
         private final long second;
         private long last;
-        private int returns;
+        private int alternations;
 
         Pair(long first, long second) {
             this.first = first;
@@ -33,19 +33,19 @@ final class CloneDetector {
     /**
      * Records a poll.
      *
-     * @param life the incarnation, a number that each process chooses at random
+     * @param incarnation the incarnation, a number that each process chooses at random
      * @return whether the caller is a clone of an earlier process that is still running
      */
-    boolean isCopy(String node, long life) {
-        Pair pair = byNode.computeIfAbsent(node, _ -> new Pair(life, life));
-        if (life != pair.first && life != pair.second) {
-            byNode.put(node, new Pair(pair.last, life));
+    boolean isClone(String node, long incarnation) {
+        Pair pair = byNode.computeIfAbsent(node, _ -> new Pair(incarnation, incarnation));
+        if (incarnation != pair.first && incarnation != pair.second) {
+            byNode.put(node, new Pair(pair.last, incarnation));
             return false;
         }
-        if (life != pair.last) {
-            pair.last = life;
-            pair.returns++;
+        if (incarnation != pair.last) {
+            pair.last = incarnation;
+            pair.alternations++;
         }
-        return pair.returns >= RETURNS && life == pair.second;
+        return pair.alternations >= MAX_ALTERNATIONS && incarnation == pair.second;
     }
 }

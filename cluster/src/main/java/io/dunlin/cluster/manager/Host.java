@@ -17,10 +17,10 @@ import java.util.function.LongSupplier;
  * @param nanoClock a monotonic clock, in nanoseconds
  * @param pause the function that sleeps
  */
-public record Host(Clock clock, LongSupplier nanoClock, Pause pause, SecureRandom random) {
+public record Host(Clock clock, LongSupplier nanoClock, Sleeper pause, SecureRandom random) {
     /** Blocks the calling thread for a duration. */
     @FunctionalInterface
-    public interface Pause {
+    public interface Sleeper {
         void sleep(Duration time) throws InterruptedException;
     }
 
@@ -29,13 +29,13 @@ public record Host(Clock clock, LongSupplier nanoClock, Pause pause, SecureRando
         return new Host(clock, System::nanoTime, Thread::sleep, random);
     }
 
-    /** Returns the deadline that lies the given duration from now, for {@link #isOver}. */
-    long end(Duration time) {
+    /** Returns the deadline that lies the given duration from now, for {@link #isExpired}. */
+    long deadline(Duration time) {
         return nanoClock.getAsLong() + time.toNanos();
     }
 
-    boolean isOver(long end) {
-        return nanoClock.getAsLong() - end > 0;
+    boolean isExpired(long deadline) {
+        return nanoClock.getAsLong() - deadline > 0;
     }
 
     /** Sleeps, and converts an interrupt to an {@link InterruptedIOException}. */
@@ -54,11 +54,11 @@ public record Host(Clock clock, LongSupplier nanoClock, Pause pause, SecureRando
      *
      * @param speed the number of seconds that the returned clock advances per real second
      */
-    Clock steady(int speed) {
+    Clock monotonicClock(int speed) {
         long begin = clock.millis();
         long from = nanoClock.getAsLong();
-        InstantSource steady =
+        InstantSource monotonicClock =
                 () -> Instant.ofEpochMilli(begin + speed * TimeUnit.NANOSECONDS.toMillis(nanoClock.getAsLong() - from));
-        return steady.withZone(ZoneOffset.UTC);
+        return monotonicClock.withZone(ZoneOffset.UTC);
     }
 }

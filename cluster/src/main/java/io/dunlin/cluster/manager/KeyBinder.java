@@ -10,21 +10,21 @@ import java.io.IOException;
  * possible, because a node that is offline during the first root CA rotation can be recognized only by its recorded
  * key.
  */
-record KeyBinder(Agreement swarm) {
+record KeyBinder(ClusterStore store) {
     /**
      * Records a node's key if that is needed and the swarm's format level allows it.
      *
-     * @param shown the digest of the key that the node has authenticated with
+     * @param presented the digest of the key that the node has authenticated with
      * @param key the digest of the key that it uses from now on
      */
-    void bind(String node, String shown, String key) throws IOException {
-        if (!swarm.read(state -> isNeeded(state, node, key) && isPossible(state))) {
+    void bind(String node, String presented, String key) throws IOException {
+        if (!store.read(state -> isNeeded(state, node, key) && isPossible(state))) {
             return;
         }
-        if (swarm.read(ClusterState::level) < ClusterState.OF_NODE_KEYS) {
-            Manager.require(swarm.change(new Command.RaiseLevel(ClusterState.OF_NODE_KEYS)));
+        if (store.read(ClusterState::level) < ClusterState.NODE_KEYS_LEVEL) {
+            Manager.require(store.change(new Command.RaiseLevel(ClusterState.NODE_KEYS_LEVEL)));
         }
-        Manager.require(swarm.change(new Command.BindKey(node, shown, key)));
+        Manager.require(store.change(new Command.BindKey(node, presented, key)));
     }
 
     /**
@@ -34,7 +34,7 @@ record KeyBinder(Agreement swarm) {
     private static boolean isNeeded(ClusterState state, String node, String key) {
         return !state.nodeKeys().isRecorded(node, key)
                 && state.node(node)
-                        .filter(entry -> !node.equals(key) || entry.level() < ClusterState.OF_NODE_KEYS)
+                        .filter(entry -> !node.equals(key) || entry.level() < ClusterState.NODE_KEYS_LEVEL)
                         .isPresent();
     }
 
@@ -43,7 +43,7 @@ record KeyBinder(Agreement swarm) {
      * so that any of them can be promoted during a rolling upgrade.
      */
     private static boolean isPossible(ClusterState state) {
-        return state.level() >= ClusterState.OF_NODE_KEYS
-                || state.nodes().stream().allMatch(node -> node.level() >= ClusterState.OF_NODE_KEYS);
+        return state.level() >= ClusterState.NODE_KEYS_LEVEL
+                || state.nodes().stream().allMatch(node -> node.level() >= ClusterState.NODE_KEYS_LEVEL);
     }
 }

@@ -17,7 +17,7 @@ final class Listeners implements Consumer<Assignments> {
     }
 
     @Override
-    public void accept(Assignments news) {
-        all.forEach(listener -> listener.accept(news));
+    public void accept(Assignments assignments) {
+        all.forEach(listener -> listener.accept(assignments));
     }
 }

@@ -25,65 +25,65 @@ import java.util.stream.Collectors;
  * @param counts each node's poll count at its previous probe
  */
 record LivenessCheck(
-        Consensus consensus, Watches watches, AddressBook book, RpcClient calls, Host host, Map<String, Count> counts) {
+        Consensus consensus, Watches watches, AddressBook book, RpcClient rpc, Host host, Map<String, Count> counts) {
     /** The time that a live node needs to poll again. */
-    private static final Duration MOMENT = Duration.ofMillis(250);
+    private static final Duration PROBE_WINDOW = Duration.ofMillis(250);
 
-    private static final Duration PATIENCE = Duration.ofSeconds(1);
+    private static final Duration RPC_TIMEOUT = Duration.ofSeconds(1);
 
     /**
      * A poll since the previous probe also counts if that probe is at most this old, in nanoseconds. A node with a slow
      * disk may poll between two probes.
      */
-    private static final long RECENT = Duration.ofSeconds(1).toNanos();
+    private static final long RECENT_NANOS = Duration.ofSeconds(1).toNanos();
 
     /** A node's poll count at a point in time. */
-    record Count(long asked, long at) {}
+    record Count(long polls, long at) {}
 
-    LivenessCheck(Consensus consensus, Watches watches, AddressBook book, RpcClient calls, Host host) {
-        this(consensus, watches, book, calls, host, new ConcurrentHashMap<>());
+    LivenessCheck(Consensus consensus, Watches watches, AddressBook book, RpcClient rpc, Host host) {
+        this(consensus, watches, book, rpc, host, new ConcurrentHashMap<>());
     }
 
     /** Returns the nodes that poll this manager during the probe. */
-    Set<String> here(Collection<String> nodes) throws IOException {
+    Set<String> probeLocally(Collection<String> nodes) throws IOException {
         Map<String, Long> before = consensus.readNow(_ -> {
-            Map<String, Long> asked = watches.asked(nodes);
+            Map<String, Long> polls = watches.pollCounts(nodes);
             watches.answer(nodes);
-            return asked;
+            return polls;
         });
-        host.pause(MOMENT);
-        Map<String, Long> after = consensus.readNow(_ -> watches.asked(nodes));
+        host.pause(PROBE_WINDOW);
+        Map<String, Long> after = consensus.readNow(_ -> watches.pollCounts(nodes));
         long now = host.nanoClock().getAsLong();
         return before.entrySet().stream()
                 .filter(node -> {
-                    long asked = after.getOrDefault(node.getKey(), 0L);
-                    Count last = counts.put(node.getKey(), new Count(asked, now));
-                    boolean isRecent = last != null && now - last.at() < RECENT;
-                    return asked != (isRecent ? last.asked() : node.getValue());
+                    long polls = after.getOrDefault(node.getKey(), 0L);
+                    Count last = counts.put(node.getKey(), new Count(polls, now));
+                    boolean isRecent = last != null && now - last.at() < RECENT_NANOS;
+                    return polls != (isRecent ? last.polls() : node.getValue());
                 })
                 .map(Map.Entry::getKey)
                 .collect(Collectors.toSet());
     }
 
     /** Returns the nodes that poll any manager during the probe. A manager that does not respond contributes none. */
-    Set<String> anywhere(String self, Set<String> nodes) throws IOException {
-        Set<String> heard = ConcurrentHashMap.newKeySet();
+    Set<String> probeAll(String self, Set<String> nodes) throws IOException {
+        Set<String> alive = ConcurrentHashMap.newKeySet();
         try (var others = Executors.newVirtualThreadPerTaskExecutor()) {
             for (InetSocketAddress manager : book.others(self)) {
-                others.execute(() -> heard.addAll(there(manager, nodes)));
+                others.execute(() -> alive.addAll(probeRemotely(manager, nodes)));
             }
-            heard.addAll(here(nodes));
+            alive.addAll(probeLocally(nodes));
         }
-        return heard;
+        return alive;
     }
 
-    private Set<String> there(InetSocketAddress manager, Set<String> nodes) {
-        byte[] question = new ByteWriter()
+    private Set<String> probeRemotely(InetSocketAddress manager, Set<String> nodes) {
+        byte[] request = new ByteWriter()
                 .constant(RpcMethod.HEAR)
-                .all(nodes, ByteWriter::text)
+                .all(nodes, ByteWriter::string)
                 .toBytes();
         try {
-            return Set.copyOf(calls.call(manager, question, PATIENCE).all(ByteReader::text));
+            return Set.copyOf(rpc.call(manager, request, RPC_TIMEOUT).all(ByteReader::string));
         } catch (IOException | MalformedBytes e) {
             return Set.of();
         }

@@ -4,7 +4,7 @@ import io.dunlin.cluster.identity.Credentials;
 import io.dunlin.cluster.identity.Identifiers;
 import io.dunlin.cluster.identity.JoinToken;
 import io.dunlin.cluster.identity.Keys;
-import io.dunlin.cluster.identity.RootAuthority;
+import io.dunlin.cluster.identity.RootCa;
 import io.dunlin.cluster.identity.Seal;
 import io.dunlin.cluster.identity.Subject;
 import io.dunlin.cluster.raft.Consensus;
@@ -12,7 +12,7 @@ import io.dunlin.cluster.raft.DiskFiles;
 import io.dunlin.cluster.raft.ForceNewCluster;
 import io.dunlin.cluster.raft.Peer;
 import io.dunlin.cluster.raft.Quorum;
-import io.dunlin.cluster.raft.Seat;
+import io.dunlin.cluster.raft.RaftIdentity;
 import io.dunlin.cluster.rpc.Refused;
 import io.dunlin.cluster.rpc.RpcClient;
 import io.dunlin.cluster.rpc.RpcServer;
@@ -42,35 +42,35 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** A swarm manager: it replicates the cluster state with Raft, admits nodes, and serves their RPCs. */
-public final class Manager implements Agreement, Closeable {
+public final class Manager implements ClusterStore, Closeable {
     /**
      * The speed of MicroRaft's clock relative to real time. MicroRaft's timeouts are whole seconds and it detects a
      * failed leader after two, which is one real second at this speed.
      */
-    private static final int SPEED = 2;
+    private static final int CLOCK_SPEED = 2;
 
-    private static final Duration BEHIND = Duration.ofSeconds(5);
+    private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(5);
 
     /** The minimum certificate validity, as in Docker. The clocks of hosts may differ by this much. */
-    private static final Duration SHORTEST_LIFE = Duration.ofHours(1);
+    private static final Duration MIN_VALIDITY = Duration.ofHours(1);
 
-    private static final Duration LONGEST_LIFE = Duration.ofDays(3650);
-    private static final Duration PAUSE = Duration.ofMillis(10);
+    private static final Duration MAX_VALIDITY = Duration.ofDays(3650);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
 
     private final Setup setup;
-    private final Identity identity;
-    private final Roots roots;
+    private final ManagerCredentials identity;
+    private final RootCaStore roots;
     private final DiskFiles files;
     private final PeerLinks peers;
-    private final RpcClient calls;
+    private final RpcClient rpc;
     private final Consensus consensus;
-    private final Proposer decider;
-    private final Requests requests;
-    private final RpcServer gate;
-    private final ManagerDiscovery meetings;
-    private final LivenessCheck signs;
-    private final AgentQueries errands;
-    private final Vault vault;
+    private final Proposer proposer;
+    private final RequestSequence requests;
+    private final RpcServer server;
+    private final ManagerDiscovery discovery;
+    private final LivenessCheck liveness;
+    private final AgentQueries queries;
+    private final SecretCipher secrets;
     private final RootRotation rotation;
     private volatile boolean hasCaughtUp;
 
@@ -82,7 +82,7 @@ public final class Manager implements Agreement, Closeable {
      * @param listen the address on which to listen for nodes and other managers
      * @param advertise the host at which other nodes reach this manager
      * @param book the addresses of the managers
-     * @param patience how long a change may wait for its commit before it is refused
+     * @param commitTimeout how long a change may wait for its commit before it is refused
      */
     public record Setup(
             String name,
@@ -91,25 +91,25 @@ public final class Manager implements Agreement, Closeable {
             String advertise,
             AddressBook book,
             Host host,
-            Duration patience) {}
+            Duration commitTimeout) {}
 
-    private Manager(Setup setup, DiskFiles files, Credentials credentials, Roots roots, Seat raftIdentity)
+    private Manager(Setup setup, DiskFiles files, Credentials credentials, RootCaStore roots, RaftIdentity raftIdentity)
             throws IOException, GeneralSecurityException {
         Host host = setup.host();
         this.setup = setup;
         this.files = files;
         this.roots = roots;
-        this.identity = new Identity(files, credentials, roots, host.clock(), host.random());
-        this.requests = new Requests(raftIdentity.self().node(), host.clock());
-        this.calls = new RpcClient(identity::tls, host.nanoClock());
-        this.peers = new PeerLinks(setup.book(), calls, host, identity::endorsement);
-        var watches = new Watches(this::news);
+        this.identity = new ManagerCredentials(files, credentials, roots, host.clock(), host.random());
+        this.requests = new RequestSequence(raftIdentity.self().node(), host.clock());
+        this.rpc = new RpcClient(identity::tls, host.nanoClock());
+        this.peers = new PeerLinks(setup.book(), rpc, host, identity::endorsement);
+        var watches = new Watches(this::assignments);
         this.consensus = Consensus.start(
                 raftIdentity,
-                new Consensus.Surroundings(
-                        host.steady(SPEED),
+                new Consensus.Environment(
+                        host.monotonicClock(CLOCK_SPEED),
                         host.random(),
-                        new ManagerThread(setup.name(), SPEED),
+                        new ManagerThread(setup.name(), CLOCK_SPEED),
                         peers,
                         files,
                         (state, concerned) -> {
@@ -117,40 +117,40 @@ public final class Manager implements Agreement, Closeable {
                             identity.trust(state.roots());
                             watches.changed(state, concerned);
                         }));
-        this.decider = new Proposer(consensus, setup.book(), calls, host, setup.patience());
-        this.signs = new LivenessCheck(consensus, watches, setup.book(), calls, host);
-        this.errands = new AgentQueries(consensus, watches, setup.book(), calls, host);
-        this.vault = new Vault(this, roots::secretsSeals, host.random());
-        var office = new RpcHandler.Office(
+        this.proposer = new Proposer(consensus, setup.book(), rpc, host, setup.commitTimeout());
+        this.liveness = new LivenessCheck(consensus, watches, setup.book(), rpc, host);
+        this.queries = new AgentQueries(consensus, watches, setup.book(), rpc, host);
+        this.secrets = new SecretCipher(this, roots::secretsSeals, host.random());
+        var components = new RpcHandler.Components(
                 this,
                 consensus,
-                decider,
+                proposer,
                 new Registrar(roots, consensus, this, setup.book(), host),
                 identity,
                 watches,
                 new CloneDetector(),
-                signs,
-                errands,
-                vault,
+                liveness,
+                queries,
+                secrets,
                 setup.book(),
                 host.clock());
         try {
-            this.gate = RpcServer.open(setup.listen(), identity::tls, () -> new RpcHandler(office));
+            this.server = RpcServer.open(setup.listen(), identity::tls, () -> new RpcHandler(components));
         } catch (IOException e) {
-            consensus.end();
+            consensus.stop();
             peers.close();
             files.close();
             throw e;
         }
-        moved(setup.advertise());
-        this.meetings = new ManagerDiscovery(node(), setup.book(), calls, this, host);
-        this.rotation = new RootRotation(office, calls, host);
+        updateAddress(setup.advertise());
+        this.discovery = new ManagerDiscovery(node(), setup.book(), rpc, this, host);
+        this.rotation = new RootRotation(components, rpc, host);
     }
 
     /** Announces the host's new address, and closes the connections from its old address. */
-    void moved(String host) throws IOException {
+    void updateAddress(String host) throws IOException {
         setup.book().put(node(), host, address().getPort(), setup.host().clock().millis());
-        calls.reset();
+        rpc.reset();
     }
 
     /**
@@ -160,23 +160,23 @@ public final class Manager implements Agreement, Closeable {
      * @param dataPathPort the default UDP port of the nodes' data path
      * @throws Refused if the pools are invalid
      */
-    public static Manager found(Setup setup, IpamConfig pools, int dataPathPort) throws IOException {
+    public static Manager init(Setup setup, IpamConfig pools, int dataPathPort) throws IOException {
         try {
             Host host = setup.host();
             Instant now = host.clock().instant();
             String swarm = Identifiers.next(host.random());
-            RootAuthority root = RootAuthority.create(swarm, now, host.random());
-            KeyPair keys = Keys.make(host.random());
-            byte[] request = Keys.request(keys);
-            String node = RootAuthority.node(request);
+            RootCa root = RootCa.create(swarm, now, host.random());
+            KeyPair keys = Keys.generate(host.random());
+            byte[] request = Keys.signingRequest(keys);
+            String node = RootCa.node(request);
             X509Certificate certificate = root.sign(
-                    request, new Subject(swarm, node, Role.MANAGER), now, RootAuthority.OF_NODE, host.random());
+                    request, new Subject(swarm, node, Role.MANAGER), now, RootCa.DEFAULT_NODE_VALIDITY, host.random());
             var credentials = Credentials.of(keys, certificate.getEncoded(), List.of(root.certificatePem()));
             var self = new Peer(node, 1);
-            Manager manager = begin(setup, credentials, root, new Seat(swarm, self, self));
+            Manager manager = start(setup, credentials, root, new RaftIdentity(swarm, self, self));
             var entry = NodeEntry.of(node, setup.name(), Role.MANAGER, ClusterState.NEWEST_LEVEL, now.toEpochMilli());
             Outcome outcome =
-                    manager.change(new Command.Found(swarm, entry, root.certificatePem(), pools, dataPathPort));
+                    manager.change(new Command.InitSwarm(swarm, entry, root.certificatePem(), pools, dataPathPort));
             if (outcome instanceof Outcome.Refused refused) {
                 manager.close();
                 throw new Refused(refused.text());
@@ -195,25 +195,25 @@ public final class Manager implements Agreement, Closeable {
         try {
             Host host = setup.host();
             Instant now = host.clock().instant();
-            RootAuthority root = backup.root();
+            RootCa root = backup.root();
             ClusterState state = backup.state();
-            KeyPair keys = Keys.make(host.random());
-            byte[] request = Keys.request(keys);
-            String node = RootAuthority.node(request);
+            KeyPair keys = Keys.generate(host.random());
+            byte[] request = Keys.signingRequest(keys);
+            String node = RootCa.node(request);
             require(state.restore(
                     NodeEntry.of(node, setup.name(), Role.MANAGER, ClusterState.NEWEST_LEVEL, now.toEpochMilli())));
             Peer self = state.node(node).map(Peer::of).orElseThrow();
             var subject = new Subject(state.swarm(), node, Role.MANAGER);
-            X509Certificate certificate = root.sign(request, subject, now, RootAuthority.OF_NODE, host.random());
-            Seat raftIdentity;
+            X509Certificate certificate = root.sign(request, subject, now, RootCa.DEFAULT_NODE_VALIDITY, host.random());
+            RaftIdentity raftIdentity;
             try (var files = new DiskFiles(setup.directory())) {
                 // Nodes ignore a manager whose log index is behind theirs, and the backup does not say how far they
                 // have advanced, perhaps through earlier restores. No log grows by one entry per microsecond, so the
                 // clock is ahead of every index.
                 long index = Math.max(backup.index(), TimeUnit.MILLISECONDS.toMicros(now.toEpochMilli()));
-                raftIdentity = ForceNewCluster.begin(files, state, self, index);
+                raftIdentity = ForceNewCluster.bootstrap(files, state, self, index);
             }
-            return begin(setup, Credentials.of(keys, certificate.getEncoded(), state.roots()), root, raftIdentity);
+            return start(setup, Credentials.of(keys, certificate.getEncoded(), state.roots()), root, raftIdentity);
         } catch (GeneralSecurityException e) {
             throw new IOException("cannot start the manager", e);
         }
@@ -223,7 +223,7 @@ public final class Manager implements Agreement, Closeable {
     public Backup backup() throws IOException {
         String pem;
         try {
-            pem = roots.inUse().toPem();
+            pem = roots.active().toPem();
         } catch (GeneralSecurityException e) {
             throw new IOException(e);
         }
@@ -231,30 +231,30 @@ public final class Manager implements Agreement, Closeable {
     }
 
     /** Starts the manager of a node that has just been admitted or promoted. */
-    static Manager begin(Setup setup, Credentials credentials, RootAuthority root, Seat raftIdentity)
+    static Manager start(Setup setup, Credentials credentials, RootCa root, RaftIdentity raftIdentity)
             throws IOException {
         var files = new DiskFiles(setup.directory());
         try {
-            return new Manager(setup, files, credentials, Roots.keep(files, root), raftIdentity);
+            return new Manager(setup, files, credentials, RootCaStore.create(files, root), raftIdentity);
         } catch (GeneralSecurityException e) {
             throw new IOException("cannot start the manager", e);
         }
     }
 
     /** Returns whether a directory contains a manager's files. */
-    public static boolean isThere(Path directory) throws IOException {
+    public static boolean exists(Path directory) throws IOException {
         try (var files = new DiskFiles(directory)) {
-            return Consensus.seat(files).isPresent();
+            return Consensus.identity(files).isPresent();
         }
     }
 
     /** Restarts a manager from its files. */
     public static Manager resume(Setup setup) throws IOException {
         var files = new DiskFiles(setup.directory());
-        Seat raftIdentity = Consensus.seat(files)
+        RaftIdentity raftIdentity = Consensus.identity(files)
                 .orElseThrow(() -> new IOException(setup.directory() + " does not contain a manager's files"));
         try {
-            return new Manager(setup, files, Identity.read(files), Roots.read(files), raftIdentity);
+            return new Manager(setup, files, ManagerCredentials.read(files), RootCaStore.read(files), raftIdentity);
         } catch (GeneralSecurityException e) {
             throw new IOException("cannot start the manager", e);
         }
@@ -262,12 +262,12 @@ public final class Manager implements Agreement, Closeable {
 
     /** Returns the id of this manager's node. */
     public String node() {
-        return consensus.seat().self().node();
+        return consensus.identity().self().node();
     }
 
-    /** Returns the {@linkplain NodeEntry#seat() Raft ID} under which this manager votes. */
-    int seat() {
-        return consensus.seat().self().seat();
+    /** Returns the {@linkplain NodeEntry#raftId() Raft ID} under which this manager votes. */
+    int raftId() {
+        return consensus.identity().self().raftId();
     }
 
     @Override
@@ -276,26 +276,26 @@ public final class Manager implements Agreement, Closeable {
     }
 
     @Override
-    public Collection<String> silent() {
+    public Collection<String> unreachableManagers() {
         // Raft tells only the leader which members are unreachable, so a follower relies on its own RPCs to the others.
-        return Stream.concat(quorum().silent().stream().map(Peer::node), meetings.unreachable().stream())
+        return Stream.concat(quorum().unreachable().stream().map(Peer::node), discovery.unreachable().stream())
                 .distinct()
                 .toList();
     }
 
     @Override
-    public Set<String> heard(Set<String> nodes) throws IOException {
-        return signs.anywhere(node(), nodes);
+    public Set<String> probe(Set<String> nodes) throws IOException {
+        return liveness.probeAll(node(), nodes);
     }
 
     @Override
-    public byte[] ask(String node, byte[] question, Duration limit) throws IOException {
-        return errands.ask(node(), node, question, limit);
+    public byte[] queryNode(String node, byte[] query, Duration timeout) throws IOException {
+        return queries.ask(node(), node, query, timeout);
     }
 
     @Override
     public String seal(String name, byte[] secret) throws IOException {
-        return vault.seal(name, secret);
+        return secrets.seal(name, secret);
     }
 
     /** Returns the Raft voters, and which of them are unreachable. */
@@ -307,9 +307,9 @@ public final class Manager implements Agreement, Closeable {
      * Returns why this manager is stopped, or its most recent internal error; empty if it is healthy. Does not block.
      */
     public String trouble() {
-        return decider.stopped()
+        return proposer.stopped()
                 .or(consensus::internalError)
-                .orElseGet(() -> gate.trouble().isEmpty() ? rotation.trouble() : gate.trouble());
+                .orElseGet(() -> server.trouble().isEmpty() ? rotation.trouble() : server.trouble());
     }
 
     @Override
@@ -319,7 +319,7 @@ public final class Manager implements Agreement, Closeable {
 
     /** Returns the address on which this manager listens. */
     public InetSocketAddress address() {
-        return gate.address();
+        return server.address();
     }
 
     /** Returns the node's certificate, its private key and the trusted root CAs. */
@@ -329,24 +329,24 @@ public final class Manager implements Agreement, Closeable {
 
     /** Returns the current join token of a role. */
     public JoinToken token(Role role) throws IOException {
-        int turns = read(state -> state.tokenTurns(role));
+        int rotations = read(state -> state.tokenRotations(role));
         try {
-            return roots.token(role, turns);
+            return roots.token(role, rotations);
         } catch (GeneralSecurityException e) {
             throw new IOException(e);
         }
     }
 
     /** Rotates the join token of a role, which invalidates the current one, and returns the new token. */
-    public JoinToken turnToken(Role role) throws IOException {
-        int turns = read(state -> state.tokenTurns(role));
-        require(new Command.TurnToken(role));
-        var _ = find(state -> state.tokenTurns(role) > turns ? Optional.of(role) : Optional.empty());
+    public JoinToken rotateToken(Role role) throws IOException {
+        int rotations = read(state -> state.tokenRotations(role));
+        require(new Command.RotateToken(role));
+        var _ = find(state -> state.tokenRotations(role) > rotations ? Optional.of(role) : Optional.empty());
         return token(role);
     }
 
     /** Starts a {@linkplain RootRotation rotation of the root CA}. Earlier join tokens stop working at once. */
-    public void replaceRoot() throws IOException {
+    public void rotateRootCa() throws IOException {
         rotation.rotate();
     }
 
@@ -360,18 +360,18 @@ public final class Manager implements Agreement, Closeable {
     /**
      * Sets the validity period of the node certificates that are issued from now on.
      *
-     * @param life the validity period, from one hour to ten years
+     * @param validity the validity period, from one hour to ten years
      */
-    public void certificateLife(Duration life) throws IOException {
-        if (life.compareTo(SHORTEST_LIFE) < 0 || life.compareTo(LONGEST_LIFE) > 0) {
-            throw new IllegalArgumentException("invalid certificate validity of " + life.toMinutes() + " min: expected "
-                    + SHORTEST_LIFE.toMinutes() + " min to " + LONGEST_LIFE.toDays() + " days");
+    public void setCertificateValidity(Duration validity) throws IOException {
+        if (validity.compareTo(MIN_VALIDITY) < 0 || validity.compareTo(MAX_VALIDITY) > 0) {
+            throw new IllegalArgumentException("invalid certificate validity of " + validity.toMinutes()
+                    + " min: expected " + MIN_VALIDITY.toMinutes() + " min to " + MAX_VALIDITY.toDays() + " days");
         }
-        require(new Command.SetCertificateLife(life.toSeconds()));
+        require(new Command.SetCertificateValidity(validity.toSeconds()));
     }
 
     private void require(Command command) throws IOException {
-        int level = command.leastLevel();
+        int level = command.minLevel();
         if (read(ClusterState::level) < level) {
             require(change(new Command.RaiseLevel(level)));
         }
@@ -385,7 +385,7 @@ public final class Manager implements Agreement, Closeable {
     }
 
     /** Builds a node's assignments from its view. Runs on the manager's thread. */
-    private Assignments news(NodeView view) {
+    private Assignments assignments(NodeView view) {
         try {
             return new Assignments(consensus.applied(), view, gossipKeys(view));
         } catch (GeneralSecurityException e) {
@@ -402,33 +402,33 @@ public final class Manager implements Agreement, Closeable {
     }
 
     @Override
-    public <T> T read(Function<ClusterState, T> question) throws IOException {
-        return consensus.readNow(question);
+    public <T> T read(Function<ClusterState, T> query) throws IOException {
+        return consensus.readNow(query);
     }
 
     @Override
     public void catchUp() throws IOException {
-        long end = setup.host().end(BEHIND);
+        long deadline = setup.host().deadline(CATCH_UP_TIMEOUT);
         while (!hasCaughtUp && !isStopped()) {
-            hasCaughtUp = read(_ -> consensus.hasCaughtUp()) || setup.host().isOver(end);
+            hasCaughtUp = read(_ -> consensus.hasCaughtUp()) || setup.host().isExpired(deadline);
             if (!hasCaughtUp) {
-                setup.host().pause(PAUSE);
+                setup.host().pause(POLL_INTERVAL);
             }
         }
     }
 
     @Override
-    public <T> T find(Function<ClusterState, Optional<T>> question) throws IOException {
-        long end = setup.host().end(BEHIND);
+    public <T> T find(Function<ClusterState, Optional<T>> query) throws IOException {
+        long deadline = setup.host().deadline(CATCH_UP_TIMEOUT);
         while (true) {
-            Optional<T> found = read(question);
-            if (found.isPresent()) {
-                return found.get();
+            Optional<T> init = read(query);
+            if (init.isPresent()) {
+                return init.get();
             }
-            if (setup.host().isOver(end)) {
+            if (setup.host().isExpired(deadline)) {
                 throw new IOException("the change is committed, but this manager has not applied it yet: try again");
             }
-            setup.host().pause(PAUSE);
+            setup.host().pause(POLL_INTERVAL);
         }
     }
 
@@ -436,20 +436,20 @@ public final class Manager implements Agreement, Closeable {
     public Outcome change(Command command) throws IOException {
         Request request = requests.next(command);
         try {
-            return decider.decide(request);
+            return proposer.commit(request);
         } finally {
-            requests.end(request);
+            requests.complete(request);
         }
     }
 
     @Override
     public void close() throws IOException {
         rotation.close();
-        meetings.close();
-        gate.close();
-        consensus.end();
+        discovery.close();
+        server.close();
+        consensus.stop();
         peers.close();
-        calls.close();
+        rpc.close();
         files.close();
     }
 }

@@ -24,7 +24,7 @@ final class ManagerContact {
 
     ManagerContact(Host host) {
         this.host = host;
-        this.graceEnd = host.end(GRACE);
+        this.graceEnd = host.deadline(GRACE);
     }
 
     /** Returns whether the last attempt to contact a manager succeeded. */
@@ -55,9 +55,9 @@ final class ManagerContact {
     void failed(Throwable failure) {
         if (isEstablished) {
             isEstablished = false;
-            graceEnd = host.end(GRACE);
+            graceEnd = host.deadline(GRACE);
         }
-        if (!isRemoved && host.isOver(graceEnd)) {
+        if (!isRemoved && host.isExpired(graceEnd)) {
             trouble = failure.getMessage() == null ? failure.toString() : failure.getMessage();
         }
     }

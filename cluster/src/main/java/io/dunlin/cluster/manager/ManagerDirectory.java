@@ -2,13 +2,13 @@ package io.dunlin.cluster.manager;
 
 import io.dunlin.cluster.identity.Credentials;
 import io.dunlin.cluster.identity.Keys;
-import io.dunlin.cluster.identity.RootAuthority;
+import io.dunlin.cluster.identity.RootCa;
 import io.dunlin.cluster.identity.Subject;
 import io.dunlin.cluster.raft.Consensus;
 import io.dunlin.cluster.raft.DamagedLog;
 import io.dunlin.cluster.raft.DiskFiles;
 import io.dunlin.cluster.raft.ForceNewCluster;
-import io.dunlin.cluster.raft.Seat;
+import io.dunlin.cluster.raft.RaftIdentity;
 import io.dunlin.cluster.rpc.Refused;
 import io.dunlin.cluster.state.NodeView;
 import io.dunlin.cluster.state.Role;
@@ -43,24 +43,25 @@ final class ManagerDirectory {
     /**
      * Checks the files.
      *
-     * @param news the node's most recent assignments
+     * @param assignments the node's most recent assignments
      * @throws DamagedLog if the manager must not start, including because a file cannot be read
      */
-    static Checked check(Manager.Setup setup, Optional<Assignments> news) throws DamagedLog {
+    static Checked check(Manager.Setup setup, Optional<Assignments> assignments) throws DamagedLog {
         if (!Files.exists(setup.directory())) {
             return new Checked(false, "");
         }
         try (var files = new DiskFiles(setup.directory())) {
-            Optional<Seat> seat = Consensus.seat(files);
-            if (seat.isEmpty()) {
+            Optional<RaftIdentity> identity = Consensus.identity(files);
+            if (identity.isEmpty()) {
                 return new Checked(false, "");
             }
-            int number = seat.get().self().seat();
-            long heard = news.filter(each -> each.view().seat() == number)
+            int number = identity.get().self().raftId();
+            long committed = assignments
+                    .filter(each -> each.view().raftId() == number)
                     .map(Assignments::index)
                     .orElse(0L);
-            Consensus.verify(files, heard);
-            return new Checked(true, checkKeys(files, seat.get(), setup));
+            Consensus.verify(files, committed);
+            return new Checked(true, checkKeys(files, identity.get(), setup));
         } catch (DamagedLog e) {
             throw e;
         } catch (IOException e) {
@@ -75,11 +76,12 @@ final class ManagerDirectory {
      *
      * @throws Refused if another file is damaged
      */
-    static void checkWithoutVote(Manager.Setup setup, Optional<Assignments> news) throws IOException {
+    static void checkWithoutVote(Manager.Setup setup, Optional<Assignments> assignments) throws IOException {
         try (var files = new DiskFiles(setup.directory())) {
             ForceNewCluster.verify(
                     files,
-                    news.filter(each -> each.view().managers().size() == 1)
+                    assignments
+                            .filter(each -> each.view().managers().size() == 1)
                             .map(Assignments::index)
                             .orElse(1L));
             var _ = readRoot(files);
@@ -89,21 +91,21 @@ final class ManagerDirectory {
         }
     }
 
-    private static RootAuthority readRoot(DiskFiles files) throws DamagedLog {
+    private static RootCa readRoot(DiskFiles files) throws DamagedLog {
         try {
-            return Roots.read(files).inUse();
+            return RootCaStore.read(files).active();
         } catch (IOException e) {
             throw new DamagedLog(ROOT, "is damaged: " + e.getMessage());
         }
     }
 
-    private static String checkKeys(DiskFiles files, Seat seat, Manager.Setup setup) throws DamagedLog {
-        RootAuthority root = readRoot(files);
+    private static String checkKeys(DiskFiles files, RaftIdentity identity, Manager.Setup setup) throws DamagedLog {
+        RootCa root = readRoot(files);
         try {
-            var _ = Identity.read(files);
+            var _ = ManagerCredentials.read(files);
             return "";
         } catch (IOException e) {
-            reissue(files, root, seat, setup);
+            reissue(files, root, identity, setup);
             return setup.directory().resolve(CREDENTIALS) + " was damaged (" + e.getMessage()
                     + "), and the manager has issued itself a new certificate: check this disk";
         }
@@ -113,17 +115,19 @@ final class ManagerDirectory {
      * Replaces a manager's damaged certificate. A manager holds the root CA's key, so it needs no other manager for
      * this.
      */
-    private static void reissue(DiskFiles files, RootAuthority root, Seat seat, Manager.Setup setup) throws DamagedLog {
+    private static void reissue(DiskFiles files, RootCa root, RaftIdentity identity, Manager.Setup setup)
+            throws DamagedLog {
         Host host = setup.host();
         try {
             // The other managers recognize the node by its key, of which the worker has a copy.
-            Path ofWorker = setup.directory().resolveSibling(Membership.WORKER).resolve(CREDENTIALS);
-            KeyPair keys = Credentials.read(Files.readString(ofWorker)).keys();
+            Path workerCredentials =
+                    setup.directory().resolveSibling(Membership.WORKER).resolve(CREDENTIALS);
+            KeyPair keys = Credentials.read(Files.readString(workerCredentials)).keys();
             X509Certificate certificate = root.sign(
-                    Keys.request(keys),
-                    new Subject(seat.swarm(), seat.self().node(), Role.MANAGER),
+                    Keys.signingRequest(keys),
+                    new Subject(identity.swarm(), identity.self().node(), Role.MANAGER),
                     host.clock().instant(),
-                    RootAuthority.OF_NODE,
+                    RootCa.DEFAULT_NODE_VALIDITY,
                     host.random());
             Credentials own = Credentials.of(keys, certificate.getEncoded(), List.of(root.certificatePem()));
             files.replace(CREDENTIALS, own.toPem().getBytes(StandardCharsets.US_ASCII));
@@ -150,7 +154,7 @@ final class ManagerDirectory {
             return "The other manager has no quorum without this one: run \"overlay-node swarm init"
                     + " --force-new-cluster\" there, then \"overlay-node node promote " + name + "\"";
         }
-        if (damage.isOfVote()) {
+        if (damage.isVoteFile()) {
             return "It is the only manager, so \"overlay-node swarm init --force-new-cluster\" on this node continues"
                     + " with its log";
         }

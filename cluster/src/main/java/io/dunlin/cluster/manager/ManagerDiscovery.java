@@ -23,8 +23,8 @@ import java.util.stream.Collectors;
  * change.
  */
 final class ManagerDiscovery implements Closeable {
-    private static final Duration PAUSE = Duration.ofSeconds(3);
-    private static final Duration PATIENCE = Duration.ofSeconds(2);
+    private static final Duration INTERVAL = Duration.ofSeconds(3);
+    private static final Duration RPC_TIMEOUT = Duration.ofSeconds(2);
 
     /**
      * The number of consecutive failed rounds after which a manager is unreachable. One that has just been promoted or
@@ -34,17 +34,17 @@ final class ManagerDiscovery implements Closeable {
 
     private final String self;
     private final AddressBook book;
-    private final RpcClient calls;
-    private final Agreement swarm;
+    private final RpcClient rpc;
+    private final ClusterStore store;
     private final Host host;
     private final Map<String, Integer> failures = new ConcurrentHashMap<>();
     private final Thread thread;
 
-    ManagerDiscovery(String self, AddressBook book, RpcClient calls, Agreement swarm, Host host) {
+    ManagerDiscovery(String self, AddressBook book, RpcClient rpc, ClusterStore store, Host host) {
         this.self = self;
         this.book = book;
-        this.calls = calls;
-        this.swarm = swarm;
+        this.rpc = rpc;
+        this.store = store;
         this.host = host;
         this.thread = Thread.ofVirtual().name("dunlin-meetings").start(this::run);
     }
@@ -63,8 +63,8 @@ final class ManagerDiscovery implements Closeable {
         try {
             while (true) {
                 forgetFormerManagers();
-                meetAll();
-                host.pause(PAUSE);
+                exchangeWithAll();
+                host.pause(INTERVAL);
             }
         } catch (InterruptedIOException e) {
             // The manager was closed.
@@ -74,7 +74,7 @@ final class ManagerDiscovery implements Closeable {
     private void forgetFormerManagers() {
         List<String> known = book.nodes();
         try {
-            book.forget(swarm.read(state -> known.stream()
+            book.forget(store.read(state -> known.stream()
                     .filter(id -> state.wasRemoved(id)
                             || state.node(id)
                                     .filter(node -> node.role() == Role.WORKER)
@@ -85,22 +85,22 @@ final class ManagerDiscovery implements Closeable {
         }
     }
 
-    private void meetAll() {
+    private void exchangeWithAll() {
         List<String> others =
                 book.nodes().stream().filter(id -> !id.equals(self)).toList();
         failures.keySet().retainAll(others);
         try (var all = Executors.newVirtualThreadPerTaskExecutor()) {
             for (String other : others) {
-                book.find(other).ifPresent(address -> all.execute(() -> meet(other, address)));
+                book.find(other).ifPresent(address -> all.execute(() -> exchange(other, address)));
             }
         }
     }
 
-    private void meet(String other, InetSocketAddress address) {
-        byte[] question =
+    private void exchange(String other, InetSocketAddress address) {
+        byte[] request =
                 new ByteWriter().constant(RpcMethod.MEET).bytes(book.toBytes()).toBytes();
         try {
-            book.learn(calls.call(address, question, PATIENCE));
+            book.merge(rpc.call(address, request, RPC_TIMEOUT));
             failures.remove(other);
         } catch (Refused | MalformedBytes e) {
             failures.remove(other); // The manager is reachable, but its state is stale or its version differs.

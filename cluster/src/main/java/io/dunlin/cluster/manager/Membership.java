@@ -25,20 +25,20 @@ import org.jspecify.annotations.Nullable;
  * A node's membership in a swarm. It always runs a {@link Worker}, and also runs a {@link Manager} while the node has
  * the manager role. It follows promotions and demotions automatically. Thread-safe.
  */
-public final class Membership implements SwarmPart, Closeable {
+public final class Membership implements ClusterMember, Closeable {
     static final String WORKER = "node";
     static final String MANAGER = "manager";
-    private static final Duration LOOK = Duration.ofMillis(500);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
     /** How long a leaving manager waits for the others to remove it from Raft. */
-    private static final Duration FAREWELL = Duration.ofSeconds(10);
+    private static final Duration DEMOTION_TIMEOUT = Duration.ofSeconds(10);
 
     private final Setup setup;
     private final AddressBook book;
     private final Listeners listeners;
     private final Worker worker;
-    private final Seating seating;
-    private final Thread keeper;
+    private final RoleReconciler roles;
+    private final Thread reconciler;
     private volatile String advertise;
     private volatile String trouble = "";
 
@@ -48,9 +48,9 @@ public final class Membership implements SwarmPart, Closeable {
      * @param name the node's name; the swarm appends a suffix if another node has it
      * @param directory the directory that holds only this membership's files
      * @param listen the address on which the node listens if it is a manager
-     * @param patience how long a change may wait for its commit before it is refused
+     * @param commitTimeout how long a change may wait for its commit before it is refused
      */
-    public record Setup(String name, Path directory, InetSocketAddress listen, Host host, Duration patience) {}
+    public record Setup(String name, Path directory, InetSocketAddress listen, Host host, Duration commitTimeout) {}
 
     Membership(
             Setup setup,
@@ -64,12 +64,12 @@ public final class Membership implements SwarmPart, Closeable {
         this.listeners = listeners;
         this.worker = worker;
         this.advertise = advertise;
-        this.seating = new Seating(
-                () -> ofManager(setup, book, this.advertise),
+        this.roles = new RoleReconciler(
+                () -> managerSetup(setup, book, this.advertise),
                 worker,
-                new UsedSeat(setup.directory().resolve(WORKER)),
+                new LastRaftId(setup.directory().resolve(WORKER)),
                 manager);
-        this.keeper = Thread.ofVirtual().name("dunlin-membership").unstarted(this::keep);
+        this.reconciler = Thread.ofVirtual().name("dunlin-membership").unstarted(this::run);
     }
 
     /**
@@ -77,20 +77,21 @@ public final class Membership implements SwarmPart, Closeable {
      * damage.
      */
     void resumeManager() throws IOException {
-        seating.resume();
+        roles.resume();
     }
 
     /** Starts following promotions and demotions. */
     Membership start() {
-        keeper.start();
+        reconciler.start();
         return this;
     }
 
-    static Worker.Setup ofWorker(Setup setup, AddressBook book, Listeners listeners) {
-        return new Worker.Setup(setup.directory().resolve(WORKER), book, setup.host(), setup.patience(), listeners);
+    static Worker.Setup workerSetup(Setup setup, AddressBook book, Listeners listeners) {
+        return new Worker.Setup(
+                setup.directory().resolve(WORKER), book, setup.host(), setup.commitTimeout(), listeners);
     }
 
-    static Manager.Setup ofManager(Setup setup, AddressBook book, String advertise) {
+    static Manager.Setup managerSetup(Setup setup, AddressBook book, String advertise) {
         return new Manager.Setup(
                 setup.name(),
                 setup.directory().resolve(MANAGER),
@@ -98,7 +99,7 @@ public final class Membership implements SwarmPart, Closeable {
                 advertise,
                 book,
                 setup.host(),
-                setup.patience());
+                setup.commitTimeout());
     }
 
     @Override
@@ -107,23 +108,23 @@ public final class Membership implements SwarmPart, Closeable {
     }
 
     @Override
-    public Optional<Assignments> news() {
-        return worker.news();
+    public Optional<Assignments> assignments() {
+        return worker.assignments();
     }
 
     @Override
-    public void listen(Consumer<Assignments> listener) {
+    public void addListener(Consumer<Assignments> listener) {
         listeners.add(listener);
-        news().ifPresent(listener);
+        assignments().ifPresent(listener);
     }
 
     @Override
-    public void ignore(Consumer<Assignments> listener) {
+    public void removeListener(Consumer<Assignments> listener) {
         listeners.remove(listener);
     }
 
     @Override
-    public void answer(UnaryOperator<byte[]> answers) {
+    public void setQueryHandler(UnaryOperator<byte[]> answers) {
         worker.answer(answers);
     }
 
@@ -139,8 +140,8 @@ public final class Membership implements SwarmPart, Closeable {
 
     @Override
     public String trouble() {
-        String ofManager = managerTrouble();
-        return ofManager.isEmpty() ? worker.trouble() : ofManager;
+        String managerSetup = managerTrouble();
+        return managerSetup.isEmpty() ? worker.trouble() : managerSetup;
     }
 
     /**
@@ -148,7 +149,7 @@ public final class Membership implements SwarmPart, Closeable {
      * healthy. Does not block.
      */
     public String managerTrouble() {
-        return Stream.of(manager().map(Manager::trouble).orElse(""), seating.trouble(), trouble)
+        return Stream.of(manager().map(Manager::trouble).orElse(""), roles.trouble(), trouble)
                 .filter(each -> !each.isEmpty())
                 .findFirst()
                 .orElse("");
@@ -156,34 +157,34 @@ public final class Membership implements SwarmPart, Closeable {
 
     @Override
     public Optional<Manager> manager() {
-        return seating.manager();
+        return roles.manager();
     }
 
     @Override
     public Manager requireManager() throws IOException {
-        if (seating.damage().isPresent()) {
+        if (roles.damage().isPresent()) {
             throw new Refused(managerTrouble());
         }
-        return (Manager) SwarmPart.super.requireManager();
+        return (Manager) ClusterMember.super.requireManager();
     }
 
     /**
-     * Checks that this node could {@linkplain Memberships#resumeAlone continue as the only manager}.
+     * Checks that this node could {@linkplain Memberships#forceNewCluster continue as the only manager}.
      *
      * @throws Refused if it is not a manager, or if a file other than its vote is damaged
      */
     public void requireManagerLog() throws IOException {
-        if (seating.damage().filter(DamagedLog::isOfVote).isEmpty()) {
+        if (roles.damage().filter(DamagedLog::isVoteFile).isEmpty()) {
             var _ = requireManager();
         } else {
-            ManagerDirectory.checkWithoutVote(ofManager(setup, book, advertise), news());
+            ManagerDirectory.checkWithoutVote(managerSetup(setup, book, advertise), assignments());
         }
     }
 
     @Override
     public Outcome change(Command command) throws IOException {
-        Optional<Manager> here = manager().filter(each -> !each.isStopped());
-        return here.isPresent() ? here.get().change(command) : worker.change(command);
+        Optional<Manager> local = manager().filter(each -> !each.isStopped());
+        return local.isPresent() ? local.get().change(command) : worker.change(command);
     }
 
     @Override
@@ -205,13 +206,13 @@ public final class Membership implements SwarmPart, Closeable {
     }
 
     /** Announces the host's new address. */
-    public void moved(String host) throws IOException {
+    public void updateAddress(String host) throws IOException {
         if (!host.equals(advertise)) {
             advertise = host;
-            worker.moved();
-            Optional<Manager> here = manager();
-            if (here.isPresent()) {
-                here.get().moved(host);
+            worker.resetConnections();
+            Optional<Manager> local = manager();
+            if (local.isPresent()) {
+                local.get().updateAddress(host);
             }
         }
     }
@@ -224,22 +225,22 @@ public final class Membership implements SwarmPart, Closeable {
 
     // ------------------------------------------------------------------ role changes
 
-    private void keep() {
+    private void run() {
         try {
             while (true) {
-                settle();
-                setup.host().pause(LOOK);
+                reconcile();
+                setup.host().pause(POLL_INTERVAL);
             }
         } catch (IOException e) {
             // The membership was closed.
         }
     }
 
-    private void settle() {
+    private void reconcile() {
         Optional<NodeView> view = worker.view();
         try {
             if (view.isPresent()) {
-                seating.settle(view.get());
+                roles.reconcile(view.get());
             }
             trouble = "";
         } catch (IOException e) {
@@ -257,18 +258,18 @@ public final class Membership implements SwarmPart, Closeable {
      * @throws Refused if this node is a manager and {@code isForced} is false
      */
     public void leave(boolean isForced) throws IOException {
-        Optional<Manager> here = manager();
-        if (here.isPresent() && !isForced && !isRemoved()) {
+        Optional<Manager> local = manager();
+        if (local.isPresent() && !isForced && !isRemoved()) {
             throw new Refused("this node is a manager: demote it first, or leave with --force"
-                    + (here.get().read(Membership::managersOf) == 1
+                    + (local.get().read(Membership::countManagers) == 1
                             ? ", which destroys the swarm: this is its last manager"
                             : ""));
         }
         try {
             if (!isRemoved()
                     && !(isForced && isOnlyManagerDamaged())
-                    && (here.isEmpty() || here.get().read(Membership::managersOf) > 1)) {
-                sayGoodbye(here);
+                    && (local.isEmpty() || local.get().read(Membership::countManagers) > 1)) {
+                deregister(local);
             }
         } catch (IOException e) {
             if (!isForced) {
@@ -285,24 +286,24 @@ public final class Membership implements SwarmPart, Closeable {
 
     /** Returns whether this node is the only manager and is damaged, so that no manager can be notified. */
     private boolean isOnlyManagerDamaged() {
-        return seating.damage().isPresent()
+        return roles.damage().isPresent()
                 && worker.view().filter(view -> view.managers().size() == 1).isPresent();
     }
 
-    private static long managersOf(ClusterState state) {
+    private static long countManagers(ClusterState state) {
         return state.nodes().stream()
                 .filter(node -> node.role() == Role.MANAGER)
                 .count();
     }
 
-    private void sayGoodbye(Optional<Manager> here) throws IOException {
-        if (here.isPresent()) {
+    private void deregister(Optional<Manager> local) throws IOException {
+        if (local.isPresent()) {
             Manager.require(change(new Command.SetRole(node(), Role.WORKER)));
-            long end = setup.host().end(FAREWELL);
-            while (worker.isNeeded(here.get().seat()) && !setup.host().isOver(end)) {
-                setup.host().pause(LOOK);
+            long deadline = setup.host().deadline(DEMOTION_TIMEOUT);
+            while (worker.isNeeded(local.get().raftId()) && !setup.host().isExpired(deadline)) {
+                setup.host().pause(POLL_INTERVAL);
             }
-            seating.end();
+            roles.stopManager();
             book.forget(List.of(node())); // Makes the worker contact the other managers.
         }
         Manager.require(worker.change(new Command.RemoveNode(node(), false)));
@@ -310,8 +311,8 @@ public final class Membership implements SwarmPart, Closeable {
 
     @Override
     public void close() throws IOException {
-        keeper.interrupt();
+        reconciler.interrupt();
         worker.close();
-        seating.close();
+        roles.close();
     }
 }

@@ -2,7 +2,7 @@ package io.dunlin.cluster.manager;
 
 import io.dunlin.cluster.identity.JoinToken;
 import io.dunlin.cluster.identity.Keys;
-import io.dunlin.cluster.manager.Joining.Member;
+import io.dunlin.cluster.manager.JoinClient.Member;
 import io.dunlin.cluster.raft.DiskFiles;
 import io.dunlin.cluster.raft.ForceNewCluster;
 import io.dunlin.cluster.rpc.Refused;
@@ -27,9 +27,9 @@ public final class Memberships {
      * @param dataPathPort the default UDP port of the nodes' data path
      * @throws Refused if the pools are invalid
      */
-    public static Membership found(Membership.Setup setup, String advertise, IpamConfig pools, int dataPathPort)
+    public static Membership init(Membership.Setup setup, String advertise, IpamConfig pools, int dataPathPort)
             throws IOException {
-        return found(setup, advertise, manager -> Manager.found(manager, pools, dataPathPort));
+        return init(setup, advertise, manager -> Manager.init(manager, pools, dataPathPort));
     }
 
     /**
@@ -37,27 +37,27 @@ public final class Memberships {
      * that they know; otherwise they must join again.
      */
     public static Membership restore(Membership.Setup setup, String advertise, Backup backup) throws IOException {
-        return found(setup, advertise, manager -> Manager.restore(manager, backup));
+        return init(setup, advertise, manager -> Manager.restore(manager, backup));
     }
 
-    private static Membership found(Membership.Setup setup, String advertise, Start start) throws IOException {
+    private static Membership init(Membership.Setup setup, String advertise, Start start) throws IOException {
         var book = new AddressBook();
         var listeners = new Listeners();
-        boolean wasThere = isThere(setup.directory());
+        boolean existed = exists(setup.directory());
         Manager manager = null;
         try {
-            if (!wasThere) {
+            if (!existed) {
                 removeFiles(setup); // These are left from an attempt that was killed.
             }
-            manager = start.start(Membership.ofManager(setup, book, advertise));
-            Worker worker = Worker.begin(Membership.ofWorker(setup, book, listeners), manager.credentials());
+            manager = start.start(Membership.managerSetup(setup, book, advertise));
+            Worker worker = Worker.start(Membership.workerSetup(setup, book, listeners), manager.credentials());
             return new Membership(setup, book, listeners, worker, manager, advertise).start();
         } catch (IOException | RuntimeException | OutOfMemoryError e) {
             try {
                 if (manager != null) {
                     manager.close();
                 }
-                if (!wasThere) {
+                if (!existed) {
                     removeFiles(setup);
                 }
             } catch (IOException second) {
@@ -85,9 +85,10 @@ public final class Memberships {
         var book = new AddressBook();
         var listeners = new Listeners();
         Member member = join(setup, token, managers);
-        Worker worker = Worker.begin(Membership.ofWorker(setup, book, listeners), member);
+        Worker worker = Worker.start(Membership.workerSetup(setup, book, listeners), member);
         try {
-            Manager manager = member.isManager() ? member.manage(Membership.ofManager(setup, book, advertise)) : null;
+            Manager manager =
+                    member.isManager() ? member.startManager(Membership.managerSetup(setup, book, advertise)) : null;
             return new Membership(setup, book, listeners, worker, manager, advertise).start();
         } catch (IOException | RuntimeException e) {
             worker.close();
@@ -99,14 +100,14 @@ public final class Memberships {
             throws IOException {
         KeyPair keys;
         try {
-            keys = Keys.make(setup.host().random());
+            keys = Keys.generate(setup.host().random());
         } catch (GeneralSecurityException e) {
             throw new IOException("cannot generate a key pair", e);
         }
         IOException last = new IOException("no manager address was given");
         for (InetSocketAddress each : managers) {
             try {
-                return Joining.join(
+                return JoinClient.join(
                         token, each, setup.name(), keys, setup.host().clock());
             } catch (Refused e) {
                 throw e;
@@ -120,9 +121,9 @@ public final class Memberships {
     }
 
     /** Returns whether a directory contains the files of a swarm member. */
-    public static boolean isThere(Path directory) throws IOException {
+    public static boolean exists(Path directory) throws IOException {
         return Files.exists(directory.resolve(Membership.WORKER))
-                && Worker.isThere(directory.resolve(Membership.WORKER));
+                && Worker.exists(directory.resolve(Membership.WORKER));
     }
 
     /** Resumes a membership from its files. No manager needs to be reachable. */
@@ -131,7 +132,7 @@ public final class Memberships {
     }
 
     /** Resumes as the only manager, because the others are permanently lost. They become workers if they return. */
-    public static Membership resumeAlone(Membership.Setup setup, String advertise) throws IOException {
+    public static Membership forceNewCluster(Membership.Setup setup, String advertise) throws IOException {
         Path directory = setup.directory().resolve(Membership.MANAGER);
         if (!Files.exists(directory)) {
             throw new Refused(
@@ -162,7 +163,7 @@ public final class Memberships {
             throws IOException {
         var book = new AddressBook();
         var listeners = new Listeners();
-        Worker worker = Worker.resume(Membership.ofWorker(setup, book, listeners));
+        Worker worker = Worker.resume(Membership.workerSetup(setup, book, listeners));
         var membership = new Membership(setup, book, listeners, worker, null, advertise);
         try {
             preparation.run(worker.node());

@@ -32,7 +32,7 @@ public final class MemoryManagers {
     private static final int KEY_BYTES = 32;
 
     /** The number of gossip keys: the newest, and the previous one for nodes that have not received it yet. */
-    private static final int KEYS = 2;
+    private static final int GOSSIP_KEYS = 2;
 
     private static final String ROOT = "none";
 
@@ -41,7 +41,7 @@ public final class MemoryManagers {
     private final IpamConfig pools;
     private final int dataPathPort;
     private final ClusterState state = ClusterState.empty(); // This and the following fields are guarded by this.
-    private final Map<String, MemoryPart> parts = new LinkedHashMap<>();
+    private final Map<String, MemoryClusterMember> members = new LinkedHashMap<>();
     private final List<byte[]> gossipKeys = new ArrayList<>();
     private final AllocationCache allocations = new AllocationCache();
     private long index;
@@ -66,7 +66,7 @@ public final class MemoryManagers {
      * @param address the address at which other nodes reach it
      * @throws Refused if the pools are invalid
      */
-    public synchronized MemoryPart join(String name, InetSocketAddress address, Role role) throws IOException {
+    public synchronized MemoryClusterMember join(String name, InetSocketAddress address, Role role) throws IOException {
         String id = Identifiers.next(host.random());
         boolean isFirst = state.swarm().isEmpty();
         var entry = NodeEntry.of(
@@ -78,36 +78,36 @@ public final class MemoryManagers {
         if (isFirst) {
             addKey();
         }
-        var part = new MemoryPart(this, id, address, new Requests(id, host.clock()));
+        var member = new MemoryClusterMember(this, id, address, new RequestSequence(id, host.clock()));
         Command command = isFirst
-                ? new Command.Found(Identifiers.next(host.random()), entry, ROOT, pools, dataPathPort)
+                ? new Command.InitSwarm(Identifiers.next(host.random()), entry, ROOT, pools, dataPathPort)
                 : new Command.AddNode(entry, "");
         Request request = isFirst
-                ? part.request(command)
-                : parts.values().iterator().next().request(command);
-        parts.put(id, part);
-        if (decide(request) instanceof Outcome.Refused refused) {
-            parts.remove(id);
+                ? member.request(command)
+                : members.values().iterator().next().request(command);
+        members.put(id, member);
+        if (apply(request) instanceof Outcome.Refused refused) {
+            members.remove(id);
             throw new Refused(refused.text());
         }
-        return part;
+        return member;
     }
 
-    Vault vault(Agreement swarm) {
-        return new Vault(swarm, () -> Map.of(ROOT, root), host.random());
+    SecretCipher vault(ClusterStore swarm) {
+        return new SecretCipher(swarm, () -> Map.of(ROOT, root), host.random());
     }
 
     private void addKey() {
         var key = new byte[KEY_BYTES];
         host.random().nextBytes(key);
         gossipKeys.addFirst(key);
-        if (gossipKeys.size() > KEYS) {
+        if (gossipKeys.size() > GOSSIP_KEYS) {
             gossipKeys.removeLast();
         }
     }
 
-    synchronized Outcome decide(Request request) {
-        Predicate<String> concerned = Views.concerned(state, request.command());
+    synchronized Outcome apply(Request request) {
+        Predicate<String> affected = Views.affected(state, request.command());
         index++;
         int removals = state.removals();
         Outcome outcome = state.apply(request);
@@ -115,23 +115,23 @@ public final class MemoryManagers {
             if (state.removals() > removals) {
                 addKey();
             }
-            parts.values().stream()
-                    .filter(part -> concerned.test(part.node()) || hasStaleAllocations(part))
-                    .forEach(this::tell);
+            members.values().stream()
+                    .filter(member -> affected.test(member.node()) || hasStaleAllocations(member))
+                    .forEach(this::publish);
         }
         return outcome;
     }
 
-    private boolean hasStaleAllocations(MemoryPart part) {
-        return part.news()
-                .filter(news -> !news.allocations().equals(allocations.of(state, news.view())))
+    private boolean hasStaleAllocations(MemoryClusterMember member) {
+        return member.assignments()
+                .filter(assignments -> !assignments.allocations().equals(allocations.of(state, assignments.view())))
                 .isPresent();
     }
 
     /** Sends a node its current assignments, unless it is partitioned. */
-    synchronized void tell(MemoryPart part) {
-        NodeView view = Views.of(state, part.node());
-        part.hear(new Assignments(index, view, gossipKeys).with(allocations.of(state, view)));
+    synchronized void publish(MemoryClusterMember member) {
+        NodeView view = Views.of(state, member.node());
+        member.receive(new Assignments(index, view, gossipKeys).with(allocations.of(state, view)));
     }
 
     synchronized <T> T read(Function<ClusterState, T> question) {
@@ -143,36 +143,36 @@ public final class MemoryManagers {
         var found = new LinkedHashMap<String, InetSocketAddress>();
         state.nodes().stream()
                 .filter(node -> node.role() == Role.MANAGER)
-                .map(node -> parts.get(node.id()))
-                .filter(part -> part != null && !part.isCutOff())
-                .forEach(part -> found.put(part.node(), part.address()));
+                .map(node -> members.get(node.id()))
+                .filter(member -> member != null && !member.isCutOff())
+                .forEach(member -> found.put(member.node(), member.address()));
         return found;
     }
 
     synchronized Collection<String> cutOff() {
-        return parts.values().stream()
-                .filter(MemoryPart::isCutOff)
-                .map(MemoryPart::node)
+        return members.values().stream()
+                .filter(MemoryClusterMember::isCutOff)
+                .map(MemoryClusterMember::node)
                 .toList();
     }
 
-    synchronized MemoryPart part(String node) throws IOException {
-        MemoryPart part = parts.get(node);
-        if (part == null) {
+    synchronized MemoryClusterMember member(String node) throws IOException {
+        MemoryClusterMember member = members.get(node);
+        if (member == null) {
             throw new IOException("node " + node + " did not respond in time");
         }
-        return part;
+        return member;
     }
 
-    synchronized Set<String> heard(Set<String> nodes) {
-        return parts.values().stream()
-                .filter(part -> !part.isCutOff())
-                .map(MemoryPart::node)
+    synchronized Set<String> reachable(Set<String> nodes) {
+        return members.values().stream()
+                .filter(member -> !member.isCutOff())
+                .map(MemoryClusterMember::node)
                 .filter(nodes::contains)
                 .collect(Collectors.toSet());
     }
 
-    synchronized void forget(MemoryPart part) {
-        parts.remove(part.node());
+    synchronized void forget(MemoryClusterMember member) {
+        members.remove(member.node());
     }
 }

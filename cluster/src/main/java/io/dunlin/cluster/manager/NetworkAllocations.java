@@ -39,22 +39,22 @@ public record NetworkAllocations(String network, List<Shard> shards) {
         }
 
         private static void write(ByteWriter out, Entry entry) {
-            out.text(entry.node).all(entry.addresses, ByteWriter::address).all(entry.services, ByteWriter::text);
+            out.string(entry.node).all(entry.addresses, ByteWriter::address).all(entry.services, ByteWriter::string);
         }
 
         private static Entry read(ByteReader in) {
-            return new Entry(in.text(), in.all(ByteReader::address), in.all(ByteReader::text));
+            return new Entry(in.string(), in.all(ByteReader::address), in.all(ByteReader::string));
         }
     }
 
     /** The first 128 bits of a shard's SHA-256. */
     record Digest(long high, long low) {
         static void write(ByteWriter out, Digest digest) {
-            out.number(digest.high).number(digest.low);
+            out.int64(digest.high).int64(digest.low);
         }
 
         static Digest read(ByteReader in) {
-            return new Digest(in.number(), in.number());
+            return new Digest(in.int64(), in.int64());
         }
     }
 
@@ -109,11 +109,11 @@ public record NetworkAllocations(String network, List<Shard> shards) {
 
     /** Writes the shards in {@code known} as digests, and the others in full. */
     void write(ByteWriter out, Set<Digest> known) {
-        out.text(network).all(shards, (each, shard) -> {
+        out.string(network).all(shards, (each, shard) -> {
             if (known.contains(shard.digest)) {
-                Digest.write(each.flag(false), shard.digest);
+                Digest.write(each.bool(false), shard.digest);
             } else {
-                each.flag(true).all(shard.entries, Entry::write);
+                each.bool(true).all(shard.entries, Entry::write);
             }
         });
     }
@@ -124,8 +124,8 @@ public record NetworkAllocations(String network, List<Shard> shards) {
      * @throws MalformedBytes if it refers to a shard that is not in {@code known}
      */
     static NetworkAllocations read(ByteReader in, Map<Digest, Shard> known) {
-        return new NetworkAllocations(in.text(), in.all(each -> {
-            Shard shard = each.flag() ? new Shard(each.all(Entry::read)) : known.get(Digest.read(each));
+        return new NetworkAllocations(in.string(), in.all(each -> {
+            Shard shard = each.bool() ? new Shard(each.all(Entry::read)) : known.get(Digest.read(each));
             if (shard == null) {
                 throw new MalformedBytes("the update refers to allocations that this node does not have");
             }

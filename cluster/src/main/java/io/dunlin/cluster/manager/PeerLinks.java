@@ -23,58 +23,58 @@ import java.util.function.Supplier;
  * acknowledgment. Messages that cannot be sent are dropped, which Raft tolerates.
  */
 final class PeerLinks implements Consensus.Sender, Closeable {
-    private static final int MOST_WAITING = 256;
+    private static final int MAX_QUEUED_MESSAGES = 256;
 
     /**
      * The maximum size of a peer's queue, which grows while a write to a stalled peer blocks. A single message, such as
      * a snapshot, may exceed it.
      */
-    private static final int MAX_WAITING_BYTES = 4 << 20;
+    private static final int MAX_QUEUED_BYTES = 4 << 20;
 
-    private static final Duration PATIENCE = Duration.ofSeconds(2);
-    private static final Duration PAUSE = Duration.ofMillis(200);
+    private static final Duration RPC_TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration RETRY_INTERVAL = Duration.ofMillis(200);
 
     private final AddressBook managers;
-    private final RpcClient calls;
+    private final RpcClient rpc;
     private final Host host;
     private final Supplier<Optional<byte[]>> endorsement;
-    private final Map<String, Way> ways = new ConcurrentHashMap<>();
+    private final Map<String, PeerQueue> queues = new ConcurrentHashMap<>();
 
     /**
      * Creates the transport.
      *
-     * @param endorsement supplies this manager's {@link Identity#endorsement}
+     * @param endorsement supplies this manager's {@link ManagerCredentials#endorsement}
      */
-    PeerLinks(AddressBook managers, RpcClient calls, Host host, Supplier<Optional<byte[]>> endorsement) {
+    PeerLinks(AddressBook managers, RpcClient rpc, Host host, Supplier<Optional<byte[]>> endorsement) {
         this.endorsement = endorsement;
         this.managers = managers;
-        this.calls = calls;
+        this.rpc = rpc;
         this.host = host;
     }
 
     @Override
     public void send(Peer to, byte[] message) {
-        ways.computeIfAbsent(to.node(), Way::new).offer(message);
+        queues.computeIfAbsent(to.node(), PeerQueue::new).offer(message);
     }
 
     /** The queue and the sending thread for one peer. */
-    private final class Way implements Runnable {
-        private final BlockingQueue<byte[]> waiting = new ArrayBlockingQueue<>(MOST_WAITING);
+    private final class PeerQueue implements Runnable {
+        private final BlockingQueue<byte[]> queue = new ArrayBlockingQueue<>(MAX_QUEUED_MESSAGES);
         private final String node;
         private final Thread thread;
 
-        Way(String node) {
+        PeerQueue(String node) {
             this.node = node;
             this.thread = Thread.ofVirtual().name("dunlin-to-" + node).start(this);
         }
 
         void offer(byte[] message) {
             long bytes = 0;
-            for (byte[] each : waiting) {
+            for (byte[] each : queue) {
                 bytes += each.length;
             }
-            if (bytes <= MAX_WAITING_BYTES) {
-                var _ = waiting.offer(message);
+            if (bytes <= MAX_QUEUED_BYTES) {
+                var _ = queue.offer(message);
             }
         }
 
@@ -83,14 +83,14 @@ final class PeerLinks implements Consensus.Sender, Closeable {
             try {
                 while (true) {
                     var messages = new ArrayList<byte[]>();
-                    messages.add(waiting.take());
-                    waiting.drainTo(messages);
+                    messages.add(queue.take());
+                    queue.drainTo(messages);
                     // A peer closes old connections when a root CA rotation completes. Losing heartbeats over that
                     // would cost the leader its term, so a quick failure gets a second attempt.
-                    long quick = host.end(PAUSE);
-                    if (!isSent(messages) && (host.isOver(quick) || !isSent(messages))) {
-                        waiting.clear();
-                        host.pause().sleep(PAUSE);
+                    long quick = host.deadline(RETRY_INTERVAL);
+                    if (!trySend(messages) && (host.isExpired(quick) || !trySend(messages))) {
+                        queue.clear();
+                        host.pause().sleep(RETRY_INTERVAL);
                     }
                 }
             } catch (InterruptedException e) {
@@ -98,15 +98,15 @@ final class PeerLinks implements Consensus.Sender, Closeable {
             }
         }
 
-        private boolean isSent(List<byte[]> messages) {
+        private boolean trySend(List<byte[]> messages) {
             Optional<InetSocketAddress> address = managers.find(node);
             if (address.isEmpty()) {
                 return false;
             }
-            var question = new ByteWriter().constant(RpcMethod.AGREE).all(messages, ByteWriter::raw);
-            endorsement.get().ifPresent(question::raw);
+            var request = new ByteWriter().constant(RpcMethod.AGREE).all(messages, ByteWriter::byteArray);
+            endorsement.get().ifPresent(request::byteArray);
             try {
-                calls.call(address.get(), question.toBytes(), PATIENCE).end();
+                rpc.call(address.get(), request.toBytes(), RPC_TIMEOUT).requireEnd();
                 return true;
             } catch (IOException e) {
                 return false;
@@ -116,6 +116,6 @@ final class PeerLinks implements Consensus.Sender, Closeable {
 
     @Override
     public void close() {
-        ways.values().forEach(way -> way.thread.interrupt());
+        queues.values().forEach(peer -> peer.thread.interrupt());
     }
 }

@@ -22,29 +22,29 @@ final class Proposals {
 
     /** Proposes a request, or returns its refusal. The future fails if this manager is not the leader. */
     static CompletableFuture<Outcome> propose(Consensus consensus, Request request) {
-        String self = consensus.seat().self().node();
-        if (request.asker().equals(self)) {
-            return consensus.ask(request);
+        String self = consensus.identity().self().node();
+        if (request.sender().equals(self)) {
+            return consensus.propose(request);
         }
-        return consensus.read(state -> screen(state, request)).thenCompose(verdict -> {
+        return consensus.read(state -> validate(state, request)).thenCompose(verdict -> {
             if (verdict.refusal().isEmpty() && verdict.admitted().equals(request)) {
-                return consensus.ask(request);
+                return consensus.propose(request);
             }
             // A newly elected leader may not have applied the network or task that the request names. It has once an
             // entry of its own is applied, so it commits a no-op before it refuses or drops anything.
-            var nothing =
+            var noOp =
                     new Request(self, Long.MIN_VALUE, Long.MIN_VALUE, Long.MIN_VALUE, new Command.Detach("", self, ""));
             return consensus
-                    .ask(nothing)
-                    .thenCompose(_ -> consensus.read(state -> screen(state, request)))
+                    .propose(noOp)
+                    .thenCompose(_ -> consensus.read(state -> validate(state, request)))
                     .thenCompose(current -> current.refusal()
                             .map(CompletableFuture::completedFuture)
-                            .orElseGet(() -> consensus.ask(current.admitted())));
+                            .orElseGet(() -> consensus.propose(current.admitted())));
         });
     }
 
-    private static Verdict screen(ClusterState state, Request request) {
-        if (state.isManager(request.asker())) {
+    private static Verdict validate(ClusterState state, Request request) {
+        if (state.isManager(request.sender())) {
             return new Verdict(Optional.empty(), request);
         }
         return new Verdict(

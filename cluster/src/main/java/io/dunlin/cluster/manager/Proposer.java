@@ -25,32 +25,32 @@ import java.util.stream.Collectors;
  * changes.
  */
 final class Proposer {
-    private static final Duration OF_LEADER = Duration.ofSeconds(5);
-    private static final Duration PAUSE = Duration.ofMillis(50);
+    private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration RETRY_INTERVAL = Duration.ofMillis(50);
 
     /**
      * How long a change waits for a stopped manager to restart. This exceeds the maximum restart backoff, so that the
      * first change after disk space is freed succeeds.
      */
-    private static final Duration RESTART = Duration.ofSeconds(3);
+    private static final Duration RESTART_TIMEOUT = Duration.ofSeconds(3);
 
     private final Consensus consensus;
     private final AddressBook managers;
-    private final RpcClient calls;
+    private final RpcClient rpc;
     private final Host host;
-    private final Duration patience;
+    private final Duration commitTimeout;
 
     /**
      * Creates the proposer.
      *
-     * @param patience how long a change may wait for a leader
+     * @param commitTimeout how long a change may wait for a leader
      */
-    Proposer(Consensus consensus, AddressBook managers, RpcClient calls, Host host, Duration patience) {
+    Proposer(Consensus consensus, AddressBook managers, RpcClient rpc, Host host, Duration commitTimeout) {
         this.host = host;
         this.consensus = consensus;
         this.managers = managers;
-        this.calls = calls;
-        this.patience = patience;
+        this.rpc = rpc;
+        this.commitTimeout = commitTimeout;
     }
 
     /**
@@ -58,17 +58,17 @@ final class Proposer {
      *
      * @throws Refused if there is no quorum; the message names the unreachable managers
      */
-    Outcome decide(Request request) throws IOException {
-        long end = host.end(patience);
-        long restarted = host.end(RESTART);
+    Outcome commit(Request request) throws IOException {
+        long deadline = host.deadline(commitTimeout);
+        long restarted = host.deadline(RESTART_TIMEOUT);
         boolean wasSent = false;
         while (true) {
             Optional<Peer> leader = consensus.leader();
             try {
                 if (leader.isPresent()) {
                     wasSent = true;
-                    return leader.get().equals(consensus.seat().self())
-                            ? decideHere(request)
+                    return leader.get().equals(consensus.identity().self())
+                            ? commitLocally(request)
                             : forward(leader.get(), request);
                 }
             } catch (Refused e) {
@@ -78,24 +78,24 @@ final class Proposer {
                 // once.
             }
             Optional<String> stopped = stopped();
-            if (stopped.isPresent() && (host.isOver(restarted) || host.isOver(end))) {
+            if (stopped.isPresent() && (host.isExpired(restarted) || host.isExpired(deadline))) {
                 String text = stopped.get() + (wasSent ? "; this change may still take effect" : "");
                 // A worker treats a refusal as final, and tries the next manager after any other failure.
                 throw consensus.quorum().voting().size() > 1
                         ? new IOException(text + "; meanwhile use another manager")
                         : new Refused(text);
             }
-            if (host.isOver(end)) {
-                throw new Refused(undecided());
+            if (host.isExpired(deadline)) {
+                throw new Refused(describeNoQuorum());
             }
-            host.pause(PAUSE);
+            host.pause(RETRY_INTERVAL);
         }
     }
 
     /** Commits a request as the leader. A failure is never a {@link Refused}, so the caller may retry. */
-    Outcome decideHere(Request request) throws IOException {
+    Outcome commitLocally(Request request) throws IOException {
         try {
-            return Proposals.propose(consensus, request).get(OF_LEADER.toMillis(), TimeUnit.MILLISECONDS);
+            return Proposals.propose(consensus, request).get(LEADER_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException e) {
             throw new IOException("this manager is not the leader, or cannot commit", e);
         } catch (InterruptedException e) {
@@ -109,9 +109,9 @@ final class Proposer {
                 .orElseThrow(() -> new IOException("the address of manager " + leader.node() + " is unknown"));
         byte[] call = new ByteWriter()
                 .constant(RpcMethod.DECIDE)
-                .raw(request.toBytes())
+                .byteArray(request.toBytes())
                 .toBytes();
-        return Outcome.read(calls.call(address, call, OF_LEADER));
+        return Outcome.read(rpc.call(address, call, LEADER_TIMEOUT));
     }
 
     /** Returns why this manager is stopped; empty if it is running. */
@@ -122,13 +122,13 @@ final class Proposer {
                         "this manager is stopped, because " + cause + ". It restarts automatically once that is fixed");
     }
 
-    private String undecided() {
+    private String describeNoQuorum() {
         Quorum quorum = consensus.quorum();
-        List<Peer> silent = quorum.silent();
-        String missing = silent.isEmpty()
+        List<Peer> unreachable = quorum.unreachable();
+        String missing = unreachable.isEmpty()
                 ? "they have not elected a leader yet"
                 : "these are unreachable: "
-                        + silent.stream()
+                        + unreachable.stream()
                                 .map(peer -> peer.node()
                                         + managers.find(peer.node())
                                                 .map(at -> " (" + at.getHostString() + ":" + at.getPort() + ")")

@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
  *
  * @param self the id of this manager's node
  */
-record ReadBarrier(String self, Agreement swarm, Host host) {
+record ReadBarrier(String self, ClusterStore store, Host host) {
     /**
      * Commits a no-op, and waits until this manager has applied it.
      *
@@ -20,7 +20,7 @@ record ReadBarrier(String self, Agreement swarm, Host host) {
     void await() throws IOException {
         // Request numbers are timestamps in microseconds.
         long number = TimeUnit.MILLISECONDS.toMicros(host.clock().millis());
-        var _ = swarm.change(new Command.Detach("", self, ""));
-        var _ = swarm.find(state -> Optional.of(number).filter(_ -> state.hasApplied(self, number)));
+        var _ = store.change(new Command.Detach("", self, ""));
+        var _ = store.find(state -> Optional.of(number).filter(_ -> state.hasApplied(self, number)));
     }
 }

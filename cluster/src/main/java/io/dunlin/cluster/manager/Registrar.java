@@ -3,11 +3,11 @@ package io.dunlin.cluster.manager;
 import io.dunlin.cluster.bytes.ByteReader;
 import io.dunlin.cluster.identity.Certificates;
 import io.dunlin.cluster.identity.JoinToken;
-import io.dunlin.cluster.identity.RootAuthority;
+import io.dunlin.cluster.identity.RootCa;
 import io.dunlin.cluster.identity.Subject;
 import io.dunlin.cluster.raft.Consensus;
 import io.dunlin.cluster.raft.Peer;
-import io.dunlin.cluster.raft.Seat;
+import io.dunlin.cluster.raft.RaftIdentity;
 import io.dunlin.cluster.rpc.Refused;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Command;
@@ -25,33 +25,33 @@ import java.util.Optional;
 /** Admits nodes to the swarm and issues their certificates. */
 final class Registrar {
     /** How long to wait for this manager's replica to catch up with the leader. */
-    private static final Duration BEHIND = Duration.ofSeconds(5);
+    private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(5);
 
-    private static final Duration PAUSE = Duration.ofMillis(10);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
 
     /** The maximum length of a node name, which is that of a host name (RFC 1035 section 2.3.4). */
-    private static final int MOST_OF_NAME = 253;
+    private static final int MAX_NAME_LENGTH = 253;
 
-    private final Roots roots;
+    private final RootCaStore roots;
     private final Consensus consensus;
-    private final Agreement swarm;
+    private final ClusterStore store;
     private final AddressBook book;
     private final Host host;
 
-    Registrar(Roots roots, Consensus consensus, Agreement swarm, AddressBook book, Host host) {
+    Registrar(RootCaStore roots, Consensus consensus, ClusterStore store, AddressBook book, Host host) {
         this.roots = roots;
         this.consensus = consensus;
-        this.swarm = swarm;
+        this.store = store;
         this.book = book;
         this.host = host;
     }
 
-    Roots roots() {
+    RootCaStore roots() {
         return roots;
     }
 
     private void catchUp() throws IOException {
-        new ReadBarrier(consensus.seat().self().node(), swarm, host).await();
+        new ReadBarrier(consensus.identity().self().node(), store, host).await();
     }
 
     /**
@@ -59,22 +59,22 @@ final class Registrar {
      * key.
      */
     Admission join(ByteReader in) throws IOException {
-        String token = in.text();
-        byte[] request = in.raw();
-        String name = in.text();
-        int level = in.small();
-        in.end();
-        if (name.isBlank() || name.length() > MOST_OF_NAME || name.chars().anyMatch(Character::isISOControl)) {
+        String token = in.string();
+        byte[] request = in.byteArray();
+        String name = in.string();
+        int level = in.int32();
+        in.requireEnd();
+        if (name.isBlank() || name.length() > MAX_NAME_LENGTH || name.chars().anyMatch(Character::isISOControl)) {
             throw new Refused(
-                    "invalid node name: expected 1 to " + MOST_OF_NAME + " characters, and no control characters");
+                    "invalid node name: expected 1 to " + MAX_NAME_LENGTH + " characters, and no control characters");
         }
         try {
-            String node = RootAuthority.node(request);
+            String node = RootCa.node(request);
             var _ = role(token); // Checked before the barrier, so that only a holder of a token can cause a log entry.
             catchUp();
             Role role = role(token);
             NodeEntry entry = NodeEntry.of(node, name, role, level, host.clock().millis());
-            Outcome outcome = swarm.change(new Command.AddNode(entry, ""));
+            Outcome outcome = store.change(new Command.AddNode(entry, ""));
             if (outcome instanceof Outcome.Refused(var reason, var text) && reason != Outcome.Reason.EXISTS) {
                 throw new Refused(text);
             }
@@ -91,27 +91,27 @@ final class Registrar {
 
     /** Waits until this manager has applied the node's admission, which the leader has already committed. */
     private void waitFor(String node) throws IOException {
-        long end = host.end(BEHIND);
-        while (find(node).isEmpty() && !host.isOver(end)) {
-            host.pause(PAUSE);
+        long deadline = host.deadline(CATCH_UP_TIMEOUT);
+        while (find(node).isEmpty() && !host.isExpired(deadline)) {
+            host.pause(POLL_INTERVAL);
         }
     }
 
     private Optional<NodeEntry> find(String id) throws IOException {
-        return swarm.read(state -> state.node(id));
+        return store.read(state -> state.node(id));
     }
 
     private Role role(String text) throws IOException, GeneralSecurityException {
-        Map<Role, Integer> turns = swarm.read(state -> Map.of(
-                Role.WORKER, state.tokenTurns(Role.WORKER),
-                Role.MANAGER, state.tokenTurns(Role.MANAGER)));
+        Map<Role, Integer> rotations = store.read(state -> Map.of(
+                Role.WORKER, state.tokenRotations(Role.WORKER),
+                Role.MANAGER, state.tokenRotations(Role.MANAGER)));
         JoinToken token;
         try {
             token = JoinToken.parse(text);
         } catch (IllegalArgumentException e) {
             throw new Refused(String.valueOf(e.getMessage()));
         }
-        for (Map.Entry<Role, Integer> role : turns.entrySet()) {
+        for (Map.Entry<Role, Integer> role : rotations.entrySet()) {
             if (roots.token(role.getKey(), role.getValue()).equals(token)) {
                 return role.getKey();
             }
@@ -125,16 +125,16 @@ final class Registrar {
      * it already has every key that this manager holds, the latest state is read first, because the node may have been
      * demoted.
      */
-    Admission renew(X509Certificate shown, byte[] request) throws IOException {
-        Subject subject = Subject.of(shown);
+    Admission renew(X509Certificate presented, byte[] request) throws IOException {
+        Subject subject = Subject.of(presented);
         String node = subject.node();
         boolean isPromoted = subject.role() != Role.MANAGER && require(node).role() == Role.MANAGER;
-        if (isPromoted || roots.inUse().successor().isPresent()) {
+        if (isPromoted || roots.active().successor().isPresent()) {
             catchUp();
         }
         try {
             NodeEntry entry = require(node);
-            new KeyBinder(swarm).bind(node, Certificates.keyDigest(shown), RootAuthority.node(request));
+            new KeyBinder(store).bind(node, Certificates.keyDigest(presented), RootCa.node(request));
             return admit(entry, request);
         } catch (GeneralSecurityException e) {
             throw new IOException(e);
@@ -143,7 +143,7 @@ final class Registrar {
 
     /** Returns the next root CA with its private key. The caller must be authorized again before the result is sent. */
     String nextRoot(String certificate) throws IOException {
-        RootAuthority next = roots.successor(certificate)
+        RootCa next = roots.successor(certificate)
                 .orElseThrow(() -> new Refused("this manager does not have the key of that root CA"));
         catchUp();
         try {
@@ -157,14 +157,14 @@ final class Registrar {
      * Records a node's key, and whether it uses a certificate from the next root CA and therefore no longer needs the
      * old one.
      */
-    void seen(String node, X509Certificate shown) throws IOException {
+    void recordCertificate(String node, X509Certificate presented) throws IOException {
         if (consensus.leader().isEmpty()) {
             return; // Nothing can be committed, and the node will poll again.
         }
-        String key = Certificates.keyDigest(shown);
-        new KeyBinder(swarm).bind(node, key, key);
-        if (swarm.read(state -> state.needsCertificate(node)) && roots.newest().hasSigned(shown)) {
-            var _ = swarm.change(new Command.Certified(node));
+        String key = Certificates.keyDigest(presented);
+        new KeyBinder(store).bind(node, key, key);
+        if (store.read(state -> state.needsCertificate(node)) && roots.newest().hasSigned(presented)) {
+            var _ = store.change(new Command.Certified(node));
         }
     }
 
@@ -173,24 +173,24 @@ final class Registrar {
     }
 
     private Admission admit(NodeEntry node, byte[] request) throws IOException, GeneralSecurityException {
-        String swarmId = swarm.read(ClusterState::swarm);
-        List<String> trusted = swarm.read(ClusterState::roots);
-        RootAuthority signs = roots.newest();
-        byte[] certificate = signs.sign(
+        String swarmId = store.read(ClusterState::swarm);
+        List<String> trusted = store.read(ClusterState::roots);
+        RootCa issuer = roots.newest();
+        byte[] certificate = issuer.sign(
                         request,
                         new Subject(swarmId, node.id(), node.role()),
                         host.clock().instant(),
-                        roots.certificateLife(),
+                        roots.certificateValidity(),
                         host.random())
                 .getEncoded();
-        Peer founder = consensus.seat().founder();
+        Peer founder = consensus.identity().founder();
         return new Admission(
                 certificate,
                 trusted,
                 book.toBytes(),
                 node.role() == Role.MANAGER
-                        ? Optional.of(new Admission.Managing(
-                                roots.inUse().toPem(), new Seat(swarmId, founder, Peer.of(node))))
+                        ? Optional.of(new Admission.ManagerData(
+                                roots.active().toPem(), new RaftIdentity(swarmId, founder, Peer.of(node))))
                         : Optional.empty());
     }
 }

@@ -2,7 +2,7 @@ package io.dunlin.cluster.manager;
 
 import io.dunlin.cluster.bytes.ByteWriter;
 import io.dunlin.cluster.bytes.MalformedBytes;
-import io.dunlin.cluster.identity.RootAuthority;
+import io.dunlin.cluster.identity.RootCa;
 import io.dunlin.cluster.rpc.Link;
 import io.dunlin.cluster.rpc.RpcClient;
 import io.dunlin.cluster.rpc.RpcMethod;
@@ -37,63 +37,63 @@ import java.util.stream.Collectors;
  * <p>Each manager runs its part of this on one virtual thread. Thread-safe.
  */
 final class RootRotation implements Closeable {
-    private static final Duration POLL = Duration.ofMillis(250);
-    private static final Duration RETRY = Duration.ofSeconds(1);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
+    private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(5);
 
     /** How long a rotation waits for all managers to store the new key, before it settles for a majority. */
-    private static final Duration FOR_ALL = Duration.ofSeconds(2);
+    private static final Duration ALL_MANAGERS_TIMEOUT = Duration.ofSeconds(2);
 
-    private static final Duration FOR_MAJORITY = Duration.ofSeconds(15);
+    private static final Duration MAJORITY_TIMEOUT = Duration.ofSeconds(15);
 
     private final String self;
-    private final Agreement swarm;
-    private final Roots roots;
-    private final Identity identity;
-    private final Vault vault;
+    private final ClusterStore store;
+    private final RootCaStore roots;
+    private final ManagerCredentials identity;
+    private final SecretCipher secrets;
     private final AddressBook book;
-    private final RpcClient calls;
+    private final RpcClient rpc;
     private final Host host;
     private final Thread thread;
 
     /** The root CA that this manager has created and not stored yet. */
-    private volatile Optional<RootAuthority> created = Optional.empty();
+    private volatile Optional<RootCa> created = Optional.empty();
 
     private volatile String trouble = "";
 
-    RootRotation(RpcHandler.Office office, RpcClient calls, Host host) {
-        this.self = office.consensus().seat().self().node();
-        this.swarm = office.swarm();
-        this.roots = office.registrar().roots();
-        this.identity = office.identity();
-        this.vault = office.vault();
-        this.book = office.book();
-        this.calls = calls;
+    RootRotation(RpcHandler.Components components, RpcClient rpc, Host host) {
+        this.self = components.consensus().identity().self().node();
+        this.store = components.store();
+        this.roots = components.registrar().roots();
+        this.identity = components.identity();
+        this.secrets = components.secrets();
+        this.book = components.book();
+        this.rpc = rpc;
         this.host = host;
         this.thread = Thread.ofVirtual().name("dunlin-root-rotation").start(this::run);
     }
 
     /** Starts a rotation, and returns once the nodes have been told to renew their certificates. */
     void rotate() throws IOException {
-        if (swarm.read(ClusterState::level) < ClusterState.OF_NODE_KEYS) {
-            Manager.require(swarm.change(new Command.RaiseLevel(ClusterState.OF_NODE_KEYS)));
+        if (store.read(ClusterState::level) < ClusterState.NODE_KEYS_LEVEL) {
+            Manager.require(store.change(new Command.RaiseLevel(ClusterState.NODE_KEYS_LEVEL)));
         }
         if (!roots.nodeKeys().isEnforced()) {
             collectKeys();
         }
         try {
-            RootAuthority next = RootAuthority.create(
-                    swarm.read(ClusterState::swarm), host.clock().instant(), host.random());
+            RootCa next =
+                    RootCa.create(store.read(ClusterState::swarm), host.clock().instant(), host.random());
             String certificate = next.certificatePem();
             created = Optional.of(next);
-            Manager.require(swarm.change(new Command.ProposeRoot(certificate)));
+            Manager.require(store.change(new Command.ProposeRoot(certificate)));
             Predicate<ClusterState> isProposed = state -> state.nextRoot().equals(certificate);
             await(
-                    FOR_ALL,
+                    ALL_MANAGERS_TIMEOUT,
                     isProposed.and(state -> state.managersWithoutNextRoot().isEmpty()));
-            await(FOR_MAJORITY, isProposed.and(ClusterState::hasMajorityNextRoot));
-            Manager.require(swarm.change(vault.rotation(next)));
-            var _ = swarm.find(state -> Optional.of(certificate).filter(state.roots()::contains));
+            await(MAJORITY_TIMEOUT, isProposed.and(ClusterState::hasMajorityNextRoot));
+            Manager.require(store.change(secrets.rotation(next)));
+            var _ = store.find(state -> Optional.of(certificate).filter(state.roots()::contains));
         } catch (GeneralSecurityException e) {
             throw new IOException("cannot create the swarm's next root CA", e);
         }
@@ -101,20 +101,20 @@ final class RootRotation implements Closeable {
 
     /** Makes all nodes poll again, and waits until the keys that earlier versions issued to them have been recorded. */
     private void collectKeys() throws IOException {
-        var _ = swarm.find(state -> Optional.of(state.level()).filter(level -> level >= ClusterState.OF_NODE_KEYS));
-        var _ = swarm.heard(
-                swarm.read(state -> state.nodes().stream().map(NodeEntry::id).collect(Collectors.toSet())));
+        var _ = store.find(state -> Optional.of(state.level()).filter(level -> level >= ClusterState.NODE_KEYS_LEVEL));
+        var _ = store.probe(
+                store.read(state -> state.nodes().stream().map(NodeEntry::id).collect(Collectors.toSet())));
         int before;
         do {
             before = roots.nodeKeys().size();
-            host.pause(RETRY.plus(POLL));
+            host.pause(RETRY_INTERVAL.plus(POLL_INTERVAL));
         } while (roots.nodeKeys().size() > before);
     }
 
-    private void await(Duration limit, Predicate<ClusterState> condition) throws IOException {
-        long end = host.end(limit);
-        while (!swarm.read(condition::test) && !host.isOver(end)) {
-            host.pause(POLL.dividedBy(5));
+    private void await(Duration timeout, Predicate<ClusterState> condition) throws IOException {
+        long deadline = host.deadline(timeout);
+        while (!store.read(condition::test) && !host.isExpired(deadline)) {
+            host.pause(POLL_INTERVAL.dividedBy(5));
         }
     }
 
@@ -126,7 +126,7 @@ final class RootRotation implements Closeable {
     private void run() {
         try {
             while (true) {
-                host.pause(step() ? POLL : RETRY);
+                host.pause(step() ? POLL_INTERVAL : RETRY_INTERVAL);
             }
         } catch (InterruptedIOException e) {
             trouble = ""; // The manager was closed.
@@ -137,10 +137,10 @@ final class RootRotation implements Closeable {
         try {
             roots.store();
             identity.store();
-            if (swarm.leader().isEmpty()) {
+            if (store.leader().isEmpty()) {
                 findMissedCompletion();
             } else {
-                new KeyBinder(swarm).bind(self, identity.key(), identity.key());
+                new KeyBinder(store).bind(self, identity.key(), identity.key());
                 dropAbandonedKey();
                 followRotation();
             }
@@ -155,7 +155,7 @@ final class RootRotation implements Closeable {
     /** Discards the key of a proposal that a later one has replaced. This needs a linearizable read. */
     private void dropAbandonedKey() throws IOException {
         if (roots.isAheadOfState()) {
-            new ReadBarrier(self, swarm, host).await();
+            new ReadBarrier(self, store, host).await();
             roots.dropUnproposedSuccessor();
         }
     }
@@ -165,54 +165,56 @@ final class RootRotation implements Closeable {
      *
      * @param isTrusted whether the rotation has started, as opposed to only having been proposed
      */
-    private record Wanted(String root, boolean isTrusted) {}
+    private record PendingRoot(String root, boolean isTrusted) {}
 
-    private Optional<Wanted> wanted() throws IOException {
-        return swarm.read(state -> state.managersWithoutNextRoot().contains(self)
-                ? Optional.of(new Wanted(state.nextRoot(), state.roots().contains(state.nextRoot())))
+    private Optional<PendingRoot> pendingRoot() throws IOException {
+        return store.read(state -> state.managersWithoutNextRoot().contains(self)
+                ? Optional.of(new PendingRoot(state.nextRoot(), state.roots().contains(state.nextRoot())))
                 : Optional.empty());
     }
 
     private void followRotation() throws IOException, GeneralSecurityException {
-        Optional<Wanted> wanted = wanted();
-        if (wanted.isEmpty()) {
+        Optional<PendingRoot> pendingRoot = pendingRoot();
+        if (pendingRoot.isEmpty()) {
             return;
         }
-        String root = wanted.get().root();
+        String root = pendingRoot.get().root();
         if (roots.successor(root).isEmpty()) {
-            Optional<RootAuthority> next = obtain(root);
-            if (next.isEmpty() && wanted.get().isTrusted()) {
+            Optional<RootCa> next = obtain(root);
+            if (next.isEmpty() && pendingRoot.get().isTrusted()) {
                 throw new IOException("no manager that has the key of the new root CA is reachable");
             }
             if (next.isEmpty()) {
-                host.pause(RETRY); // A proposal whose author has failed is harmless, and the next one replaces it.
+                host.pause(
+                        RETRY_INTERVAL); // A proposal whose author has failed is harmless, and the next one replaces
+                                         // it.
                 return;
             }
             // While the log is replayed, an abandoned proposal must not displace the key of a later one.
-            new ReadBarrier(self, swarm, host).await();
-            if (!swarm.read(ClusterState::nextRoot).equals(root)) {
+            new ReadBarrier(self, store, host).await();
+            if (!store.read(ClusterState::nextRoot).equals(root)) {
                 return;
             }
-            roots.hold(next.get());
+            roots.addSuccessor(next.get());
         }
         roots.store();
         identity.store();
         Manager.require(
-                swarm.change(new Command.HoldsRoot(self, root, wanted.get().isTrusted())));
+                store.change(new Command.HoldsRoot(self, root, pendingRoot.get().isTrusted())));
     }
 
-    private Optional<RootAuthority> obtain(String root) throws IOException, GeneralSecurityException {
-        Optional<RootAuthority> own = created;
-        if (own.isPresent() && own.get().isOf(root)) {
+    private Optional<RootCa> obtain(String root) throws IOException, GeneralSecurityException {
+        Optional<RootCa> own = created;
+        if (own.isPresent() && own.get().hasCertificate(root)) {
             return own;
         }
         byte[] request =
-                new ByteWriter().constant(RpcMethod.ROOT_KEY).text(root).toBytes();
+                new ByteWriter().constant(RpcMethod.ROOT_KEY).string(root).toBytes();
         for (InetSocketAddress manager : book.others(self)) {
             try {
-                RootAuthority fetched = RootAuthority.read(
-                        calls.call(manager, request, CALL_TIMEOUT).text());
-                if (fetched.isOf(root)) {
+                RootCa fetched =
+                        RootCa.read(rpc.call(manager, request, CALL_TIMEOUT).string());
+                if (fetched.hasCertificate(root)) {
                     return Optional.of(fetched);
                 }
             } catch (IOException | MalformedBytes e) {
@@ -228,7 +230,7 @@ final class RootRotation implements Closeable {
      * CA only after the completion.
      */
     private void findMissedCompletion() throws IOException, GeneralSecurityException {
-        Optional<RootAuthority> next = roots.inUse().successor();
+        Optional<RootCa> next = roots.active().successor();
         if (next.isEmpty()) {
             return;
         }
@@ -236,15 +238,15 @@ final class RootRotation implements Closeable {
             if (servesUnder(manager, next.get())) {
                 roots.complete(next.get());
                 identity.trust(List.of(next.get().certificatePem()));
-                calls.reset();
+                rpc.reset();
                 return;
             }
         }
-        host.pause(RETRY);
+        host.pause(RETRY_INTERVAL);
     }
 
-    private boolean servesUnder(InetSocketAddress manager, RootAuthority root) {
-        try (Link link = Link.connect(manager, identity.tls(), RETRY)) {
+    private boolean servesUnder(InetSocketAddress manager, RootCa root) {
+        try (Link link = Link.connect(manager, identity.tls(), RETRY_INTERVAL)) {
             return link.certificate().filter(root::hasSigned).isPresent();
         } catch (IOException e) {
             return false; // Unreachable managers are reported as a lost quorum.

@@ -27,11 +27,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /** Serves a manager's RPCs on one connection. The {@link Authorizer} checks each RPC before it runs. */
-final class RpcHandler implements RpcServer.Callee {
+final class RpcHandler implements RpcServer.Handler {
     /** The maximum duration of a long poll, which is less than the idle timeout of a connection. */
-    private static final Duration WATCHED = Duration.ofSeconds(20);
+    private static final Duration LONG_POLL_TIMEOUT = Duration.ofSeconds(20);
 
-    private static final byte[] NOTHING = new byte[0];
+    private static final byte[] EMPTY = new byte[0];
 
     /**
      * The RPCs that block and then return keys. They are authorized again afterwards, because the node may have been
@@ -40,36 +40,40 @@ final class RpcHandler implements RpcServer.Callee {
     private static final Set<RpcMethod> AUTHORIZED_TWICE =
             Set.of(RpcMethod.RENEW, RpcMethod.SECRET, RpcMethod.ROOT_KEY);
 
-    private final Office office;
+    private final Components components;
     private final Authorizer authorizer;
 
     /** The components of a manager that serve RPCs. */
-    record Office(
-            Agreement swarm,
+    record Components(
+            ClusterStore store,
             Consensus consensus,
-            Proposer decider,
+            Proposer proposer,
             Registrar registrar,
-            Identity identity,
+            ManagerCredentials identity,
             Watches watches,
-            CloneDetector lives,
-            LivenessCheck signs,
-            AgentQueries errands,
-            Vault vault,
+            CloneDetector clones,
+            LivenessCheck liveness,
+            AgentQueries queries,
+            SecretCipher secrets,
             AddressBook book,
             Clock clock) {}
 
-    RpcHandler(Office office) {
-        this.office = office;
-        this.authorizer =
-                new Authorizer(office.swarm, office.consensus, office.identity, office.registrar.roots(), office.clock);
+    RpcHandler(Components components) {
+        this.components = components;
+        this.authorizer = new Authorizer(
+                components.store,
+                components.consensus,
+                components.identity,
+                components.registrar.roots(),
+                components.clock);
     }
 
     @Override
-    public Optional<RpcServer.Client> identify(Optional<X509Certificate> shown) {
+    public Optional<RpcServer.Client> identify(Optional<X509Certificate> presented) {
         try {
-            Subject subject = authorizer.subject(shown);
+            Subject subject = authorizer.subject(presented);
             String node = subject.node();
-            return office.consensus.isMember(node) || !office.swarm.read(state -> state.wasRemoved(node))
+            return components.consensus.isMember(node) || !components.store.read(state -> state.wasRemoved(node))
                     ? Optional.of(new RpcServer.Client(node, subject.role() == Role.MANAGER))
                     : Optional.empty();
         } catch (IOException e) {
@@ -79,70 +83,79 @@ final class RpcHandler implements RpcServer.Callee {
     }
 
     @Override
-    public byte[] answer(Optional<X509Certificate> shown, byte[] question) throws IOException {
-        var in = new ByteReader(question);
+    public byte[] handle(Optional<X509Certificate> presented, byte[] request) throws IOException {
+        var in = new ByteReader(request);
         RpcMethod call = in.constant(RpcMethod.class);
-        authorizer.authorize(call, shown, question);
-        byte[] answer = serve(call, shown, in);
+        authorizer.authorize(call, presented, request);
+        byte[] answer = serve(call, presented, in);
         if (AUTHORIZED_TWICE.contains(call)) {
-            authorizer.authorize(call, shown, question);
+            authorizer.authorize(call, presented, request);
         }
         return answer;
     }
 
-    private byte[] serve(RpcMethod call, Optional<X509Certificate> shown, ByteReader in) throws IOException {
+    private byte[] serve(RpcMethod call, Optional<X509Certificate> presented, ByteReader in) throws IOException {
         return switch (call) {
-            case JOIN -> office.registrar.join(in).toBytes();
-            case RENEW -> office.registrar.renew(shown.orElseThrow(), in.raw()).toBytes();
+            case JOIN -> components.registrar.join(in).toBytes();
+            case RENEW ->
+                components
+                        .registrar
+                        .renew(presented.orElseThrow(), in.byteArray())
+                        .toBytes();
             case DECIDE -> {
                 var out = new ByteWriter();
-                Outcome.write(out, decide(shown, Request.read(in.raw())));
+                Outcome.write(out, commit(presented, Request.read(in.byteArray())));
                 yield out.toBytes();
             }
             case WATCH -> {
-                office.registrar.seen(node(shown), shown.orElseThrow());
-                byte[] news = watch(node(shown), in.number(), in.raw(), in.number(), !in.isAtEnd() && in.flag());
+                components.registrar.recordCertificate(node(presented), presented.orElseThrow());
+                byte[] assignments =
+                        watch(node(presented), in.int64(), in.byteArray(), in.int64(), !in.isAtEnd() && in.bool());
                 // A rotation may have started during the poll. A removed node still gets its empty view.
-                authorizer.requireOwnKey(shown);
-                yield news;
+                authorizer.requireOwnKey(presented);
+                yield assignments;
             }
-            case FIND -> find(in.text());
+            case FIND -> find(in.string());
             case NEED ->
                 new ByteWriter()
-                        .flag(isNeeded(new Peer(node(shown), in.small())))
+                        .bool(isNeeded(new Peer(node(presented), in.int32())))
                         .toBytes();
             case MEET -> {
-                office.book.learn(in);
-                if (office.swarm.isStopped()) {
+                components.book.merge(in);
+                if (components.store.isStopped()) {
                     // The caller then reports this manager as unreachable.
                     throw new IOException("this manager is stopped");
                 }
-                yield office.book.toBytes();
+                yield components.book.toBytes();
             }
             case AGREE -> {
-                String node = node(shown);
-                in.all(ByteReader::raw).forEach(message -> office.consensus.receive(node, message));
-                yield NOTHING;
+                String node = node(presented);
+                in.all(ByteReader::byteArray).forEach(message -> components.consensus.receive(node, message));
+                yield EMPTY;
             }
             case HEAR ->
                 new ByteWriter()
-                        .all(office.signs.here(in.all(ByteReader::text)), ByteWriter::text)
+                        .all(components.liveness.probeLocally(in.all(ByteReader::string)), ByteWriter::string)
                         .toBytes();
             case CARRY -> {
-                office.errands.carry(in.text(), in.raw());
-                yield NOTHING;
+                components.queries.deliver(in.string(), in.byteArray());
+                yield EMPTY;
             }
             case RETURN ->
-                new ByteWriter().flag(office.errands.take(node(shown), in)).toBytes();
-            case SECRET -> secret(node(shown), in.number(), in.text());
+                new ByteWriter()
+                        .bool(components.queries.complete(node(presented), in))
+                        .toBytes();
+            case SECRET -> secret(node(presented), in.int64(), in.string());
             case ROOT_KEY ->
-                new ByteWriter().text(office.registrar.nextRoot(in.text())).toBytes();
-            case PING -> NOTHING;
+                new ByteWriter()
+                        .string(components.registrar.nextRoot(in.string()))
+                        .toBytes();
+            case PING -> EMPTY;
         };
     }
 
-    private String node(Optional<X509Certificate> shown) throws IOException {
-        return authorizer.subject(shown).node();
+    private String node(Optional<X509Certificate> presented) throws IOException {
+        return authorizer.subject(presented).node();
     }
 
     // ------------------------------------------------------------------ RPC methods
@@ -153,30 +166,33 @@ final class RpcHandler implements RpcServer.Callee {
      * @param since the log index of the node's current assignments; if this manager is behind it, the node must try
      *     another manager
      */
-    private byte[] watch(String node, long since, byte[] known, long life, boolean wantsAllocations)
+    private byte[] watch(String node, long since, byte[] known, long incarnation, boolean wantsAllocations)
             throws IOException {
         if (since > 0
-                && office.swarm.read(state ->
-                        office.consensus.applied() >= since && state.node(node).isEmpty())) {
+                && components.store.read(state -> components.consensus.applied() >= since
+                        && state.node(node).isEmpty())) {
             // The node joined after the backup that was restored.
             throw new Refused("node " + node + " is no part of this swarm");
         }
-        if (office.swarm.read(_ -> office.lives.isCopy(node, life))) {
+        if (components.store.read(_ -> components.clones.isClone(node, incarnation))) {
             throw new Refused(
                     "node " + node + " is running twice, and this process is the clone: its files are a copy. Stop it,"
                             + " remove its state directory, and join again");
         }
-        if (office.consensus.leader().isEmpty()) {
+        if (components.consensus.leader().isEmpty()) {
             throw new IOException("this manager has no leader, so its state may be stale");
         }
-        CompletableFuture<Assignments> news = office.swarm.read(state -> office.consensus.applied() < since
-                ? CompletableFuture.<Assignments>failedFuture(new IOException("this manager is behind"))
-                : office.watches.next(state, node, known, wantsAllocations));
+        CompletableFuture<Assignments> assignments =
+                components.store.read(state -> components.consensus.applied() < since
+                        ? CompletableFuture.<Assignments>failedFuture(new IOException("this manager is behind"))
+                        : components.watches.next(state, node, known, wantsAllocations));
         byte[] now = new byte[0];
         try {
-            now = news.get(WATCHED.toMillis(), TimeUnit.MILLISECONDS).toBytes(known);
+            now = assignments
+                    .get(LONG_POLL_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                    .toBytes(known);
         } catch (TimeoutException e) {
-            news.cancel(false); // Nothing has changed.
+            assignments.cancel(false); // Nothing has changed.
         } catch (ExecutionException | CancellationException e) {
             throw new IOException(e);
         } catch (InterruptedException e) {
@@ -184,9 +200,9 @@ final class RpcHandler implements RpcServer.Callee {
             throw new InterruptedIOException("interrupted");
         }
         return new ByteWriter()
-                .raw(now)
-                .bytes(office.book.toBytes())
-                .all(office.swarm.read(_ -> office.watches.errands(node)), ByteWriter::raw)
+                .byteArray(now)
+                .bytes(components.book.toBytes())
+                .all(components.store.read(_ -> components.watches.queries(node)), ByteWriter::byteArray)
                 .toBytes();
     }
 
@@ -197,14 +213,14 @@ final class RpcHandler implements RpcServer.Callee {
      *     task yet
      */
     private byte[] secret(String node, long since, String name) throws IOException {
-        if (office.swarm.read(_ -> office.consensus.applied() < since)) {
+        if (components.store.read(_ -> components.consensus.applied() < since)) {
             throw new IOException("this manager is behind");
         }
-        return new ByteWriter().raw(office.vault.open(node, name)).toBytes();
+        return new ByteWriter().byteArray(components.secrets.open(node, name)).toBytes();
     }
 
     private byte[] find(String network) throws IOException {
-        Optional<NetworkEntry> found = office.swarm.read(state -> state.network(network));
+        Optional<NetworkEntry> found = components.store.read(state -> state.network(network));
         if (found.isEmpty()) {
             throw new Refused(
                     "network " + network + " not found: create it on a manager with \"overlay-node network create\"");
@@ -217,10 +233,10 @@ final class RpcHandler implements RpcServer.Callee {
      * also knows the voters before it.
      */
     private boolean isNeeded(Peer peer) throws IOException {
-        boolean isSeated = office.swarm.read(state -> state.node(peer.node())
-                .filter(node -> node.seat() == peer.seat())
+        boolean hasRaftId = components.store.read(state -> state.node(peer.node())
+                .filter(node -> node.raftId() == peer.raftId())
                 .isPresent());
-        return isSeated || office.consensus.needs(peer);
+        return hasRaftId || components.consensus.needs(peer);
     }
 
     /**
@@ -228,22 +244,23 @@ final class RpcHandler implements RpcServer.Callee {
      * that needs the manager role is never forwarded: the leader must authenticate its sender, because only the
      * leader's state is current.
      */
-    private Outcome decide(Optional<X509Certificate> shown, Request received) throws IOException {
-        Subject subject = authorizer.subject(shown);
-        boolean isForwarded = !received.asker().equals(subject.node());
+    private Outcome commit(Optional<X509Certificate> presented, Request received) throws IOException {
+        Subject subject = authorizer.subject(presented);
+        boolean isForwarded = !received.sender().equals(subject.node());
         if (isForwarded) {
-            authorizer.requireManager(shown);
+            authorizer.requireManager(presented);
         }
         // The sender's clock is ignored, because the time in the state can never be set back.
-        Request request = isForwarded ? received : received.at(office.clock.millis());
+        Request request = isForwarded ? received : received.at(components.clock.millis());
         if (!WorkerRequests.isOwn(request)
-                && (subject.role() == Role.MANAGER || office.swarm.read(state -> state.isManager(subject.node())))) {
-            return office.decider.decideHere(request);
+                && (subject.role() == Role.MANAGER
+                        || components.store.read(state -> state.isManager(subject.node())))) {
+            return components.proposer.commitLocally(request);
         }
         Optional<Outcome> refusal = WorkerRequests.checkForm(request);
         if (refusal.isPresent()) {
             return refusal.get();
         }
-        return isForwarded ? office.decider.decideHere(request) : office.decider.decide(request);
+        return isForwarded ? components.proposer.commitLocally(request) : components.proposer.commit(request);
     }
 }

@@ -24,13 +24,13 @@ import javax.net.ssl.SSLContext;
 
 /** Sends a worker's RPCs to any manager, and fails over to the next one. Thread-safe. */
 final class Session implements Closeable {
-    private static final Duration PAUSE = Duration.ofMillis(100);
+    private static final Duration RETRY_INTERVAL = Duration.ofMillis(100);
 
     private final Supplier<List<List<InetSocketAddress>>> managers;
     private final Host host;
-    private final Duration patience;
-    private final Requests requests;
-    private final RpcClient calls;
+    private final Duration commitTimeout;
+    private final RequestSequence requests;
+    private final RpcClient rpc;
     private final Set<InetSocketAddress> failing = ConcurrentHashMap.newKeySet();
 
     /**
@@ -39,19 +39,19 @@ final class Session implements Closeable {
      * @param tls supplies the context for each new connection, because certificates are renewed
      * @param managers supplies the managers' current addresses in tiers: a tier is tried only when all earlier ones
      *     have failed
-     * @param patience the timeout of a change
+     * @param commitTimeout the timeout of a change
      */
     Session(
             String node,
             Supplier<SSLContext> tls,
             Supplier<List<List<InetSocketAddress>>> managers,
             Host host,
-            Duration patience) {
+            Duration commitTimeout) {
         this.managers = managers;
         this.host = host;
-        this.patience = patience;
-        this.requests = new Requests(node, host.clock());
-        this.calls = new RpcClient(tls, host.nanoClock());
+        this.commitTimeout = commitTimeout;
+        this.requests = new RequestSequence(node, host.clock());
+        this.rpc = new RpcClient(tls, host.nanoClock());
     }
 
     /**
@@ -62,40 +62,40 @@ final class Session implements Closeable {
      */
     Outcome change(Command command) throws IOException {
         Request request = requests.next(command);
-        byte[] question = new ByteWriter()
+        byte[] payload = new ByteWriter()
                 .constant(RpcMethod.DECIDE)
-                .raw(request.toBytes())
+                .byteArray(request.toBytes())
                 .toBytes();
         try {
-            return Outcome.read(ask(question, patience));
+            return Outcome.read(call(payload, commitTimeout));
         } finally {
-            requests.end(request);
+            requests.complete(request);
         }
     }
 
     /** Tries the managers repeatedly, until one responds or the timeout expires. */
-    ByteReader ask(byte[] question, Duration limit) throws IOException {
-        long end = host.end(limit);
+    ByteReader call(byte[] payload, Duration timeout) throws IOException {
+        long deadline = host.deadline(timeout);
         while (true) {
             try {
-                return askOnce(question, limit);
+                return callOnce(payload, timeout);
             } catch (Refused e) {
                 throw e;
             } catch (IOException e) {
-                if (host.isOver(end) || Thread.currentThread().isInterrupted()) {
+                if (host.isExpired(deadline) || Thread.currentThread().isInterrupted()) {
                     throw e;
                 }
             }
-            host.pause(PAUSE);
+            host.pause(RETRY_INTERVAL);
         }
     }
 
     /** Tries each manager at most once, until one responds. */
-    ByteReader askOnce(byte[] question, Duration timeout) throws IOException {
+    ByteReader callOnce(byte[] payload, Duration timeout) throws IOException {
         var reasons = new TreeSet<String>();
         for (InetSocketAddress manager : candidates()) {
             try {
-                ByteReader answer = calls.call(manager, question, timeout);
+                ByteReader answer = rpc.call(manager, payload, timeout);
                 failing.remove(manager);
                 return answer;
             } catch (Refused e) {
@@ -141,10 +141,10 @@ final class Session implements Closeable {
     }
 
     /** Sends the answer to a query to each manager in turn, until the manager that asked accepts it. */
-    void tell(byte[] offer) throws IOException {
+    void sendAnswer(byte[] payload) throws IOException {
         for (InetSocketAddress manager : candidates()) {
             try {
-                if (calls.call(manager, offer, patience).flag()) {
+                if (rpc.call(manager, payload, commitTimeout).bool()) {
                     return;
                 }
             } catch (IOException e) {
@@ -154,12 +154,12 @@ final class Session implements Closeable {
     }
 
     /** Closes the connections from the host's old address. */
-    void moved() throws IOException {
-        calls.reset();
+    void resetConnections() throws IOException {
+        rpc.reset();
     }
 
     @Override
     public void close() throws IOException {
-        calls.close();
+        rpc.close();
     }
 }

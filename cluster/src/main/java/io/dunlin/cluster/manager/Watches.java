@@ -18,14 +18,14 @@ import java.util.stream.Collectors;
 
 /** The pending long polls of nodes for their assignments. Not thread-safe: confined to the manager's thread. */
 final class Watches {
-    private final Function<NodeView, Assignments> news;
+    private final Function<NodeView, Assignments> assignments;
     private final Map<String, Watch> waiting = new HashMap<>();
 
     /** The queries to deliver with each node's next response, by node id. */
-    private final Map<String, List<byte[]>> errands = new HashMap<>();
+    private final Map<String, List<byte[]>> queries = new HashMap<>();
 
     /** The number of polls of each node so far. */
-    private final Map<String, Long> asked = new HashMap<>();
+    private final Map<String, Long> pollCounts = new HashMap<>();
 
     /**
      * The views of nodes that got a response only because another node's allocations changed. They poll again at once,
@@ -44,10 +44,10 @@ final class Watches {
     /**
      * Creates an empty set of polls.
      *
-     * @param news builds a node's assignments from its view
+     * @param assignments builds a node's assignments from its view
      */
-    Watches(Function<NodeView, Assignments> news) {
-        this.news = news;
+    Watches(Function<NodeView, Assignments> assignments) {
+        this.assignments = assignments;
     }
 
     /**
@@ -58,7 +58,7 @@ final class Watches {
      * @param wantsAllocations whether the node's version can read allocations
      */
     CompletableFuture<Assignments> next(ClusterState state, String node, byte[] known, boolean wantsAllocations) {
-        asked.merge(node, 1L, Long::sum);
+        pollCounts.merge(node, 1L, Long::sum);
         if (state.node(node).isEmpty()) {
             return CompletableFuture.failedFuture(new IOException("this manager does not know node " + node));
         }
@@ -66,7 +66,7 @@ final class Watches {
         NodeView now = unchanged != null ? unchanged : Views.of(state, node);
         Optional<List<NetworkAllocations>> allocations = wantsAllocations ? cache.of(state, now) : Optional.empty();
         if (!Arrays.equals(known, Assignments.digest(now, allocations))) {
-            return CompletableFuture.completedFuture(news.apply(now).with(allocations));
+            return CompletableFuture.completedFuture(assignments.apply(now).with(allocations));
         }
         var watch = new Watch(now, wantsAllocations, allocations, new CompletableFuture<>());
         Watch before = waiting.put(node, watch);
@@ -84,24 +84,24 @@ final class Watches {
     /**
      * Queues a query for a node and completes its poll at once. Returns false if the node is not polling this manager.
      */
-    boolean carry(String node, byte[] errand) {
+    boolean deliver(String node, byte[] query) {
         if (!waiting.containsKey(node)) {
             return false;
         }
-        errands.computeIfAbsent(node, _ -> new ArrayList<>()).add(errand);
+        queries.computeIfAbsent(node, _ -> new ArrayList<>()).add(query);
         answer(List.of(node));
         return true;
     }
 
     /** Removes and returns the queued queries for a node. */
-    List<byte[]> errands(String node) {
-        List<byte[]> all = errands.remove(node);
+    List<byte[]> queries(String node) {
+        List<byte[]> all = queries.remove(node);
         return all == null ? List.of() : all;
     }
 
     /** Returns the number of polls of each of these nodes so far. */
-    Map<String, Long> asked(Collection<String> nodes) {
-        return nodes.stream().collect(Collectors.toMap(node -> node, node -> asked.getOrDefault(node, 0L)));
+    Map<String, Long> pollCounts(Collection<String> nodes) {
+        return nodes.stream().collect(Collectors.toMap(node -> node, node -> pollCounts.getOrDefault(node, 0L)));
     }
 
     /** Completes the polls of these nodes with unchanged assignments. Live nodes poll again at once. */
@@ -109,7 +109,7 @@ final class Watches {
         for (String node : nodes) {
             Watch watch = waiting.remove(node);
             if (watch != null) {
-                watch.answer().complete(news.apply(watch.known()).with(watch.allocations()));
+                watch.answer().complete(assignments.apply(watch.known()).with(watch.allocations()));
             }
         }
     }
@@ -118,24 +118,24 @@ final class Watches {
      * Completes the polls of the nodes whose assignments have changed. The predicate selects the nodes whose view may
      * be affected.
      */
-    void changed(ClusterState state, Predicate<String> concerned) {
-        unchangedViews.keySet().removeIf(concerned);
+    void changed(ClusterState state, Predicate<String> affected) {
+        unchangedViews.keySet().removeIf(affected);
         waiting.entrySet().removeIf(each -> {
             Watch watch = each.getValue();
             if (watch.answer().isDone()) {
                 return true; // The poll was cancelled or has timed out.
             }
-            boolean isConcerned = concerned.test(each.getKey());
-            NodeView now = isConcerned ? Views.of(state, each.getKey()) : watch.known();
+            boolean isAffected = affected.test(each.getKey());
+            NodeView now = isAffected ? Views.of(state, each.getKey()) : watch.known();
             Optional<List<NetworkAllocations>> allocations =
                     watch.wantsAllocations() ? cache.of(state, now) : Optional.empty();
             if (now.equals(watch.known()) && allocations.equals(watch.allocations())) {
                 return false;
             }
-            if (!isConcerned) {
+            if (!isAffected) {
                 unchangedViews.put(each.getKey(), now);
             }
-            return watch.answer().complete(news.apply(now).with(allocations));
+            return watch.answer().complete(assignments.apply(now).with(allocations));
         });
     }
 }

@@ -6,7 +6,7 @@ import io.dunlin.cluster.bytes.MalformedBytes;
 import io.dunlin.cluster.identity.Credentials;
 import io.dunlin.cluster.identity.Subject;
 import io.dunlin.cluster.identity.Untrusted;
-import io.dunlin.cluster.manager.Joining.Member;
+import io.dunlin.cluster.manager.JoinClient.Member;
 import io.dunlin.cluster.raft.DiskFiles;
 import io.dunlin.cluster.rpc.Link;
 import io.dunlin.cluster.rpc.Refused;
@@ -36,19 +36,19 @@ import java.util.stream.Stream;
  * expired.
  */
 public final class Worker implements Closeable {
-    private static final String NEWS = "news";
+    private static final String ASSIGNMENTS = "news";
     private static final String MANAGERS = "managers";
     private static final String LEVEL = "level";
     private static final byte[] NEWEST_LEVEL =
-            new ByteWriter().small(ClusterState.NEWEST_LEVEL).toBytes();
+            new ByteWriter().int32(ClusterState.NEWEST_LEVEL).toBytes();
 
     /** The timeout of a long poll. A manager responds after 20 s even if nothing has changed. */
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration POLL_TIMEOUT = Duration.ofSeconds(30);
 
-    private static final Duration PAUSE = Duration.ofMillis(500);
+    private static final Duration ERROR_BACKOFF = Duration.ofMillis(500);
 
     /** The delay between two rounds over managers that are unreachable or have no leader. */
-    private static final Duration RETRY = Duration.ofMillis(100);
+    private static final Duration RETRY_INTERVAL = Duration.ofMillis(100);
 
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
 
@@ -58,13 +58,13 @@ public final class Worker implements Closeable {
     private final ManagerContact contact;
 
     /** A random number by which managers distinguish this process from a clone that runs with a copy of its files. */
-    private final long life;
+    private final long incarnation;
 
     private final Session session;
     private final Thread follower;
-    private volatile Optional<Assignments> news;
+    private volatile Optional<Assignments> assignments;
     private volatile String renewalTrouble = "";
-    private volatile UnaryOperator<byte[]> answers = _ -> new byte[0];
+    private volatile UnaryOperator<byte[]> queryHandler = _ -> new byte[0];
     // the assignments that the listener last received; confined to the follower thread
     private byte[] delivered = new byte[0];
 
@@ -73,31 +73,31 @@ public final class Worker implements Closeable {
      *
      * @param directory the directory that holds only this worker's files
      * @param book the addresses of the managers
-     * @param patience the timeout of a change
+     * @param commitTimeout the timeout of a change
      * @param listener receives the node's assignments whenever they change, on a thread of the worker
      */
     public record Setup(
-            Path directory, AddressBook book, Host host, Duration patience, Consumer<Assignments> listener) {}
+            Path directory, AddressBook book, Host host, Duration commitTimeout, Consumer<Assignments> listener) {}
 
-    private Worker(Setup setup, WorkerFiles files, WorkerCredentials credentials, Optional<Assignments> news) {
+    private Worker(Setup setup, WorkerFiles files, WorkerCredentials credentials, Optional<Assignments> assignments) {
         this.setup = setup;
         this.files = files;
         this.credentials = credentials;
         this.contact = new ManagerContact(setup.host());
-        this.life = setup.host().random().nextLong();
-        this.news = news;
-        this.session = new Session(node(), credentials::tls, this::managers, setup.host(), setup.patience());
+        this.incarnation = setup.host().random().nextLong();
+        this.assignments = assignments;
+        this.session = new Session(node(), credentials::tls, this::managers, setup.host(), setup.commitTimeout());
         this.follower = Thread.ofVirtual().name("dunlin-follower").unstarted(this::follow);
     }
 
     /** Starts the worker of a node that has just joined. */
-    public static Worker begin(Setup setup, Member member) throws IOException {
-        member.tell(setup.book());
-        return begin(setup, member.credentials());
+    public static Worker start(Setup setup, Member member) throws IOException {
+        member.addManagersTo(setup.book());
+        return start(setup, member.credentials());
     }
 
     /** Starts a new worker with existing credentials. */
-    static Worker begin(Setup setup, Credentials own) throws IOException {
+    static Worker start(Setup setup, Credentials own) throws IOException {
         var files = new WorkerFiles(setup.directory(), setup.host());
         // The credentials are written last, because their file marks the directory as a member's.
         files.write(LEVEL, NEWEST_LEVEL); // The node joined with this format level.
@@ -108,7 +108,7 @@ public final class Worker implements Closeable {
     }
 
     /** Returns whether a directory contains the files of a node that has joined a swarm. */
-    public static boolean isThere(Path directory) throws IOException {
+    public static boolean exists(Path directory) throws IOException {
         try (var files = new DiskFiles(directory)) {
             return files.read(WorkerCredentials.FILE).isPresent();
         }
@@ -121,22 +121,22 @@ public final class Worker implements Closeable {
     public static Worker resume(Setup setup) throws IOException {
         var files = new WorkerFiles(setup.directory(), setup.host());
         WorkerCredentials credentials = WorkerCredentials.load(files, setup.host());
-        Optional<Assignments> kept = files.read(NEWS).flatMap(Worker::readNews);
+        Optional<Assignments> stored = files.read(ASSIGNMENTS).flatMap(Worker::readAssignments);
         files.read(MANAGERS).ifPresent(bytes -> {
             try {
-                setup.book().learn(new ByteReader(bytes));
+                setup.book().merge(new ByteReader(bytes));
             } catch (MalformedBytes e) {
                 // The file is damaged or from another version. If that leaves no address, trouble() reports it with the
                 // remedy.
             }
         });
-        var worker = new Worker(setup, files, credentials, kept);
-        kept.ifPresent(setup.listener());
+        var worker = new Worker(setup, files, credentials, stored);
+        stored.ifPresent(setup.listener());
         worker.follower.start();
         return worker;
     }
 
-    private static Optional<Assignments> readNews(byte[] bytes) {
+    private static Optional<Assignments> readAssignments(byte[] bytes) {
         try {
             return Optional.of(Assignments.read(bytes));
         } catch (MalformedBytes e) {
@@ -164,7 +164,7 @@ public final class Worker implements Closeable {
                 }
                 isFound = true;
                 // An expired certificate would be refused here, and is renewed next.
-                if (!credentials.current().isDue(setup.host().clock().instant())) {
+                if (!credentials.current().isRenewalDue(setup.host().clock().instant())) {
                     var _ = link.call(watch(new byte[0]), CONNECT_TIMEOUT);
                 }
             } catch (Refused e) {
@@ -176,8 +176,8 @@ public final class Worker implements Closeable {
         if (!isFound) {
             throw failure;
         }
-        keepManagers();
-        session.moved(); // A call to an old address may still be waiting for its timeout.
+        storeManagers();
+        session.resetConnections(); // A call to an old address may still be waiting for its timeout.
     }
 
     /**
@@ -197,8 +197,8 @@ public final class Worker implements Closeable {
     }
 
     /** Closes the connections from the host's old address. */
-    void moved() throws IOException {
-        session.moved();
+    void resetConnections() throws IOException {
+        session.resetConnections();
     }
 
     /** Returns whether the swarm has removed this node, which is permanent. */
@@ -212,13 +212,13 @@ public final class Worker implements Closeable {
     }
 
     /** Returns this node's latest assignments; empty until the first ones arrive. */
-    public Optional<Assignments> news() {
-        return news;
+    public Optional<Assignments> assignments() {
+        return assignments;
     }
 
     /** Returns this node's view of the swarm; empty until the first assignments arrive. */
     public Optional<NodeView> view() {
-        return news.map(Assignments::view);
+        return assignments.map(Assignments::view);
     }
 
     /**
@@ -249,37 +249,37 @@ public final class Worker implements Closeable {
      * @throws io.dunlin.cluster.rpc.Refused if the network does not exist
      */
     public NetworkEntry network(String name) throws IOException {
-        byte[] question = new ByteWriter().constant(RpcMethod.FIND).text(name).toBytes();
-        return NetworkEntry.read(session.ask(question, setup.patience()));
+        byte[] request = new ByteWriter().constant(RpcMethod.FIND).string(name).toBytes();
+        return NetworkEntry.read(session.call(request, setup.commitTimeout()));
     }
 
     /** Fetches the content of a secret that a task on this node uses. */
     byte[] secret(String name) throws IOException {
-        long since = news().map(Assignments::index).orElse(0L);
-        byte[] question = new ByteWriter()
+        long since = assignments().map(Assignments::index).orElse(0L);
+        byte[] request = new ByteWriter()
                 .constant(RpcMethod.SECRET)
-                .number(since)
-                .text(name)
+                .int64(since)
+                .string(name)
                 .toBytes();
-        return session.ask(question, setup.patience()).raw();
+        return session.call(request, setup.commitTimeout()).byteArray();
     }
 
     /** Returns whether the other managers may still need this node's vote under a Raft ID. */
-    boolean isNeeded(int seat) throws IOException {
-        byte[] question = new ByteWriter().constant(RpcMethod.NEED).small(seat).toBytes();
-        return session.ask(question, setup.patience()).flag();
+    boolean isNeeded(int raftId) throws IOException {
+        byte[] request = new ByteWriter().constant(RpcMethod.NEED).int32(raftId).toBytes();
+        return session.call(request, setup.commitTimeout()).bool();
     }
 
     /**
-     * Renews the certificate. A promoted node also receives the data that it needs to {@linkplain Member#manage start a
+     * Renews the certificate. A promoted node also receives the data that it needs to {@linkplain Member#startManager start a
      * manager}.
      */
     public Member renew() throws IOException {
         Credentials before = credentials.current();
         Member renewed = credentials.renew(session.candidates());
-        if (before.isOfEarlierRoot()
+        if (before.isFromOldRoot()
                 || !before.roots().equals(credentials.current().roots())) {
-            session.moved(); // A root CA rotation waits until the new certificate is used on a connection.
+            session.resetConnections(); // A root CA rotation waits until the new certificate is used on a connection.
         }
         return renewed;
     }
@@ -290,22 +290,22 @@ public final class Worker implements Closeable {
         while (!Thread.currentThread().isInterrupted()) {
             try {
                 boolean isCertified = renewIfDue();
-                hear(isCertified && contact.isEstablished());
+                poll(isCertified && contact.isEstablished());
                 announceLevel();
                 contact.established();
                 if (!isCertified) {
-                    pause(PAUSE);
+                    pause(ERROR_BACKOFF);
                 }
             } catch (Refused e) {
                 contact.refused(e);
-                pause(PAUSE);
+                pause(ERROR_BACKOFF);
             } catch (IOException e) {
                 contact.failed(e);
-                pause(RETRY); // The current assignments stay in effect until new ones arrive.
+                pause(RETRY_INTERVAL); // The current assignments stay in effect until new ones arrive.
                 // The view is unreadable or huge, or a listener has failed.
             } catch (RuntimeException | OutOfMemoryError e) {
                 contact.failed(e);
-                pause(PAUSE);
+                pause(ERROR_BACKOFF);
             }
         }
     }
@@ -316,7 +316,7 @@ public final class Worker implements Closeable {
     private boolean renewIfDue() {
         Credentials own = credentials.current();
         try {
-            if (own.isDue(setup.host().clock().instant()) || own.isOfEarlierRoot()) {
+            if (own.isRenewalDue(setup.host().clock().instant()) || own.isFromOldRoot()) {
                 var _ = renew();
             }
             renewalTrouble = "";
@@ -338,10 +338,10 @@ public final class Worker implements Closeable {
     private byte[] watch(byte[] knownDigest) {
         return new ByteWriter()
                 .constant(RpcMethod.WATCH)
-                .number(news.map(Assignments::index).orElse(0L))
-                .raw(knownDigest)
-                .number(life)
-                .flag(true) // Requests allocations. Managers of version 0.2.0 ignore this flag.
+                .int64(assignments.map(Assignments::index).orElse(0L))
+                .byteArray(knownDigest)
+                .int64(incarnation)
+                .bool(true) // Requests allocations. Managers of version 0.2.0 ignore this flag.
                 .toBytes();
     }
 
@@ -350,48 +350,48 @@ public final class Worker implements Closeable {
      *
      * @param mayWait whether to wait for a change; otherwise the manager responds at once, with the whole view
      */
-    private void hear(boolean mayWait) throws IOException {
-        byte[] known = news.filter(_ -> mayWait).map(Assignments::digest).orElse(new byte[0]);
-        ByteReader answer = session.askOnce(watch(known), PATIENCE);
-        byte[] told = answer.raw();
-        setup.book().learn(answer);
-        keepManagers();
+    private void poll(boolean mayWait) throws IOException {
+        byte[] known = assignments.filter(_ -> mayWait).map(Assignments::digest).orElse(new byte[0]);
+        ByteReader answer = session.callOnce(watch(known), POLL_TIMEOUT);
+        byte[] update = answer.byteArray();
+        setup.book().merge(answer);
+        storeManagers();
         if (!answer.isAtEnd()) { // Managers of earlier versions send no queries.
-            answer.all(ByteReader::raw).forEach(this::answer);
+            answer.all(ByteReader::byteArray).forEach(this::answer);
         }
-        if (told.length > 0) {
-            adopt(Assignments.read(told, news));
+        if (update.length > 0) {
+            adopt(Assignments.read(update, assignments));
         }
     }
 
     private void adopt(Assignments now) throws IOException {
         byte[] bytes = now.toBytes();
         if (!Arrays.equals(bytes, delivered)) {
-            files.writeEventually(NEWS, bytes);
-            news = Optional.of(now);
+            files.writeEventually(ASSIGNMENTS, bytes);
+            assignments = Optional.of(now);
             credentials.trust(now.view().roots());
             setup.listener().accept(now);
             delivered = bytes;
         }
     }
 
-    /** Sets the handler for the managers' queries; see {@link SwarmPart#answer}. */
+    /** Sets the handler for the managers' queries; see {@link ClusterMember#setQueryHandler}. */
     void answer(UnaryOperator<byte[]> other) {
-        answers = other;
+        queryHandler = other;
     }
 
     /** Handles a query on its own thread, and sends the answer to the manager that asked. */
-    private void answer(byte[] errand) {
+    private void answer(byte[] query) {
         Thread.ofVirtual().name("dunlin-errand").start(() -> {
             try {
-                var in = new ByteReader(errand);
-                long number = in.number();
+                var in = new ByteReader(query);
+                long number = in.int64();
                 byte[] answer = new ByteWriter()
                         .constant(RpcMethod.RETURN)
-                        .number(number)
-                        .raw(answers.apply(in.raw()))
+                        .int64(number)
+                        .byteArray(queryHandler.apply(in.byteArray()))
                         .toBytes();
-                session.tell(answer);
+                session.sendAnswer(answer);
             } catch (IOException | RuntimeException e) {
                 // The manager resends the query or times out.
             }
@@ -406,7 +406,7 @@ public final class Worker implements Closeable {
         }
     }
 
-    private void keepManagers() {
+    private void storeManagers() {
         files.writeEventually(MANAGERS, setup.book().toBytes());
     }
 

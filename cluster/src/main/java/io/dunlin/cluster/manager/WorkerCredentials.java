@@ -2,7 +2,7 @@ package io.dunlin.cluster.manager;
 
 import io.dunlin.cluster.identity.Credentials;
 import io.dunlin.cluster.identity.Tls;
-import io.dunlin.cluster.manager.Joining.Member;
+import io.dunlin.cluster.manager.JoinClient.Member;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -52,10 +52,10 @@ final class WorkerCredentials {
      * told to remove the swarm's only state.
      */
     private static String remedy(Path file) {
-        Path ofManager =
+        Path managerCredentials =
                 file.resolveSibling(Path.of("..", Membership.MANAGER, FILE)).normalize();
-        return Files.exists(ofManager)
-                ? "copy " + ofManager + " over it"
+        return Files.exists(managerCredentials)
+                ? "copy " + managerCredentials + " over it"
                 : "remove " + file.getParent()
                         + ", run \"overlay-node node rm\" for this node on a manager, and join again";
     }
@@ -90,7 +90,7 @@ final class WorkerCredentials {
         for (InetSocketAddress manager : managers) {
             Member member;
             try {
-                member = Joining.renew(own, manager, host.random(), host.clock());
+                member = JoinClient.renew(own, manager, host.random(), host.clock());
             } catch (IOException e) {
                 last = e;
                 continue;
@@ -101,7 +101,7 @@ final class WorkerCredentials {
                 last = new IOException("the manager at " + manager + " does not know of the CA rotation yet");
                 continue;
             }
-            if (own.isOfEarlierRoot() || !next.roots().equals(own.roots())) {
+            if (own.isFromOldRoot() || !next.roots().equals(own.roots())) {
                 // Once managers see a certificate of the new root they may retire the old root, which would lock
                 // this node out if it restarted with the old certificate.
                 files.write(FILE, pem(next));

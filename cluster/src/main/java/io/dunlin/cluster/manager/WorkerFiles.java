@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * write that fails is kept in memory, reported, and retried until it succeeds. Thread-safe.
  */
 final class WorkerFiles implements Closeable {
-    private static final Duration RETRY = Duration.ofSeconds(1);
+    private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);
 
     private final Path directory;
     private final DiskFiles files;
@@ -95,7 +95,7 @@ final class WorkerFiles implements Closeable {
     private void retry() {
         try {
             do {
-                host.pause(RETRY);
+                host.pause(RETRY_INTERVAL);
             } while (!flush());
         } catch (InterruptedIOException e) {
             // The node is closing.

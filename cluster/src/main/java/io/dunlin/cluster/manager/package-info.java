@@ -1,6 +1,6 @@
 /**
  * The managers and workers of a running swarm. {@link io.dunlin.cluster.manager.Manager} replicates the cluster state
- * and admits nodes, {@link io.dunlin.cluster.manager.Joining} joins a swarm, and
+ * and admits nodes, {@link io.dunlin.cluster.manager.JoinClient} joins a swarm, and
  * {@link io.dunlin.cluster.manager.Worker} receives a node's assignments.
  */
 @NullMarked

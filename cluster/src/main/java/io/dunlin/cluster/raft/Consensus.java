@@ -36,16 +36,16 @@ public final class Consensus {
      * A peer that has sent nothing for this long is unreachable. The leader sends a heartbeat every second, and without
      * a leader the managers request votes as often.
      */
-    private static final Duration SILENCE = Duration.ofSeconds(5);
+    private static final Duration PEER_TIMEOUT = Duration.ofSeconds(5);
 
-    private final Seat seat;
+    private final RaftIdentity identity;
     private final InternalErrors errors;
     private final ReplicatedState machine;
     private final Supervisor supervisor;
     private final Clock clock;
     private final RaftNodeExecutor executor;
-    private final Map<Peer, Long> heard = new ConcurrentHashMap<>();
-    private volatile long ledMillis = Long.MIN_VALUE;
+    private final Map<Peer, Long> lastContactMillis = new ConcurrentHashMap<>();
+    private volatile long lastLeaderContactMillis = Long.MIN_VALUE;
 
     /**
      * The dependencies of a replica, which a simulation can replace.
@@ -56,7 +56,7 @@ public final class Consensus {
      * @param changed is called on the executor's thread after each change, with a predicate for the nodes that it may
      *     affect
      */
-    public record Surroundings(
+    public record Environment(
             Clock clock,
             Random random,
             RaftNodeExecutor executor,
@@ -70,13 +70,13 @@ public final class Consensus {
         void send(Peer to, byte[] message);
     }
 
-    private Consensus(Seat seat, Surroundings around, Limits limits) throws IOException {
-        this.seat = seat;
-        this.clock = around.clock();
-        this.executor = around.executor();
+    private Consensus(RaftIdentity identity, Environment environment, Limits limits) throws IOException {
+        this.identity = identity;
+        this.clock = environment.clock();
+        this.executor = environment.executor();
         this.errors = new InternalErrors(clock::millis);
-        this.machine = new ReplicatedState(around.changed(), errors);
-        this.supervisor = new Supervisor(seat, around, limits, machine, errors);
+        this.machine = new ReplicatedState(environment.changed(), errors);
+        this.supervisor = new Supervisor(identity, environment, limits, machine, errors);
     }
 
     /**
@@ -84,8 +84,8 @@ public final class Consensus {
      *
      * @throws DamagedLog if the vote is damaged
      */
-    public static Optional<Seat> seat(ManagerFiles files) throws IOException {
-        return Vote.read(files).map(Vote::seat);
+    public static Optional<RaftIdentity> identity(ManagerFiles files) throws IOException {
+        return Vote.read(files).map(Vote::identity);
     }
 
     /**
@@ -109,15 +109,15 @@ public final class Consensus {
      *
      * @throws DamagedLog if the files have lost data
      */
-    public static Consensus start(Seat seat, Surroundings around) throws IOException {
-        return start(seat, around, Limits.DEFAULT);
+    public static Consensus start(RaftIdentity identity, Environment environment) throws IOException {
+        return start(identity, environment, Limits.DEFAULT);
     }
 
-    static Consensus start(Seat seat, Surroundings around, Limits limits) throws IOException {
-        if (!seat(around.files()).equals(Optional.of(seat))) {
-            ManagerStore.clear(around.files());
+    static Consensus start(RaftIdentity identity, Environment environment, Limits limits) throws IOException {
+        if (!identity(environment.files()).equals(Optional.of(identity))) {
+            ManagerStore.clear(environment.files());
         }
-        var consensus = new Consensus(seat, around, limits);
+        var consensus = new Consensus(identity, environment, limits);
         consensus.supervisor.start();
         return consensus;
     }
@@ -136,12 +136,12 @@ public final class Consensus {
             Messages.Received received = Messages.decode(message);
             RaftMessage content = received.message();
             var sender = (Peer) content.getSender();
-            if (received.to().equals(seat.self())
-                    && content.getGroupId().equals(seat.group())
+            if (received.to().equals(identity.self())
+                    && content.getGroupId().equals(identity.group())
                     && sender.node().equals(from)) { // MicroRaft checks none of these fields.
-                heard.put(sender, clock.millis());
+                lastContactMillis.put(sender, clock.millis());
                 if (content instanceof AppendEntriesRequest || content instanceof InstallSnapshotRequest) {
-                    ledMillis = clock.millis();
+                    lastLeaderContactMillis = clock.millis();
                 }
                 RaftNode node = node();
                 node.handle(content);
@@ -157,7 +157,7 @@ public final class Consensus {
      * Proposes a request. The future fails if this manager is not the leader or loses leadership. The request may then
      * still take effect, and the caller retries it.
      */
-    public CompletableFuture<Outcome> ask(Request request) {
+    public CompletableFuture<Outcome> propose(Request request) {
         Payload payload;
         try {
             payload = Payload.of(request.toBytes());
@@ -198,8 +198,8 @@ public final class Consensus {
      * unreachable, because only the leader tracks that.
      */
     public Quorum quorum() {
-        long since = clock.millis() - SILENCE.toMillis();
-        boolean isLed = ledMillis >= since;
+        long since = clock.millis() - PEER_TIMEOUT.toMillis();
+        boolean hasLeader = lastLeaderContactMillis >= since;
         long startedMillis = supervisor.startedMillis();
         List<Peer> voting = node().getCommittedMembers().getVotingMembers().stream()
                 .map(Peer.class::cast)
@@ -207,8 +207,9 @@ public final class Consensus {
         return new Quorum(
                 voting,
                 voting.stream()
-                        .filter(peer ->
-                                !isLed && !peer.equals(seat.self()) && heard.getOrDefault(peer, startedMillis) < since)
+                        .filter(peer -> !hasLeader
+                                && !peer.equals(identity.self())
+                                && lastContactMillis.getOrDefault(peer, startedMillis) < since)
                         .toList());
     }
 
@@ -228,8 +229,8 @@ public final class Consensus {
     }
 
     /** Reads this manager's replica of the state on the executor's thread. */
-    public <T> CompletableFuture<T> read(Function<ClusterState, T> question) {
-        return CompletableFuture.supplyAsync(() -> question.apply(machine.state()), executor::execute);
+    public <T> CompletableFuture<T> read(Function<ClusterState, T> query) {
+        return CompletableFuture.supplyAsync(() -> query.apply(machine.state()), executor::execute);
     }
 
     /**
@@ -237,9 +238,9 @@ public final class Consensus {
      *
      * @throws IOException if this manager has been closed
      */
-    public <T> T readNow(Function<ClusterState, T> question) throws IOException {
+    public <T> T readNow(Function<ClusterState, T> query) throws IOException {
         try {
-            return read(question).get();
+            return read(query).get();
         } catch (ExecutionException e) {
             if (e.getCause() instanceof Error error) {
                 throw error;
@@ -274,12 +275,12 @@ public final class Consensus {
         return machine.applied();
     }
 
-    public Seat seat() {
-        return seat;
+    public RaftIdentity identity() {
+        return identity;
     }
 
     /** Stops the replica. Its files are left as after a crash, from which it can recover. Idempotent. */
-    public void end() {
+    public void stop() {
         try {
             CompletableFuture.runAsync(supervisor::close, executor::execute).join();
             if (executor instanceof RaftNodeLifecycleAware thread) {

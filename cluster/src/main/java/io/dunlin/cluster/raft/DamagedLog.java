@@ -28,7 +28,7 @@ public final class DamagedLog extends IOException {
     }
 
     /** Returns whether the damaged file is the vote, which {@link ForceNewCluster#takeOver} does not need. */
-    public boolean isOfVote() {
+    public boolean isVoteFile() {
         return file.equals(Vote.FILE);
     }
 }

@@ -24,7 +24,7 @@ import java.util.Set;
  * {@link #close()} every write fails.
  */
 public final class DiskFiles implements ManagerFiles, AutoCloseable {
-    private static final FileAttribute<?> OWN =
+    private static final FileAttribute<?> OWNER_ONLY =
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
 
     /**
@@ -103,7 +103,8 @@ public final class DiskFiles implements ManagerFiles, AutoCloseable {
         close(name);
         Path next = directory.resolve(name + ".new");
         Files.deleteIfExists(next); // A crash may have left this file behind.
-        try (var file = FileChannel.open(next, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), OWN)) {
+        try (var file =
+                FileChannel.open(next, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), OWNER_ONLY)) {
             while (parts.hasNext()) {
                 write(file, parts.next());
             }
@@ -121,9 +122,9 @@ public final class DiskFiles implements ManagerFiles, AutoCloseable {
     }
 
     @Override
-    public synchronized void append(String name, byte[] more) throws IOException {
+    public synchronized void append(String name, byte[] bytes) throws IOException {
         FileChannel file = channel(name);
-        write(file.position(file.size()), more);
+        write(file.position(file.size()), bytes);
     }
 
     @Override
@@ -146,7 +147,7 @@ public final class DiskFiles implements ManagerFiles, AutoCloseable {
         if (file == null) {
             boolean isNew = !Files.exists(directory.resolve(name));
             file = FileChannel.open(
-                    directory.resolve(name), Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE), OWN);
+                    directory.resolve(name), Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE), OWNER_ONLY);
             open.put(name, file);
             if (isNew) {
                 forceDirectory();
@@ -187,8 +188,8 @@ public final class DiskFiles implements ManagerFiles, AutoCloseable {
 
     /** Syncs the directory, which makes the names of its files durable (fsync(2)). */
     private void forceDirectory() throws IOException {
-        try (var itself = FileChannel.open(directory, StandardOpenOption.READ)) {
-            itself.force(true);
+        try (var channel = FileChannel.open(directory, StandardOpenOption.READ)) {
+            channel.force(true);
         }
     }
 

@@ -23,16 +23,16 @@ final class Entries {
 
     /** The no-op entry with which a new leader starts its term. */
     record NewTerm() {
-        static final NewTerm ONE = new NewTerm();
+        static final NewTerm INSTANCE = new NewTerm();
     }
 
     static void write(ByteWriter out, LogEntry entry) {
-        out.number(entry.getIndex()).small(entry.getTerm());
+        out.int64(entry.getIndex()).int32(entry.getTerm());
         switch (entry.getOperation()) {
-            case NewTerm _ -> out.small(0);
-            case Payload payload -> out.small(1).raw(payload.bytes());
+            case NewTerm _ -> out.int32(0);
+            case Payload payload -> out.int32(1).byteArray(payload.bytes());
             case UpdateRaftGroupMembersOp change -> {
-                out.small(2)
+                out.int32(2)
                         .all(change.getMembers(), Peer::write)
                         .all(change.getVotingMembers(), Peer::write)
                         .constant(change.getMode());
@@ -43,12 +43,12 @@ final class Entries {
     }
 
     static LogEntry read(ByteReader in) {
-        long index = in.number();
-        int term = in.small();
-        int kind = in.small();
+        long index = in.int64();
+        int term = in.int32();
+        int kind = in.int32();
         Object operation = switch (kind) {
-            case 0 -> NewTerm.ONE;
-            case 1 -> Payload.of(in.raw());
+            case 0 -> NewTerm.INSTANCE;
+            case 1 -> Payload.of(in.byteArray());
             case 2 ->
                 MODELS.createUpdateRaftGroupMembersOpBuilder()
                         .setMembers(in.all(Peer::read))
@@ -97,35 +97,35 @@ final class Entries {
     }
 
     static void write(ByteWriter out, RaftGroupMembersView members) {
-        out.number(members.getLogIndex())
+        out.int64(members.getLogIndex())
                 .all(members.getMembers(), Peer::write)
                 .all(members.getVotingMembers(), Peer::write);
     }
 
     static RaftGroupMembersView readMembers(ByteReader in) {
         return MODELS.createRaftGroupMembersViewBuilder()
-                .setLogIndex(in.number())
+                .setLogIndex(in.int64())
                 .setMembers(in.all(Peer::read))
                 .setVotingMembers(in.all(Peer::read))
                 .build();
     }
 
     static void write(ByteWriter out, SnapshotChunk chunk) {
-        out.number(chunk.getIndex())
-                .small(chunk.getTerm())
-                .small(chunk.getSnapshotChunkIndex())
-                .small(chunk.getSnapshotChunkCount())
-                .raw((byte[]) chunk.getOperation());
+        out.int64(chunk.getIndex())
+                .int32(chunk.getTerm())
+                .int32(chunk.getSnapshotChunkIndex())
+                .int32(chunk.getSnapshotChunkCount())
+                .byteArray((byte[]) chunk.getOperation());
         write(out, chunk.getGroupMembersView());
     }
 
     static SnapshotChunk readChunk(ByteReader in) {
         return MODELS.createSnapshotChunkBuilder()
-                .setIndex(in.number())
-                .setTerm(in.small())
-                .setSnapshotChunkIndex(in.small())
-                .setSnapshotChunkCount(in.small())
-                .setOperation(in.raw())
+                .setIndex(in.int64())
+                .setTerm(in.int32())
+                .setSnapshotChunkIndex(in.int32())
+                .setSnapshotChunkCount(in.int32())
+                .setOperation(in.byteArray())
                 .setGroupMembersView(readMembers(in))
                 .build();
     }

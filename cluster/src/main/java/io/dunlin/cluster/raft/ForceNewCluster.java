@@ -9,7 +9,7 @@ public final class ForceNewCluster {
      * The number of log indexes to skip. Workers may have seen later indexes than this manager stored, and ignore a
      * manager that is behind them.
      */
-    private static final long GAP = 1_000_000;
+    private static final long INDEX_GAP = 1_000_000;
 
     private ForceNewCluster() {}
 
@@ -19,10 +19,11 @@ public final class ForceNewCluster {
      * @param index the log index that the state reflects
      * @return the Raft identity with which to start the manager
      */
-    public static Seat begin(ManagerFiles files, ClusterState state, Peer self, long index) throws IOException {
+    public static RaftIdentity bootstrap(ManagerFiles files, ClusterState state, Peer self, long index)
+            throws IOException {
         ManagerStore.clear(files);
-        new ManagerStore(files, state.swarm(), 0).begin(self, 1, index + GAP, state.toBytes());
-        return new Seat(state.swarm(), self, self);
+        new ManagerStore(files, state.swarm(), 0).bootstrap(self, 1, index + INDEX_GAP, state.toBytes());
+        return new RaftIdentity(state.swarm(), self, self);
     }
 
     /**
@@ -34,7 +35,7 @@ public final class ForceNewCluster {
      * @return the Raft identity with which to start the manager
      * @throws DamagedLog if the log has lost data
      */
-    public static Seat takeOver(ManagerFiles files, String node) throws IOException {
+    public static RaftIdentity takeOver(ManagerFiles files, String node) throws IOException {
         var log = new StoredLog(files);
         StoredLog.Replayed all = log.replay(log.lastIndex(), new InternalErrors(() -> 0));
         ClusterState state = all.state();
@@ -44,8 +45,8 @@ public final class ForceNewCluster {
         state.takeOver(node);
         Peer self = state.node(node).map(Peer::of).orElseThrow();
         int term = Math.max(all.term(), votedTerm(files)) + 1;
-        new ManagerStore(files, state.swarm(), 0).begin(self, term, log.lastIndex() + GAP, state.toBytes());
-        return new Seat(state.swarm(), self, self);
+        new ManagerStore(files, state.swarm(), 0).bootstrap(self, term, log.lastIndex() + INDEX_GAP, state.toBytes());
+        return new RaftIdentity(state.swarm(), self, self);
     }
 
     /**

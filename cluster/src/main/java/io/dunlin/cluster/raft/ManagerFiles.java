@@ -22,7 +22,7 @@ public interface ManagerFiles {
     void replace(String name, Iterator<byte[]> parts) throws IOException;
 
     /** Appends to a file. A crash may lose any part of the data that was appended since the last {@link #force}. */
-    void append(String name, byte[] more) throws IOException;
+    void append(String name, byte[] bytes) throws IOException;
 
     /** Overwrites the start of a file in place. Until the next {@link #force}, a crash may bring back earlier content. */
     void overwrite(String name, byte[] content) throws IOException;

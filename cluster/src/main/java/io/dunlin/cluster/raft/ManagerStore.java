@@ -161,7 +161,7 @@ final class ManagerStore implements RaftStore {
             // The watermark must be lowered durably first, or a crash would make the truncation look like data loss.
             mark(Math.min(watermark.durable(), index - 1), watermark.committed());
             files.force(Watermark.FILE);
-            files.append(LOG, StoredLog.cutRecord(index));
+            files.append(LOG, StoredLog.truncateRecord(index));
             entries.tailMap(index).clear();
         });
     }
@@ -249,19 +249,19 @@ final class ManagerStore implements RaftStore {
      * Writes the files of a single-member cluster with the given state. The old Raft identity stays in effect until the
      * vote is written.
      */
-    void begin(Peer manager, int newTerm, long index, byte[] state) throws IOException {
-        RaftGroupMembersView alone = MODELS.createRaftGroupMembersViewBuilder()
+    void bootstrap(Peer manager, int newTerm, long index, byte[] state) throws IOException {
+        RaftGroupMembersView singleMember = MODELS.createRaftGroupMembersViewBuilder()
                 .setLogIndex(0)
                 .setMembers(List.of(manager))
                 .setVotingMembers(List.of(manager))
                 .build();
-        persistSnapshotChunk(Entries.chunk(Entries.snapshot(index, newTerm, alone, state)));
+        persistSnapshotChunk(Entries.chunk(Entries.snapshot(index, newTerm, singleMember, state)));
         flush();
         self = MODELS.createRaftEndpointPersistentStateBuilder()
                 .setLocalEndpoint(manager)
                 .setVoting(true)
                 .build();
-        initial = alone;
+        initial = singleMember;
         term = MODELS.createRaftTermPersistentStateBuilder().setTerm(newTerm).build();
         writeVote();
         files.truncate(LOG, 0);

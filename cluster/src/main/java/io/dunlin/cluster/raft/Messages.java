@@ -35,62 +35,63 @@ final class Messages {
         Peer.write(out, to);
         switch (message) {
             case AppendEntriesRequest m ->
-                begin(out, 1, m)
-                        .small(m.getPreviousLogTerm())
-                        .number(m.getPreviousLogIndex())
-                        .number(m.getCommitIndex())
+                writeHeader(out, 1, m)
+                        .int32(m.getPreviousLogTerm())
+                        .int64(m.getPreviousLogIndex())
+                        .int64(m.getCommitIndex())
                         .all(m.getLogEntries(), Entries::write)
-                        .number(m.getQuerySequenceNumber())
-                        .number(m.getFlowControlSequenceNumber());
+                        .int64(m.getQuerySequenceNumber())
+                        .int64(m.getFlowControlSequenceNumber());
             case AppendEntriesSuccessResponse m ->
-                begin(out, 2, m)
-                        .number(m.getLastLogIndex())
-                        .number(m.getQuerySequenceNumber())
-                        .number(m.getFlowControlSequenceNumber());
+                writeHeader(out, 2, m)
+                        .int64(m.getLastLogIndex())
+                        .int64(m.getQuerySequenceNumber())
+                        .int64(m.getFlowControlSequenceNumber());
             case AppendEntriesFailureResponse m ->
-                begin(out, 3, m)
-                        .number(m.getExpectedNextIndex())
-                        .number(m.getQuerySequenceNumber())
-                        .number(m.getFlowControlSequenceNumber());
-            case InstallSnapshotRequest m -> write(begin(out, 4, m), m);
+                writeHeader(out, 3, m)
+                        .int64(m.getExpectedNextIndex())
+                        .int64(m.getQuerySequenceNumber())
+                        .int64(m.getFlowControlSequenceNumber());
+            case InstallSnapshotRequest m -> write(writeHeader(out, 4, m), m);
             case InstallSnapshotResponse m ->
-                begin(out, 5, m)
-                        .number(m.getSnapshotIndex())
-                        .small(m.getRequestedSnapshotChunkIndex())
-                        .number(m.getQuerySequenceNumber())
-                        .number(m.getFlowControlSequenceNumber());
-            case PreVoteRequest m -> begin(out, 6, m).small(m.getLastLogTerm()).number(m.getLastLogIndex());
-            case PreVoteResponse m -> begin(out, 7, m).flag(m.isGranted());
+                writeHeader(out, 5, m)
+                        .int64(m.getSnapshotIndex())
+                        .int32(m.getRequestedSnapshotChunkIndex())
+                        .int64(m.getQuerySequenceNumber())
+                        .int64(m.getFlowControlSequenceNumber());
+            case PreVoteRequest m ->
+                writeHeader(out, 6, m).int32(m.getLastLogTerm()).int64(m.getLastLogIndex());
+            case PreVoteResponse m -> writeHeader(out, 7, m).bool(m.isGranted());
             case TriggerLeaderElectionRequest m ->
-                begin(out, 8, m).small(m.getLastLogTerm()).number(m.getLastLogIndex());
+                writeHeader(out, 8, m).int32(m.getLastLogTerm()).int64(m.getLastLogIndex());
             case VoteRequest m ->
-                begin(out, 9, m)
-                        .small(m.getLastLogTerm())
-                        .number(m.getLastLogIndex())
-                        .flag(m.isSticky());
-            case VoteResponse m -> begin(out, 10, m).flag(m.isGranted());
+                writeHeader(out, 9, m)
+                        .int32(m.getLastLogTerm())
+                        .int64(m.getLastLogIndex())
+                        .bool(m.isSticky());
+            case VoteResponse m -> writeHeader(out, 10, m).bool(m.isGranted());
             default -> throw new IllegalArgumentException("unsupported MicroRaft message type: " + message.getClass());
         }
         return out.toBytes();
     }
 
-    private static ByteWriter begin(ByteWriter out, int kind, RaftMessage message) {
-        out.small(kind).text((String) message.getGroupId());
+    private static ByteWriter writeHeader(ByteWriter out, int kind, RaftMessage message) {
+        out.int32(kind).string((String) message.getGroupId());
         Peer.write(out, message.getSender());
-        return out.small(message.getTerm());
+        return out.int32(message.getTerm());
     }
 
     private static void write(ByteWriter out, InstallSnapshotRequest message) {
-        out.flag(message.isSenderLeader())
-                .small(message.getSnapshotTerm())
-                .number(message.getSnapshotIndex())
-                .small(message.getTotalSnapshotChunkCount())
+        out.bool(message.isSenderLeader())
+                .int32(message.getSnapshotTerm())
+                .int64(message.getSnapshotIndex())
+                .int32(message.getTotalSnapshotChunkCount())
                 .all(message.getSnapshottedMembers(), Peer::write)
-                .number(message.getQuerySequenceNumber())
-                .number(message.getFlowControlSequenceNumber());
+                .int64(message.getQuerySequenceNumber())
+                .int64(message.getFlowControlSequenceNumber());
         Entries.write(out, message.getGroupMembersView());
         var chunk = message.getSnapshotChunk();
-        out.flag(chunk != null);
+        out.bool(chunk != null);
         if (chunk != null) {
             Entries.write(out, chunk);
         }
@@ -111,108 +112,108 @@ final class Messages {
     static Received decode(byte[] bytes) {
         var in = new ByteReader(bytes);
         var to = (Peer) Peer.read(in);
-        int kind = in.small();
-        String swarm = in.text();
+        int kind = in.int32();
+        String swarm = in.string();
         RaftEndpoint sender = Peer.read(in);
-        int term = in.small();
+        int term = in.int32();
         RaftMessage message = switch (kind) {
             case 1 ->
                 MODELS.createAppendEntriesRequestBuilder()
                         .setGroupId(swarm)
                         .setSender(sender)
                         .setTerm(term)
-                        .setPreviousLogTerm(in.small())
-                        .setPreviousLogIndex(in.number())
-                        .setCommitIndex(in.number())
+                        .setPreviousLogTerm(in.int32())
+                        .setPreviousLogIndex(in.int64())
+                        .setCommitIndex(in.int64())
                         .setLogEntries(in.all(Entries::read))
-                        .setQuerySequenceNumber(in.number())
-                        .setFlowControlSequenceNumber(in.number())
+                        .setQuerySequenceNumber(in.int64())
+                        .setFlowControlSequenceNumber(in.int64())
                         .build();
             case 2 ->
                 MODELS.createAppendEntriesSuccessResponseBuilder()
                         .setGroupId(swarm)
                         .setSender(sender)
                         .setTerm(term)
-                        .setLastLogIndex(in.number())
-                        .setQuerySequenceNumber(in.number())
-                        .setFlowControlSequenceNumber(in.number())
+                        .setLastLogIndex(in.int64())
+                        .setQuerySequenceNumber(in.int64())
+                        .setFlowControlSequenceNumber(in.int64())
                         .build();
             case 3 ->
                 MODELS.createAppendEntriesFailureResponseBuilder()
                         .setGroupId(swarm)
                         .setSender(sender)
                         .setTerm(term)
-                        .setExpectedNextIndex(in.number())
-                        .setQuerySequenceNumber(in.number())
-                        .setFlowControlSequenceNumber(in.number())
+                        .setExpectedNextIndex(in.int64())
+                        .setQuerySequenceNumber(in.int64())
+                        .setFlowControlSequenceNumber(in.int64())
                         .build();
             case 4 ->
                 MODELS.createInstallSnapshotRequestBuilder()
                         .setGroupId(swarm)
                         .setSender(sender)
                         .setTerm(term)
-                        .setSenderLeader(in.flag())
-                        .setSnapshotTerm(in.small())
-                        .setSnapshotIndex(in.number())
-                        .setTotalSnapshotChunkCount(in.small())
+                        .setSenderLeader(in.bool())
+                        .setSnapshotTerm(in.int32())
+                        .setSnapshotIndex(in.int64())
+                        .setTotalSnapshotChunkCount(in.int32())
                         .setSnapshottedMembers(in.all(Peer::read))
-                        .setQuerySequenceNumber(in.number())
-                        .setFlowControlSequenceNumber(in.number())
+                        .setQuerySequenceNumber(in.int64())
+                        .setFlowControlSequenceNumber(in.int64())
                         .setGroupMembersView(Entries.readMembers(in))
-                        .setSnapshotChunk(in.flag() ? Entries.readChunk(in) : null)
+                        .setSnapshotChunk(in.bool() ? Entries.readChunk(in) : null)
                         .build();
             case 5 ->
                 MODELS.createInstallSnapshotResponseBuilder()
                         .setGroupId(swarm)
                         .setSender(sender)
                         .setTerm(term)
-                        .setSnapshotIndex(in.number())
-                        .setRequestedSnapshotChunkIndex(in.small())
-                        .setQuerySequenceNumber(in.number())
-                        .setFlowControlSequenceNumber(in.number())
+                        .setSnapshotIndex(in.int64())
+                        .setRequestedSnapshotChunkIndex(in.int32())
+                        .setQuerySequenceNumber(in.int64())
+                        .setFlowControlSequenceNumber(in.int64())
                         .build();
             case 6 ->
                 MODELS.createPreVoteRequestBuilder()
                         .setGroupId(swarm)
                         .setSender(sender)
                         .setTerm(term)
-                        .setLastLogTerm(in.small())
-                        .setLastLogIndex(in.number())
+                        .setLastLogTerm(in.int32())
+                        .setLastLogIndex(in.int64())
                         .build();
             case 7 ->
                 MODELS.createPreVoteResponseBuilder()
                         .setGroupId(swarm)
                         .setSender(sender)
                         .setTerm(term)
-                        .setGranted(in.flag())
+                        .setGranted(in.bool())
                         .build();
             case 8 ->
                 MODELS.createTriggerLeaderElectionRequestBuilder()
                         .setGroupId(swarm)
                         .setSender(sender)
                         .setTerm(term)
-                        .setLastLogTerm(in.small())
-                        .setLastLogIndex(in.number())
+                        .setLastLogTerm(in.int32())
+                        .setLastLogIndex(in.int64())
                         .build();
             case 9 ->
                 MODELS.createVoteRequestBuilder()
                         .setGroupId(swarm)
                         .setSender(sender)
                         .setTerm(term)
-                        .setLastLogTerm(in.small())
-                        .setLastLogIndex(in.number())
-                        .setSticky(in.flag())
+                        .setLastLogTerm(in.int32())
+                        .setLastLogIndex(in.int64())
+                        .setSticky(in.bool())
                         .build();
             case 10 ->
                 MODELS.createVoteResponseBuilder()
                         .setGroupId(swarm)
                         .setSender(sender)
                         .setTerm(term)
-                        .setGranted(in.flag())
+                        .setGranted(in.bool())
                         .build();
             default -> throw new MalformedBytes("unknown Raft message type " + kind);
         };
-        in.end();
+        in.requireEnd();
         return new Received(to, message);
     }
 }

@@ -9,26 +9,26 @@ import io.microraft.RaftEndpoint;
  * Identifies a Raft member. The address is not part of the identity, because it may change.
  *
  * @param node the node's id
- * @param seat the {@linkplain NodeEntry#seat() Raft ID} under which it votes. A node that was demoted and promoted
+ * @param raftId the {@linkplain NodeEntry#raftId() Raft ID} under which it votes. A node that was demoted and promoted
  *     again has lost its vote history, so it must count as a different member
  */
-public record Peer(String node, int seat) implements RaftEndpoint {
+public record Peer(String node, int raftId) implements RaftEndpoint {
     /** Returns the Raft member that corresponds to a manager in the cluster state. */
     public static Peer of(NodeEntry manager) {
-        return new Peer(manager.id(), manager.seat());
+        return new Peer(manager.id(), manager.raftId());
     }
 
     @Override
     public Object getId() {
-        return node + "." + seat;
+        return node + "." + raftId;
     }
 
     static void write(ByteWriter out, RaftEndpoint endpoint) {
         var peer = (Peer) endpoint;
-        out.text(peer.node()).small(peer.seat());
+        out.string(peer.node()).int32(peer.raftId());
     }
 
     static RaftEndpoint read(ByteReader in) {
-        return new Peer(in.text(), in.small());
+        return new Peer(in.string(), in.int32());
     }
 }

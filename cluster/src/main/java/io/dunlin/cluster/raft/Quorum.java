@@ -6,12 +6,12 @@ import java.util.List;
  * The Raft voters and their reachability.
  *
  * @param voting all voters
- * @param silent the voters that have not been heard from recently
+ * @param unreachable the voters that have not been heard from recently
  */
-public record Quorum(List<Peer> voting, List<Peer> silent) {
+public record Quorum(List<Peer> voting, List<Peer> unreachable) {
     public Quorum {
         voting = List.copyOf(voting);
-        silent = List.copyOf(silent);
+        unreachable = List.copyOf(unreachable);
     }
 
     /**
@@ -22,7 +22,7 @@ public record Quorum(List<Peer> voting, List<Peer> silent) {
         return voting.size() / 2 + 1;
     }
 
-    public boolean isThere() {
-        return voting.size() - silent.size() >= needed();
+    public boolean isMet() {
+        return voting.size() - unreachable.size() >= needed();
     }
 }

@@ -34,7 +34,7 @@ final class RaftMember implements RaftNodeExecutor {
     private final Limits limits;
     private final ReplicatedState machine;
     private final ManagerStore store;
-    private final Consumer<Optional<Throwable>> ended;
+    private final Consumer<Optional<Throwable>> onTerminated;
     private final RaftNode node;
     private final LogTrimmer trimmer;
     private final long storedIndex;
@@ -49,40 +49,40 @@ final class RaftMember implements RaftNodeExecutor {
     /**
      * Reads the files without writing any.
      *
-     * @param ended is called on the manager's thread with the reason why the node has terminated; empty if it was
+     * @param onTerminated is called on the manager's thread with the reason why the node has terminated; empty if it was
      *     removed from the Raft group
      * @throws DamagedLog if the files have lost data
      */
     RaftMember(
-            Seat seat,
-            Consensus.Surroundings around,
+            RaftIdentity identity,
+            Consensus.Environment environment,
             Limits limits,
             ReplicatedState machine,
             InternalErrors errors,
-            Consumer<Optional<Throwable>> ended)
+            Consumer<Optional<Throwable>> onTerminated)
             throws IOException {
-        this.executor = around.executor();
+        this.executor = environment.executor();
         this.limits = limits;
         this.machine = machine;
-        this.ended = ended;
-        this.store = new ManagerStore(around.files(), seat.swarm(), limits.retainedBytes());
-        var seats = new VoterReconciler(machine::state, around.clock());
+        this.onTerminated = onTerminated;
+        this.store = new ManagerStore(environment.files(), identity.swarm(), limits.retainedBytes());
+        var voters = new VoterReconciler(machine::state, environment.clock());
         RaftNode.RaftNodeBuilder builder = RaftNode.newBuilder()
-                .setGroupId(seat.group())
+                .setGroupId(identity.group())
                 .setConfig(limits.config())
-                .setClock(around.clock())
-                .setRandom(around.random())
+                .setClock(environment.clock())
+                .setRandom(environment.random())
                 .setExecutor(this)
-                .setTransport(new Outbox(around.send(), limits.batchBytes()))
+                .setTransport(new Outbox(environment.send(), limits.batchBytes()))
                 .setStore(store)
                 .setModelFactory(Entries.MODELS)
                 .setRaftNodeReportListener(report -> {
                     trimAfterSnapshot(report);
-                    seats.accept(report);
+                    voters.accept(report);
                 })
                 .setStateMachine(machine);
-        Optional<Vote> vote = Vote.read(around.files());
-        var log = new StoredLog(around.files());
+        Optional<Vote> vote = Vote.read(environment.files());
+        var log = new StoredLog(environment.files());
         this.storedIndex = log.lastIndex();
         this.storedBytes = log.end();
         if (vote.isPresent()) {
@@ -90,11 +90,11 @@ final class RaftMember implements RaftNodeExecutor {
         } else if (machine.applied() > 0) {
             throw new DamagedLog(Vote.FILE, "is missing");
         } else {
-            builder.setLocalEndpoint(seat.self()).setInitialGroupMembers(seat.initial());
+            builder.setLocalEndpoint(identity.self()).setInitialGroupMembers(identity.initial());
         }
         this.node = builder.build();
         this.trimmer = new LogTrimmer(node);
-        seats.begin(node);
+        voters.attach(node);
     }
 
     /** Trims the in-memory log after a snapshot. MicroRaft reports a snapshot before it uses its log again. */
@@ -115,7 +115,7 @@ final class RaftMember implements RaftNodeExecutor {
                 vote.initial(),
                 vote.term(),
                 snapshot,
-                OldRemovals.leftOut(rest, vote.self().getLocalEndpoint()));
+                SupersededRemovals.replaceWithNoOps(rest, vote.self().getLocalEndpoint()));
     }
 
     /** Starts the node. Must be called on the manager's thread. */
@@ -128,12 +128,12 @@ final class RaftMember implements RaftNodeExecutor {
             try {
                 store.open(storedBytes, isAfterFailure);
             } catch (IOException e) {
-                end(Optional.of(e));
+                terminate(Optional.of(e));
                 return;
             }
             var _ = node.start().whenComplete((_, failure) -> {
                 if (failure != null) {
-                    end(Optional.of(failure));
+                    terminate(Optional.of(failure));
                 }
             });
         });
@@ -223,13 +223,13 @@ final class RaftMember implements RaftNodeExecutor {
             if (store.failure().isPresent()
                     || machine.failure().isPresent()
                     || node.getStatus() == RaftNodeStatus.TERMINATED) {
-                end(Optional.empty());
+                terminate(Optional.empty());
             } else if (!isStopped) {
                 store.committed(machine.applied());
                 snapshotIfLarge();
             }
         } catch (IOException | RuntimeException | Error e) {
-            end(Optional.of(e));
+            terminate(Optional.of(e));
         }
     }
 
@@ -241,7 +241,7 @@ final class RaftMember implements RaftNodeExecutor {
             var _ = node.takeSnapshot().whenComplete((_, failure) -> {
                 isSnapshotQueued = false;
                 if (failure != null) {
-                    end(Optional.of(failure));
+                    terminate(Optional.of(failure));
                 }
             });
         }
@@ -251,9 +251,9 @@ final class RaftMember implements RaftNodeExecutor {
      * Terminates this run. MicroRaft wraps or drops the exceptions of the store and the state machine, so those are
      * preferred as the cause.
      */
-    private void end(Optional<Throwable> thrown) {
+    private void terminate(Optional<Throwable> thrown) {
         if (!isStopped) {
-            ended.accept(store.failure().or(machine::failure).or(() -> thrown));
+            onTerminated.accept(store.failure().or(machine::failure).or(() -> thrown));
             stop();
         }
     }

@@ -84,26 +84,26 @@ final class ReplicatedState implements StateMachine {
     }
 
     private Outcome run(Request request) {
-        Predicate<String> concerned = concerned(request);
+        Predicate<String> affected = affected(request);
         Outcome outcome = apply(state, request, errors);
         if (outcome instanceof Outcome.Done) {
-            announce(concerned);
+            announce(affected);
         }
         return outcome;
     }
 
-    private Predicate<String> concerned(Request request) {
+    private Predicate<String> affected(Request request) {
         try {
-            return Views.concerned(state, request.command());
+            return Views.affected(state, request.command());
         } catch (RuntimeException e) {
             errors.add("finding the nodes that a change affects", e);
             return _ -> true;
         }
     }
 
-    private void announce(Predicate<String> concerned) {
+    private void announce(Predicate<String> affected) {
         try {
-            listener.accept(state, concerned);
+            listener.accept(state, affected);
         } catch (RuntimeException e) {
             errors.add("announcing a change", e);
         }
@@ -145,6 +145,6 @@ final class ReplicatedState implements StateMachine {
 
     @Override
     public Object getNewTermOperation() {
-        return NewTerm.ONE;
+        return NewTerm.INSTANCE;
     }
 }

@@ -33,9 +33,9 @@ final class StoredLog {
     private static final int ENTRY = 1;
 
     /** The record type that truncates the log from an index on, because a new leader has conflicting entries there. */
-    private static final int CUT = 2;
+    private static final int TRUNCATE = 2;
 
-    private final WriteAheadLog journal;
+    private final WriteAheadLog wal;
     private final @Nullable SnapshotEntry snapshot;
     private final Watermark watermark;
     private final NavigableMap<Long, Long> offsets = new TreeMap<>();
@@ -51,8 +51,8 @@ final class StoredLog {
         this.snapshot =
                 WriteAheadLog.single(files, SNAPSHOT, StoredLog::parseSnapshot).orElse(null);
         this.watermark = Watermark.read(files);
-        this.journal = new WriteAheadLog(files, LOG);
-        this.end = journal.scan(this::index);
+        this.wal = new WriteAheadLog(files, LOG);
+        this.end = wal.scan(this::index);
         offsets.headMap(snapshotIndex(), true).clear();
         memberships.headMap(snapshotIndex(), true).clear();
         requireNoGap();
@@ -62,13 +62,14 @@ final class StoredLog {
     // ------------------------------------------------------------------ the format
 
     static byte[] entryRecord(LogEntry entry) {
-        var out = new ByteWriter().small(ENTRY);
+        var out = new ByteWriter().int32(ENTRY);
         Entries.write(out, entry);
         return WriteAheadLog.record(out.toBytes());
     }
 
-    static byte[] cutRecord(long index) {
-        return WriteAheadLog.record(new ByteWriter().small(CUT).number(index).toBytes());
+    static byte[] truncateRecord(long index) {
+        return WriteAheadLog.record(
+                new ByteWriter().int32(TRUNCATE).int64(index).toBytes());
     }
 
     static byte[] snapshotRecord(Collection<SnapshotChunk> chunks) {
@@ -86,8 +87,8 @@ final class StoredLog {
     /** A log record, which discards all entries from its index on and may append a new entry at that index. */
     private record Change(long index, @Nullable LogEntry entry) {
         static Change parse(ByteReader in) {
-            if (in.small() == CUT) {
-                return new Change(in.number(), null);
+            if (in.int32() == TRUNCATE) {
+                return new Change(in.int64(), null);
             }
             LogEntry entry = Entries.read(in);
             return new Change(entry.getIndex(), entry);
@@ -183,8 +184,8 @@ final class StoredLog {
     }
 
     private LogEntry entryAt(long offset) throws IOException {
-        return Objects.requireNonNull(WriteAheadLog.parse(LOG, journal.recordAt(offset), Change::parse)
-                .entry());
+        return Objects.requireNonNull(
+                WriteAheadLog.parse(LOG, wal.recordAt(offset), Change::parse).entry());
     }
 
     List<LogEntry> entriesAfter(long index) throws IOException {

@@ -27,8 +27,8 @@ final class Supervisor {
      */
     private static final int PROBE_BYTES = 128 << 10;
 
-    private final Seat seat;
-    private final Consensus.Surroundings around;
+    private final RaftIdentity identity;
+    private final Consensus.Environment environment;
     private final Limits limits;
     private final ReplicatedState machine;
     private final InternalErrors errors;
@@ -43,19 +43,24 @@ final class Supervisor {
      *
      * @throws DamagedLog if the files have lost data
      */
-    Supervisor(Seat seat, Consensus.Surroundings around, Limits limits, ReplicatedState machine, InternalErrors errors)
+    Supervisor(
+            RaftIdentity identity,
+            Consensus.Environment environment,
+            Limits limits,
+            ReplicatedState machine,
+            InternalErrors errors)
             throws IOException {
-        this.seat = seat;
-        this.around = around;
+        this.identity = identity;
+        this.environment = environment;
         this.limits = limits;
         this.machine = machine;
         this.errors = errors;
-        this.startedMillis = around.clock().millis();
-        this.member = new RaftMember(seat, around, limits, machine, errors, this::ended);
+        this.startedMillis = environment.clock().millis();
+        this.member = new RaftMember(identity, environment, limits, machine, errors, this::onTerminated);
     }
 
     void start() {
-        around.executor().execute(() -> member.start(false));
+        environment.executor().execute(() -> member.start(false));
     }
 
     /** Returns the latest member, which may be stopped. */
@@ -72,8 +77,8 @@ final class Supervisor {
         return stoppedBy;
     }
 
-    private void ended(Optional<Throwable> cause) {
-        if (around.clock().millis() - startedMillis > STABLE.toMillis()) {
+    private void onTerminated(Optional<Throwable> cause) {
+        if (environment.clock().millis() - startedMillis > STABLE.toMillis()) {
             delay = FIRST_DELAY;
         }
         retry(cause);
@@ -81,7 +86,7 @@ final class Supervisor {
 
     private void retry(Optional<Throwable> cause) {
         stoppedBy = cause.map(this::describe);
-        around.executor().schedule(this::restart, delay.toMillis(), TimeUnit.MILLISECONDS);
+        environment.executor().schedule(this::restart, delay.toMillis(), TimeUnit.MILLISECONDS);
         delay = Duration.ofMillis(Math.min(2 * delay.toMillis(), MAX_DELAY.toMillis()));
     }
 
@@ -101,14 +106,14 @@ final class Supervisor {
             return;
         }
         try {
-            around.files().replace(PROBE, List.of(new byte[PROBE_BYTES]).iterator());
-            around.files().remove(PROBE);
-            member = new RaftMember(seat, around, limits, machine, errors, this::ended);
+            environment.files().replace(PROBE, List.of(new byte[PROBE_BYTES]).iterator());
+            environment.files().remove(PROBE);
+            member = new RaftMember(identity, environment, limits, machine, errors, this::onTerminated);
         } catch (IOException | RuntimeException | Error e) {
             retry(Optional.of(e));
             return;
         }
-        startedMillis = around.clock().millis();
+        startedMillis = environment.clock().millis();
         member.start(true);
         if (!member.isStopped()) {
             stoppedBy = Optional.empty();

@@ -35,14 +35,14 @@ record Vote(
     }
 
     private static Vote parse(ByteReader in) {
-        String swarm = in.text();
+        String swarm = in.string();
         RaftEndpointPersistentState self = MODELS.createRaftEndpointPersistentStateBuilder()
                 .setLocalEndpoint(Peer.read(in))
-                .setVoting(in.flag())
+                .setVoting(in.bool())
                 .build();
         RaftTermPersistentState term = MODELS.createRaftTermPersistentStateBuilder()
-                .setTerm(in.small())
-                .setVotedFor(in.flag() ? Peer.read(in) : null)
+                .setTerm(in.int32())
+                .setVotedFor(in.bool() ? Peer.read(in) : null)
                 .build();
         RaftGroupMembersView initial = Entries.readMembers(in);
         if (initial.getMembers().isEmpty()) {
@@ -53,9 +53,9 @@ record Vote(
 
     void write(ManagerFiles files) throws IOException {
         RaftEndpoint votedFor = term.getVotedFor();
-        var out = new ByteWriter().text(swarm);
+        var out = new ByteWriter().string(swarm);
         Peer.write(out, self.getLocalEndpoint());
-        out.flag(self.isVoting()).small(term.getTerm()).flag(votedFor != null);
+        out.bool(self.isVoting()).int32(term.getTerm()).bool(votedFor != null);
         if (votedFor != null) {
             Peer.write(out, votedFor);
         }
@@ -63,7 +63,7 @@ record Vote(
         files.replace(FILE, WriteAheadLog.record(out.toBytes()));
     }
 
-    Seat seat() {
-        return new Seat(swarm, (Peer) initial.getMembers().iterator().next(), (Peer) self.getLocalEndpoint());
+    RaftIdentity identity() {
+        return new RaftIdentity(swarm, (Peer) initial.getMembers().iterator().next(), (Peer) self.getLocalEndpoint());
     }
 }

@@ -30,10 +30,10 @@ final class VoterReconciler implements RaftNodeReportListener {
      * The maximum number of entries by which a learner may lag and still be promoted. They arrive with the next
      * message.
      */
-    private static final long CAUGHT_UP = 100;
+    private static final long MAX_LAG = 100;
 
     /** A learner that has not responded for this long is not promoted, because the quorum would then depend on it. */
-    private static final Duration SILENCE = Duration.ofSeconds(3);
+    private static final Duration LEARNER_TIMEOUT = Duration.ofSeconds(3);
 
     private final Supplier<ClusterState> state;
     private final Clock clock;
@@ -44,8 +44,8 @@ final class VoterReconciler implements RaftNodeReportListener {
         this.clock = clock;
     }
 
-    void begin(RaftNode itself) {
-        node = itself;
+    void attach(RaftNode raftNode) {
+        node = raftNode;
     }
 
     /**
@@ -57,31 +57,31 @@ final class VoterReconciler implements RaftNodeReportListener {
 
     @Override
     public void accept(RaftNodeReport report) {
-        RaftNode itself = node;
-        if (itself == null || report.getRole() != RaftRole.LEADER) {
+        RaftNode raftNode = node;
+        if (raftNode == null || report.getRole() != RaftRole.LEADER) {
             return;
         }
-        Set<Peer> wanted = state.get().nodes().stream()
+        Set<Peer> desired = state.get().nodes().stream()
                 .filter(each -> each.role() == Role.MANAGER)
                 .map(Peer::of)
                 .collect(Collectors.toCollection(LinkedHashSet::new));
         // A change that fails is retried after the next report.
-        next(wanted, report, clock.millis()).ifPresent(step -> {
-            var _ = itself.changeMembership(
+        next(desired, report, clock.millis()).ifPresent(step -> {
+            var _ = raftNode.changeMembership(
                     step.peer(), step.mode(), report.getCommittedMembers().getLogIndex());
         });
     }
 
     /** Returns the next membership change; empty if none is needed or one is in progress. */
-    static Optional<Step> next(Set<Peer> wanted, RaftNodeReport report, long nowMillis) {
+    static Optional<Step> next(Set<Peer> desired, RaftNodeReport report, long nowMillis) {
         RaftGroupMembers members = report.getCommittedMembers();
         Collection<RaftEndpoint> all = members.getMembers();
-        if (wanted.isEmpty() // The swarm is not initialized yet.
+        if (desired.isEmpty() // The swarm is not initialized yet.
                 || members.getLogIndex() != report.getEffectiveMembers().getLogIndex()) {
             return Optional.empty();
         }
         Optional<Step> removed = all.stream()
-                .filter(each -> !wanted.contains(each) && !each.equals(report.getEndpoint()))
+                .filter(each -> !desired.contains(each) && !each.equals(report.getEndpoint()))
                 .findFirst()
                 .map(each -> new Step(each, MembershipChangeMode.REMOVE_MEMBER));
         return removed.or(() -> all.stream()
@@ -89,14 +89,14 @@ final class VoterReconciler implements RaftNodeReportListener {
                                 !members.getVotingMembers().contains(each) && hasCaughtUp(each, report, nowMillis))
                         .findFirst()
                         .map(each -> new Step(each, MembershipChangeMode.ADD_OR_PROMOTE_TO_FOLLOWER)))
-                .or(() -> wanted.stream()
+                .or(() -> desired.stream()
                         .filter(each -> all.stream().noneMatch(other -> isOnSameNode(each, other)))
                         .filter(_ ->
                                 all.size() - members.getVotingMembers().size() < RaftGroupMembers.MAX_LEARNER_COUNT)
                         .findFirst()
                         .map(each -> new Step(each, MembershipChangeMode.ADD_LEARNER)))
-                .or(() -> all.containsAll(wanted) ? Optional.empty() : silentLearner(report, nowMillis))
-                .or(() -> wanted.contains(report.getEndpoint())
+                .or(() -> all.containsAll(desired) ? Optional.empty() : removeUnresponsiveLearner(report, nowMillis))
+                .or(() -> desired.contains(report.getEndpoint())
                                 || members.getVotingMembers().size() == 1
                         ? Optional.empty()
                         : Optional.of(new Step(report.getEndpoint(), MembershipChangeMode.REMOVE_MEMBER)));
@@ -106,16 +106,16 @@ final class VoterReconciler implements RaftNodeReportListener {
      * Removes an unresponsive learner. MicroRaft allows only two learners, so this makes room for others; the removed
      * one is added again later.
      */
-    private static Optional<Step> silentLearner(RaftNodeReport report, long nowMillis) {
+    private static Optional<Step> removeUnresponsiveLearner(RaftNodeReport report, long nowMillis) {
         RaftGroupMembers members = report.getCommittedMembers();
         return members.getMembers().stream()
-                .filter(each -> !members.getVotingMembers().contains(each) && !isHeard(each, report, nowMillis))
+                .filter(each -> !members.getVotingMembers().contains(each) && !isResponsive(each, report, nowMillis))
                 .findFirst()
                 .map(each -> new Step(each, MembershipChangeMode.REMOVE_MEMBER));
     }
 
-    private static boolean isHeard(RaftEndpoint peer, RaftNodeReport report, long nowMillis) {
-        return nowMillis - report.getHeartbeatTimestamps().getOrDefault(peer, 0L) <= SILENCE.toMillis();
+    private static boolean isResponsive(RaftEndpoint peer, RaftNodeReport report, long nowMillis) {
+        return nowMillis - report.getHeartbeatTimestamps().getOrDefault(peer, 0L) <= LEARNER_TIMEOUT.toMillis();
     }
 
     /**
@@ -129,7 +129,7 @@ final class VoterReconciler implements RaftNodeReportListener {
     private static boolean hasCaughtUp(RaftEndpoint peer, RaftNodeReport report, long nowMillis) {
         Map<RaftEndpoint, Long> matched = report.getLog().getFollowerMatchIndices();
         return matched.getOrDefault(peer, 0L) > 0
-                && matched.getOrDefault(peer, 0L) + CAUGHT_UP >= report.getLog().getCommitIndex()
-                && isHeard(peer, report, nowMillis);
+                && matched.getOrDefault(peer, 0L) + MAX_LAG >= report.getLog().getCommitIndex()
+                && isResponsive(peer, report, nowMillis);
     }
 }

@@ -21,7 +21,7 @@ record Watermark(long durable, long committed) {
      */
     static Watermark read(ManagerFiles files) throws IOException {
         try {
-            return WriteAheadLog.single(files, FILE, in -> new Watermark(in.number(), in.number()))
+            return WriteAheadLog.single(files, FILE, in -> new Watermark(in.int64(), in.int64()))
                     .orElse(NONE);
         } catch (DamagedLog e) {
             return NONE; // The watermark can be derived from the log, and the next flush rewrites it.
@@ -34,6 +34,6 @@ record Watermark(long durable, long committed) {
 
     private byte[] toRecord() {
         return WriteAheadLog.record(
-                new ByteWriter().number(durable).number(committed).toBytes());
+                new ByteWriter().int64(durable).int64(committed).toBytes());
     }
 }

@@ -14,8 +14,8 @@ import java.util.zip.CRC32C;
  * was once durable, so the disk has lost data. An instance reads one file, one record at a time.
  */
 final class WriteAheadLog {
-    private static final int MARK = 0x444C_4F47; // "DLOG"
-    private static final int HEAD = 3 * Integer.BYTES;
+    private static final int MAGIC = 0x444C_4F47; // "DLOG"
+    private static final int HEADER_BYTES = 3 * Integer.BYTES;
     private static final int BLOCK_BYTES = 64 << 10;
 
     private final ManagerFiles files;
@@ -37,8 +37,8 @@ final class WriteAheadLog {
     static byte[] record(byte[] record) {
         CRC32C sum = sum(record.length);
         sum.update(record);
-        return ByteBuffer.allocate(HEAD + record.length)
-                .putInt(MARK)
+        return ByteBuffer.allocate(HEADER_BYTES + record.length)
+                .putInt(MAGIC)
                 .putInt(record.length)
                 .putInt((int) sum.getValue())
                 .put(record)
@@ -58,18 +58,18 @@ final class WriteAheadLog {
      * @throws DamagedLog if the file is not exactly one intact record
      */
     static <T> Optional<T> single(ManagerFiles files, String file, Function<ByteReader, T> parser) throws IOException {
-        var journal = new WriteAheadLog(files, file);
-        if (journal.size == 0) {
+        var wal = new WriteAheadLog(files, file);
+        if (wal.size == 0) {
             if (files.read(file).isPresent()) {
                 throw new DamagedLog(file, "is damaged: it is empty");
             }
             return Optional.empty();
         }
-        int length = journal.lengthAt(0);
-        if (length < 0 || HEAD + (long) length != journal.size) {
+        int length = wal.lengthAt(0);
+        if (length < 0 || HEADER_BYTES + (long) length != wal.size) {
             throw new DamagedLog(file, "is damaged: its length or checksum is wrong");
         }
-        return Optional.of(parse(file, files.read(file, HEAD, length), parser));
+        return Optional.of(parse(file, files.read(file, HEADER_BYTES, length), parser));
     }
 
     /** Parses a record whose checksum has been verified. */
@@ -77,7 +77,7 @@ final class WriteAheadLog {
         try {
             var in = new ByteReader(record);
             T value = parser.apply(in);
-            in.end();
+            in.requireEnd();
             return value;
         } catch (MalformedBytes e) {
             throw unreadable(file, e);
@@ -97,8 +97,8 @@ final class WriteAheadLog {
     long scan(Visitor visitor) throws IOException {
         long at = 0;
         for (int length = lengthAt(at); length >= 0; length = lengthAt(at)) {
-            visitor.visit(at, files.read(file, at + HEAD, length));
-            at += HEAD + (long) length;
+            visitor.visit(at, files.read(file, at + HEADER_BYTES, length));
+            at += HEADER_BYTES + (long) length;
         }
         requireNoRecordAfter(at);
         return at;
@@ -110,16 +110,16 @@ final class WriteAheadLog {
         if (length < 0) {
             throw new DamagedLog(file, "is damaged at byte " + offset);
         }
-        return files.read(file, offset + HEAD, length);
+        return files.read(file, offset + HEADER_BYTES, length);
     }
 
     private void requireNoRecordAfter(long torn) throws IOException {
-        for (long start = torn + 1; start <= size - HEAD; start += BLOCK_BYTES) {
+        for (long start = torn + 1; start <= size - HEADER_BYTES; start += BLOCK_BYTES) {
             // Blocks overlap, so that a magic number on a boundary is found.
             int length = (int) Math.min(BLOCK_BYTES + Integer.BYTES - 1, size - start);
             var block = ByteBuffer.wrap(files.read(file, start, length));
             for (int i = 0; i <= length - Integer.BYTES; i++) {
-                if (block.getInt(i) == MARK && lengthAt(start + i) >= 0) {
+                if (block.getInt(i) == MAGIC && lengthAt(start + i) >= 0) {
                     throw new DamagedLog(
                             file, "is damaged at byte " + torn + ", and intact again from byte " + (start + i));
                 }
@@ -132,18 +132,18 @@ final class WriteAheadLog {
      * blocks, because a damaged length can be huge.
      */
     private int lengthAt(long at) throws IOException {
-        if (at > size - HEAD) {
+        if (at > size - HEADER_BYTES) {
             return -1;
         }
-        var head = ByteBuffer.wrap(files.read(file, at, HEAD));
+        var head = ByteBuffer.wrap(files.read(file, at, HEADER_BYTES));
         int mark = head.getInt();
         int length = head.getInt();
-        if (mark != MARK || length < 0 || length > size - at - HEAD) {
+        if (mark != MAGIC || length < 0 || length > size - at - HEADER_BYTES) {
             return -1;
         }
         CRC32C sum = sum(length);
         for (long done = 0; done < length; done += BLOCK_BYTES) {
-            sum.update(files.read(file, at + HEAD + done, (int) Math.min(BLOCK_BYTES, length - done)));
+            sum.update(files.read(file, at + HEADER_BYTES + done, (int) Math.min(BLOCK_BYTES, length - done)));
         }
         return head.getInt() == (int) sum.getValue() ? length : -1;
     }

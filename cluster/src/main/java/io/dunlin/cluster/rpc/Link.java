@@ -23,16 +23,16 @@ import org.jspecify.annotations.Nullable;
 /** A TLS connection that carries length-prefixed frames: length (4) │ bytes. One thread reads; any thread may write. */
 public final class Link implements Closeable {
     /** The maximum frame size. The largest message is a snapshot of the cluster state. */
-    public static final int MOST_BYTES = 64 << 20;
+    public static final int MAX_FRAME_BYTES = 64 << 20;
 
-    private final String other;
+    private final String peer;
     private final Socket plain;
     private final SSLSocket socket;
     private final DataInputStream in;
     private final DataOutputStream out;
 
-    private Link(String other, Socket plain, SSLSocket socket) throws IOException {
-        this.other = other;
+    private Link(String peer, Socket plain, SSLSocket socket) throws IOException {
+        this.peer = peer;
         this.plain = plain;
         this.socket = socket;
         this.in = new DataInputStream(socket.getInputStream());
@@ -42,25 +42,25 @@ public final class Link implements Closeable {
     /**
      * Connects to a manager and authenticates it.
      *
-     * @param patience the timeout for connecting, and for each read of the handshake
+     * @param timeout the timeout for connecting, and for each read of the handshake
      * @throws Untrusted if the peer does not belong to the swarm
      * @throws IOException if the manager is unreachable; the message includes its address
      */
-    public static Link connect(InetSocketAddress to, SSLContext tls, Duration patience) throws IOException {
-        String other = to.getHostString() + ":" + to.getPort();
+    public static Link connect(InetSocketAddress to, SSLContext tls, Duration timeout) throws IOException {
+        String peer = to.getHostString() + ":" + to.getPort();
         var plain = new Socket();
         try {
-            plain.connect(to, (int) patience.toMillis());
-            return begin(
-                    other,
+            plain.connect(to, (int) timeout.toMillis());
+            return handshake(
+                    peer,
                     plain,
                     (SSLSocket) tls.getSocketFactory().createSocket(plain, to.getHostString(), to.getPort(), true),
                     true,
-                    patience);
+                    timeout);
         } catch (IOException e) {
             plain.close();
             throw untrusted(e)
-                    .orElseGet(() -> new IOException("manager " + other + " is unreachable: " + e.getMessage(), e));
+                    .orElseGet(() -> new IOException("manager " + peer + " is unreachable: " + e.getMessage(), e));
         }
     }
 
@@ -74,19 +74,19 @@ public final class Link implements Closeable {
     }
 
     /** Performs the server's TLS handshake on an accepted connection. */
-    static Link accept(Socket plain, SSLContext tls, Duration patience) throws IOException {
+    static Link accept(Socket plain, SSLContext tls, Duration timeout) throws IOException {
         var socket = (SSLSocket) tls.getSocketFactory().createSocket(plain, null, true);
-        return begin(plain.getRemoteSocketAddress().toString(), plain, socket, false, patience);
+        return handshake(plain.getRemoteSocketAddress().toString(), plain, socket, false, timeout);
     }
 
-    private static Link begin(String other, Socket plain, SSLSocket socket, boolean isClient, Duration patience)
+    private static Link handshake(String peer, Socket plain, SSLSocket socket, boolean isClient, Duration timeout)
             throws IOException {
         plain.setTcpNoDelay(true);
-        plain.setSoTimeout((int) patience.toMillis());
+        plain.setSoTimeout((int) timeout.toMillis());
         socket.setUseClientMode(isClient);
         socket.setSSLParameters(Tls.parameters());
         socket.startHandshake();
-        return new Link(other, plain, socket);
+        return new Link(peer, plain, socket);
     }
 
     /** Returns the peer's certificate; empty if it presented none. */
@@ -98,8 +98,8 @@ public final class Link implements Closeable {
         }
     }
 
-    void patience(Duration patience) throws IOException {
-        socket.setSoTimeout((int) patience.toMillis());
+    void timeout(Duration timeout) throws IOException {
+        socket.setSoTimeout((int) timeout.toMillis());
     }
 
     /** Sends a frame without waiting for a response. */
@@ -109,16 +109,16 @@ public final class Link implements Closeable {
         out.flush();
     }
 
-    byte[] receive(int most) throws IOException {
-        return receiveBody(receiveLength(most));
+    byte[] receive(int maxBytes) throws IOException {
+        return receiveBody(receiveLength(maxBytes));
     }
 
     /** Waits for the next frame, and returns its length. */
-    int receiveLength(int most) throws IOException {
+    int receiveLength(int maxBytes) throws IOException {
         int length = in.readInt();
-        if (length < 0 || length > most) {
-            throw new IOException(
-                    other + " sent a frame of " + Integer.toUnsignedString(length) + " bytes: the maximum is " + most);
+        if (length < 0 || length > maxBytes) {
+            throw new IOException(peer + " sent a frame of " + Integer.toUnsignedString(length)
+                    + " bytes: the maximum is " + maxBytes);
         }
         return length;
     }
@@ -127,14 +127,14 @@ public final class Link implements Closeable {
         // Allocates memory for the bytes that arrive, not for the announced length.
         byte[] frame = in.readNBytes(length);
         if (frame.length < length) {
-            throw new EOFException(other + " closed the connection in the middle of a frame");
+            throw new EOFException(peer + " closed the connection in the middle of a frame");
         }
         return frame;
     }
 
-    static byte[] answer(byte @Nullable [] content, String refusal) {
-        var out = new ByteWriter().flag(content != null);
-        return (content == null ? out.text(refusal) : out.raw(content)).toBytes();
+    static byte[] encodeResponse(byte @Nullable [] content, String refusal) {
+        var out = new ByteWriter().bool(content != null);
+        return (content == null ? out.string(refusal) : out.byteArray(content)).toBytes();
     }
 
     /**
@@ -143,18 +143,18 @@ public final class Link implements Closeable {
      * @throws Refused if the peer refuses the request
      * @throws IOException if there is no response; the request may or may not have taken effect
      */
-    public ByteReader call(byte[] question, Duration patience) throws IOException {
-        patience(patience);
-        send(question);
+    public ByteReader call(byte[] request, Duration timeout) throws IOException {
+        timeout(timeout);
+        send(request);
         try {
-            var reply = new ByteReader(receive(MOST_BYTES));
-            if (!reply.flag()) {
-                throw new Refused(reply.text());
+            var reply = new ByteReader(receive(MAX_FRAME_BYTES));
+            if (!reply.bool()) {
+                throw new Refused(reply.string());
             }
-            return new ByteReader(reply.raw());
+            return new ByteReader(reply.byteArray());
         } catch (MalformedBytes e) {
             throw new IOException(
-                    "manager " + other + " sent a response that this version cannot parse: " + e.getMessage());
+                    "manager " + peer + " sent a response that this version cannot parse: " + e.getMessage());
         }
     }
 
@@ -169,6 +169,6 @@ public final class Link implements Closeable {
 
     @Override
     public String toString() {
-        return other;
+        return peer;
     }
 }

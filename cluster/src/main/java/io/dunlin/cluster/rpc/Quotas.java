@@ -37,7 +37,7 @@ final class Quotas {
 
     private final Duration timeout;
     private final Semaphore workerBytes = new Semaphore(BYTES_OF_ALL_WORKERS);
-    private final Semaphore managerBytes = new Semaphore(Link.MOST_BYTES);
+    private final Semaphore managerBytes = new Semaphore(Link.MAX_FRAME_BYTES);
     private final Map<RpcServer.Client, Share> shares = new HashMap<>(); // guarded by this
     private int sharedConnections; // guarded by this
 
@@ -67,8 +67,8 @@ final class Quotas {
      * @throws IOException if the node is at its limit and all of its connections are busy
      */
     synchronized Ticket admit(RpcServer.Client client, Closeable connection) throws IOException {
-        Share share =
-                shares.computeIfAbsent(client, _ -> new Share(client.isManager() ? Link.MOST_BYTES : BYTES_PER_WORKER));
+        Share share = shares.computeIfAbsent(
+                client, _ -> new Share(client.isManager() ? Link.MAX_FRAME_BYTES : BYTES_PER_WORKER));
         if (isFull(client, share.connections.size())) {
             Optional<Ticket> idle =
                     share.connections.stream().filter(each -> !each.isBusy).findFirst();
@@ -116,7 +116,7 @@ final class Quotas {
         }
 
         int maxFrame() {
-            return client.isManager() ? Link.MOST_BYTES : MAX_WORKER_FRAME;
+            return client.isManager() ? Link.MAX_FRAME_BYTES : MAX_WORKER_FRAME;
         }
 
         private Semaphore total() {

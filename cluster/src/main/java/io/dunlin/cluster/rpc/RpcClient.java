@@ -21,10 +21,10 @@ import javax.net.ssl.SSLContext;
  * Thread-safe.
  */
 public final class RpcClient implements Closeable {
-    private static final Duration FRESH = Duration.ofSeconds(1);
+    private static final Duration MAX_IDLE_WITHOUT_PING = Duration.ofSeconds(1);
 
     /** The timeout for connecting and for a ping. */
-    private static final Duration MOMENT = Duration.ofSeconds(2);
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(2);
 
     private static final byte[] PING = new ByteWriter().constant(RpcMethod.PING).toBytes();
 
@@ -57,40 +57,40 @@ public final class RpcClient implements Closeable {
      * @throws Refused if the peer refuses the request
      * @throws IOException if there is no response; the request may or may not have taken effect
      */
-    public ByteReader call(InetSocketAddress to, byte[] question, Duration patience) throws IOException {
-        Queue<Idle> kept = idle.computeIfAbsent(to, _ -> new ConcurrentLinkedQueue<>());
-        Link link = link(to, kept);
+    public ByteReader call(InetSocketAddress to, byte[] request, Duration timeout) throws IOException {
+        Queue<Idle> pool = idle.computeIfAbsent(to, _ -> new ConcurrentLinkedQueue<>());
+        Link link = link(to, pool);
         try {
-            ByteReader answer = link.call(question, patience);
-            kept.add(new Idle(link, nanoClock.getAsLong()));
-            return answer;
+            ByteReader response = link.call(request, timeout);
+            pool.add(new Idle(link, nanoClock.getAsLong()));
+            return response;
         } catch (Refused e) {
-            kept.add(new Idle(link, nanoClock.getAsLong()));
+            pool.add(new Idle(link, nanoClock.getAsLong()));
             throw e;
         } catch (IOException e) {
             close(link);
             // Whatever broke this connection, such as the end of a root CA rotation, has most likely broken the others.
-            for (Idle other = kept.poll(); other != null; other = kept.poll()) {
+            for (Idle other = pool.poll(); other != null; other = pool.poll()) {
                 close(other.link);
             }
             throw e;
         }
     }
 
-    private Link link(InetSocketAddress to, Queue<Idle> kept) throws IOException {
-        for (Idle each = kept.poll(); each != null; each = kept.poll()) {
-            if (nanoClock.getAsLong() - each.since < FRESH.toNanos() || isThere(each.link)) {
+    private Link link(InetSocketAddress to, Queue<Idle> pool) throws IOException {
+        for (Idle each = pool.poll(); each != null; each = pool.poll()) {
+            if (nanoClock.getAsLong() - each.since < MAX_IDLE_WITHOUT_PING.toNanos() || isAlive(each.link)) {
                 return each.link;
             }
         }
-        Link link = Link.connect(to, tls.get(), MOMENT);
+        Link link = Link.connect(to, tls.get(), CONNECT_TIMEOUT);
         open.add(link);
         return link;
     }
 
-    private boolean isThere(Link link) throws IOException {
+    private boolean isAlive(Link link) throws IOException {
         try {
-            link.call(PING, MOMENT).end();
+            link.call(PING, CONNECT_TIMEOUT).requireEnd();
             return true;
         } catch (IOException e) {
             close(link);

@@ -24,12 +24,12 @@ public final class RpcServer implements Closeable {
      * The maximum number of unauthenticated connections. Beyond it the oldest one is closed; a legitimate peer
      * authenticates within milliseconds.
      */
-    private static final int MOST_STRANGERS = 64;
+    private static final int MAX_UNAUTHENTICATED = 64;
 
-    private static final Duration PATIENCE_WITH_STRANGERS = Duration.ofSeconds(10);
+    private static final Duration UNAUTHENTICATED_TIMEOUT = Duration.ofSeconds(10);
 
     /** The idle timeout of an authenticated connection, after which the peer must reconnect. */
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(1);
 
     private static final Duration FRAME_TIMEOUT = Duration.ofSeconds(10);
 
@@ -38,8 +38,8 @@ public final class RpcServer implements Closeable {
 
     private final ServerSocket server;
     private final Supplier<SSLContext> tls;
-    private final Supplier<Callee> callees;
-    private final Deque<Socket> strangers = new ArrayDeque<>(); // guarded by itself
+    private final Supplier<Handler> handlers;
+    private final Deque<Socket> unauthenticated = new ArrayDeque<>(); // guarded by itself
     private final Set<Socket> open = ConcurrentHashMap.newKeySet();
     private final Quotas quotas = new Quotas(FRAME_TIMEOUT);
     private final CountDownLatch closed = new CountDownLatch(1);
@@ -49,37 +49,37 @@ public final class RpcServer implements Closeable {
     public record Client(String node, boolean isManager) {}
 
     /** Serves the calls of one connection. */
-    public interface Callee {
+    public interface Handler {
         /**
          * Identifies the caller; empty if it has no valid certificate, which limits it to small frames.
          *
-         * @param shown the caller's certificate; empty if it presented none
+         * @param presented the caller's certificate; empty if it presented none
          */
-        Optional<Client> identify(Optional<X509Certificate> shown);
+        Optional<Client> identify(Optional<X509Certificate> presented);
 
         /**
          * Serves a request and returns the response.
          *
-         * @param shown the caller's certificate; empty if it presented none
+         * @param presented the caller's certificate; empty if it presented none
          * @throws Refused if the request is refused
          */
-        byte[] answer(Optional<X509Certificate> shown, byte[] question) throws IOException;
+        byte[] handle(Optional<X509Certificate> presented, byte[] request) throws IOException;
     }
 
-    private RpcServer(ServerSocket server, Supplier<SSLContext> tls, Supplier<Callee> callees) {
+    private RpcServer(ServerSocket server, Supplier<SSLContext> tls, Supplier<Handler> handlers) {
         this.server = server;
         this.tls = tls;
-        this.callees = callees;
+        this.handlers = handlers;
     }
 
     /**
      * Starts a server.
      *
      * @param tls supplies the context for each new connection, because certificates are renewed
-     * @param callees creates a handler for each connection
+     * @param handlers creates a handler for each connection
      * @throws IOException if the address cannot be bound
      */
-    public static RpcServer open(InetSocketAddress at, Supplier<SSLContext> tls, Supplier<Callee> callees)
+    public static RpcServer open(InetSocketAddress at, Supplier<SSLContext> tls, Supplier<Handler> handlers)
             throws IOException {
         var server = new ServerSocket();
         try {
@@ -89,13 +89,13 @@ public final class RpcServer implements Closeable {
             throw new IOException(
                     "cannot listen on " + at.getHostString() + ":" + at.getPort() + ": " + e.getMessage(), e);
         }
-        return serve(server, tls, callees);
+        return serve(server, tls, handlers);
     }
 
-    static RpcServer serve(ServerSocket server, Supplier<SSLContext> tls, Supplier<Callee> callees) {
-        var gate = new RpcServer(server, tls, callees);
-        Thread.ofVirtual().name("dunlin-gate").start(gate::run);
-        return gate;
+    static RpcServer serve(ServerSocket server, Supplier<SSLContext> tls, Supplier<Handler> handlers) {
+        var rpcServer = new RpcServer(server, tls, handlers);
+        Thread.ofVirtual().name("dunlin-gate").start(rpcServer::run);
+        return rpcServer;
     }
 
     /** Returns the address on which the server listens. */
@@ -138,36 +138,36 @@ public final class RpcServer implements Closeable {
     }
 
     private void admit(Socket plain) throws IOException {
-        synchronized (strangers) {
-            strangers.add(plain);
-            if (strangers.size() > MOST_STRANGERS) {
-                strangers.remove().close();
+        synchronized (unauthenticated) {
+            unauthenticated.add(plain);
+            if (unauthenticated.size() > MAX_UNAUTHENTICATED) {
+                unauthenticated.remove().close();
             }
         }
     }
 
-    private void isKnown(Socket plain) {
-        synchronized (strangers) {
-            strangers.remove(plain);
+    private void removeUnauthenticated(Socket plain) {
+        synchronized (unauthenticated) {
+            unauthenticated.remove(plain);
         }
     }
 
     private void serve(Socket plain) {
         try (plain;
-                Link link = Link.accept(plain, tls.get(), PATIENCE_WITH_STRANGERS)) {
-            Callee callee = callees.get();
-            Optional<X509Certificate> shown = link.certificate();
-            Optional<Client> client = callee.identify(shown);
+                Link link = Link.accept(plain, tls.get(), UNAUTHENTICATED_TIMEOUT)) {
+            Handler handler = handlers.get();
+            Optional<X509Certificate> presented = link.certificate();
+            Optional<Client> client = handler.identify(presented);
             while (client.isEmpty()) { // A signing request with a token takes less than 1 KiB.
-                link.send(reply(callee, shown, link.receive(Quotas.SMALL_FRAME)));
+                link.send(reply(handler, presented, link.receive(Quotas.SMALL_FRAME)));
             }
-            isKnown(plain);
-            link.patience(PATIENCE);
+            removeUnauthenticated(plain);
+            link.timeout(IDLE_TIMEOUT);
             try (Quotas.Ticket ticket = quotas.admit(client.get(), plain)) {
                 while (true) {
                     int length = link.receiveLength(ticket.maxFrame());
                     ticket.beginCall(length);
-                    link.send(reply(callee, shown, link.receiveBody(length)));
+                    link.send(reply(handler, presented, link.receiveBody(length)));
                     ticket.endCall();
                 }
             }
@@ -175,17 +175,18 @@ public final class RpcServer implements Closeable {
             // The connection was closed or timed out, or the peer does not speak this protocol.
         } finally {
             open.remove(plain);
-            isKnown(plain);
+            removeUnauthenticated(plain);
         }
     }
 
-    private static byte[] reply(Callee callee, Optional<X509Certificate> shown, byte[] question) throws IOException {
+    private static byte[] reply(Handler handler, Optional<X509Certificate> presented, byte[] request)
+            throws IOException {
         try {
-            return Link.answer(callee.answer(shown, question), "");
+            return Link.encodeResponse(handler.handle(presented, request), "");
         } catch (Refused e) {
-            return Link.answer(null, String.valueOf(e.getMessage()));
+            return Link.encodeResponse(null, String.valueOf(e.getMessage()));
         } catch (MalformedBytes e) {
-            return Link.answer(null, "this manager cannot parse the request, so upgrade it: " + e.getMessage());
+            return Link.encodeResponse(null, "this manager cannot parse the request, so upgrade it: " + e.getMessage());
         }
     }
 

@@ -2,23 +2,23 @@ package io.dunlin.cluster.scheduler;
 
 import io.dunlin.cluster.state.Availability;
 import io.dunlin.cluster.state.ClusterState;
+import io.dunlin.cluster.state.EncodedTaskSpec;
 import io.dunlin.cluster.state.NodeEntry;
-import io.dunlin.cluster.state.TaskText;
 import java.util.HashMap;
 import java.util.Map;
 
 /** A node during scheduling, with the tasks and reservations that have been counted on it so far. */
 final class Candidate {
-    private final TaskPlace place;
+    private final NodeInfo place;
     private final Map<String, Integer> byService = new HashMap<>();
     private int tasks;
     private long freeMilliCpus;
     private long freeMemory;
 
-    Candidate(TaskPlace place) {
+    Candidate(NodeInfo place) {
         this.place = place;
-        this.freeMilliCpus = place.means().room().milliCpus();
-        this.freeMemory = place.means().room().memoryBytes();
+        this.freeMilliCpus = place.capacity().resources().milliCpus();
+        this.freeMemory = place.capacity().resources().memoryBytes();
     }
 
     String id() {
@@ -36,11 +36,11 @@ final class Candidate {
     /** Returns whether the node's tasks must be moved elsewhere. */
     boolean isDrained() {
         return place.node().availability() == Availability.DRAIN
-                || place.means().kinds().isEmpty(); // The node is shutting down.
+                || place.capacity().kinds().isEmpty(); // The node is shutting down.
     }
 
     boolean lacksRunnerFor(String kind) {
-        return !place.means().kinds().contains(kind);
+        return !place.capacity().kinds().contains(kind);
     }
 
     int tasks() {
@@ -51,73 +51,73 @@ final class Candidate {
         return byService.getOrDefault(service, 0);
     }
 
-    void add(String service, ServiceTasks wanted) {
-        count(service, wanted, 1);
+    void add(String service, ServiceTasks desired) {
+        count(service, desired, 1);
     }
 
-    void remove(String service, ServiceTasks wanted) {
-        count(service, wanted, -1);
+    void remove(String service, ServiceTasks desired) {
+        count(service, desired, -1);
     }
 
     /** Counts a task that is shutting down, whose resources are still reserved. */
-    void addEnding(ServiceTasks wanted) {
-        freeMilliCpus -= wanted.reserved().milliCpus();
-        freeMemory -= wanted.reserved().memoryBytes();
+    void addStopping(ServiceTasks desired) {
+        freeMilliCpus -= desired.reserved().milliCpus();
+        freeMemory -= desired.reserved().memoryBytes();
     }
 
-    private void count(String service, ServiceTasks wanted, int difference) {
+    private void count(String service, ServiceTasks desired, int difference) {
         byService.merge(service, difference, Integer::sum);
         tasks += difference;
-        freeMilliCpus -= difference * wanted.reserved().milliCpus();
-        freeMemory -= difference * wanted.reserved().memoryBytes();
+        freeMilliCpus -= difference * desired.reserved().milliCpus();
+        freeMemory -= difference * desired.reserved().memoryBytes();
     }
 
     /**
      * Returns whether a task that is already on this node can stay. A lack of capacity does not evict a running task.
      */
-    boolean canKeep(ServiceTasks wanted) {
+    boolean canKeep(ServiceTasks desired) {
         return !place.isLost()
                 && !isDrained()
-                && place.means().kinds().contains(wanted.kind())
-                && wanted.constraints().stream().allMatch(constraint -> constraint.allows(place.node()));
+                && place.capacity().kinds().contains(desired.kind())
+                && desired.constraints().stream().allMatch(constraint -> constraint.allows(place.node()));
     }
 
     /** Returns why this node cannot take a new task of the service; empty if it can. */
-    String refusal(String service, ServiceTasks wanted) {
+    String refusal(String service, ServiceTasks desired) {
         if (place.isLost()) {
             return "lost";
         }
-        if (place.isDeaf()) {
+        if (place.isUnresponsive()) {
             return "unresponsive";
         }
         if (place.node().availability() != Availability.ACTIVE) {
             return "not active";
         }
-        if (!place.means().kinds().contains(wanted.kind())) {
-            return "unable to run tasks of this kind (" + wanted.kind() + ")";
+        if (!place.capacity().kinds().contains(desired.kind())) {
+            return "unable to run tasks of this kind (" + desired.kind() + ")";
         }
-        if (place.node().level() < ClusterState.OF_SECRETS && TaskText.hasSecrets(wanted.run())) {
+        if (place.node().level() < ClusterState.SECRETS_LEVEL && EncodedTaskSpec.hasSecrets(desired.run())) {
             return "on a version that does not support secrets";
         }
-        for (Constraint constraint : wanted.constraints()) {
+        for (Constraint constraint : desired.constraints()) {
             if (!constraint.allows(place.node())) {
                 return "excluded by the constraint " + constraint;
             }
         }
-        if (wanted.mostOnNode() > 0 && tasksOf(service) >= wanted.mostOnNode()) {
-            return "at the limit of " + wanted.mostOnNode() + " tasks per node";
+        if (desired.maxPerNode() > 0 && tasksOf(service) >= desired.maxPerNode()) {
+            return "at the limit of " + desired.maxPerNode() + " tasks per node";
         }
-        if (isShort(freeMilliCpus, wanted.reserved().milliCpus())) {
+        if (isInsufficient(freeMilliCpus, desired.reserved().milliCpus())) {
             return "short of CPU";
         }
-        return isShort(freeMemory, wanted.reserved().memoryBytes()) ? "short of memory" : "";
+        return isInsufficient(freeMemory, desired.reserved().memoryBytes()) ? "short of memory" : "";
     }
 
     /**
      * Returns whether a reservation does not fit. The free amount is negative on an overcommitted node, which still
      * accepts tasks that reserve nothing.
      */
-    private static boolean isShort(long free, long reserved) {
+    private static boolean isInsufficient(long free, long reserved) {
         return reserved > 0 && free < reserved;
     }
 }

@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
  */
 public record Constraint(String key, boolean isEqual, String value) {
     private static final String LABELS = "node.labels.";
-    private static final Pattern FORM = Pattern.compile("\\s*([^\\s=!]+)\\s*(==|!=)\\s*(.*?)\\s*");
+    private static final Pattern PATTERN = Pattern.compile("\\s*([^\\s=!]+)\\s*(==|!=)\\s*(.*?)\\s*");
     private static final String KEYS = "expected node.id, node.hostname, node.role or node.labels.NAME";
 
     /**
@@ -23,7 +23,7 @@ public record Constraint(String key, boolean isEqual, String value) {
      * @throws IllegalArgumentException if the text is not a constraint; the message gives the syntax
      */
     public static Constraint parse(String text) {
-        Matcher matcher = FORM.matcher(text);
+        Matcher matcher = PATTERN.matcher(text);
         if (!matcher.matches()) {
             throw new IllegalArgumentException("invalid constraint \"" + text + "\": " + KEYS
                     + ", with == or != and a value (like node.role==worker)");
@@ -37,14 +37,14 @@ public record Constraint(String key, boolean isEqual, String value) {
      * @throws IllegalArgumentException if there is no such attribute; the message lists the valid ones
      */
     public static String parseKey(String text) {
-        String small = text.toLowerCase(Locale.ROOT);
-        if (small.startsWith(LABELS) && text.length() > LABELS.length()) {
+        String lowerCase = text.toLowerCase(Locale.ROOT);
+        if (lowerCase.startsWith(LABELS) && text.length() > LABELS.length()) {
             return LABELS + text.substring(LABELS.length());
         }
-        if (!small.equals("node.id") && !small.equals("node.hostname") && !small.equals("node.role")) {
+        if (!lowerCase.equals("node.id") && !lowerCase.equals("node.hostname") && !lowerCase.equals("node.role")) {
             throw new IllegalArgumentException("\"" + text + "\" is not a node attribute: " + KEYS);
         }
-        return small;
+        return lowerCase;
     }
 
     /** Returns the value of a node attribute, such as {@code node.labels.zone}; empty if it is not set. */

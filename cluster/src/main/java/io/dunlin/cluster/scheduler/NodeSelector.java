@@ -17,20 +17,20 @@ import org.jspecify.annotations.Nullable;
  */
 final class NodeSelector {
     private final String service;
-    private final ServiceTasks wanted;
+    private final ServiceTasks desired;
     private final Collection<Candidate> candidates;
 
     /** The groups that a node is in, outermost first, for the service's {@linkplain ServiceTasks#spread preferences}. */
     private final Map<Candidate, List<String>> groups = new HashMap<>();
 
-    NodeSelector(String service, ServiceTasks wanted, Collection<Candidate> candidates) {
+    NodeSelector(String service, ServiceTasks desired, Collection<Candidate> candidates) {
         this.service = service;
-        this.wanted = wanted;
+        this.desired = desired;
         this.candidates = candidates;
-        for (Candidate candidate : wanted.spread().isEmpty() ? List.<Candidate>of() : candidates) {
+        for (Candidate candidate : desired.spread().isEmpty() ? List.<Candidate>of() : candidates) {
             var path = new ArrayList<String>();
             var text = new StringBuilder();
-            for (String key : wanted.spread()) {
+            for (String key : desired.spread()) {
                 path.add(text.append(Constraint.valueOf(candidate.node(), key))
                         .append('\n')
                         .toString());
@@ -40,24 +40,24 @@ final class NodeSelector {
     }
 
     /** Selects the best node for the next task and counts the task on it; empty if no node is suitable. */
-    Optional<Candidate> take() {
+    Optional<Candidate> select() {
         Map<String, Integer> inGroup = new HashMap<>();
         groups.forEach((candidate, path) ->
                 path.forEach(group -> inGroup.merge(group, candidate.tasksOf(service), Integer::sum)));
         @Nullable Candidate best = null;
         for (Candidate each : candidates) {
-            if (each.refusal(service, wanted).isEmpty() && (best == null || isBetter(each, best, inGroup))) {
+            if (each.refusal(service, desired).isEmpty() && (best == null || isBetter(each, best, inGroup))) {
                 best = each;
             }
         }
         if (best != null) {
-            best.add(service, wanted);
+            best.add(service, desired);
         }
         return Optional.ofNullable(best);
     }
 
     private boolean isBetter(Candidate one, Candidate other, Map<String, Integer> inGroup) {
-        for (int i = 0; i < wanted.spread().size(); i++) {
+        for (int i = 0; i < desired.spread().size(); i++) {
             int difference = inGroup.getOrDefault(pathOf(one).get(i), 0)
                     - inGroup.getOrDefault(pathOf(other).get(i), 0);
             if (difference != 0) {
@@ -76,7 +76,7 @@ final class NodeSelector {
     String refusals() {
         Map<String, Long> reasons = candidates.stream()
                 .collect(Collectors.groupingBy(
-                        candidate -> candidate.refusal(service, wanted), TreeMap::new, Collectors.counting()));
+                        candidate -> candidate.refusal(service, desired), TreeMap::new, Collectors.counting()));
         return reasons.isEmpty()
                 ? "no node has reported that it can run tasks yet"
                 : reasons.entrySet().stream()
@@ -86,7 +86,7 @@ final class NodeSelector {
     }
 
     private String remedy() {
-        boolean hasNoRunner = candidates.stream().allMatch(candidate -> candidate.lacksRunnerFor(wanted.kind()));
-        return hasNoRunner ? "; " + TaskKinds.remedy(wanted.kind()) : "";
+        boolean hasNoRunner = candidates.stream().allMatch(candidate -> candidate.lacksRunnerFor(desired.kind()));
+        return hasNoRunner ? "; " + TaskKinds.remedy(desired.kind()) : "";
     }
 }

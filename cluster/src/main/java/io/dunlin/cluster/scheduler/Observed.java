@@ -9,16 +9,16 @@ import java.util.Set;
  * the leader's clock, because the clocks of hosts differ.
  *
  * @param lost the ids of the nodes that both gossip and the managers consider down
- * @param deaf the ids of the nodes that are up but do not acknowledge assignments, for example because their disk is
+ * @param unresponsive the ids of the nodes that are up but do not acknowledge assignments, for example because their disk is
  *     full. They get no new tasks, and keep their running ones
  * @param running how long each task has been running, by task id
  */
-public record Observed(Set<String> lost, Set<String> deaf, Map<String, Duration> running) {
+public record Observed(Set<String> lost, Set<String> unresponsive, Map<String, Duration> running) {
     public static final Observed NOTHING = new Observed(Set.of(), Set.of(), Map.of());
 
     public Observed {
         lost = Set.copyOf(lost);
-        deaf = Set.copyOf(deaf);
+        unresponsive = Set.copyOf(unresponsive);
         running = Map.copyOf(running);
     }
 }

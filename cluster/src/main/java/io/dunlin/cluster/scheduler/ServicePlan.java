@@ -17,55 +17,55 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Plans the tasks of one service in two passes. {@link #tidy} runs for all services before {@link #complete} runs for
+ * Plans the tasks of one service in two passes. {@link #stopObsolete} runs for all services before {@link #startMissing} runs for
  * any, because placement must account for the tasks that other services keep.
  */
 final class ServicePlan {
     private final String service;
-    private final ServiceTasks wanted;
+    private final ServiceTasks desired;
     private final Map<String, Candidate> candidates;
     private final Observed observed;
 
     /** The service's slots, by slot number, or by node id if the service is global. */
-    private final Map<String, Slot> seats = new TreeMap<>();
+    private final Map<String, Slot> slotsByKey = new TreeMap<>();
 
-    final List<TaskEntry> begun = new ArrayList<>();
-    final List<String> ended = new ArrayList<>();
+    final List<TaskEntry> started = new ArrayList<>();
+    final List<String> stopped = new ArrayList<>();
 
     /** The human-readable reason why tasks of the service are pending; empty if none are. */
-    String waits = "";
+    String pendingReason = "";
 
     /** The time until the rolling update can continue, if it waits only for its update delay. */
-    Duration again = TaskPlanner.Step.NEVER;
+    Duration nextStepIn = TaskPlanner.Step.NEVER;
 
     ServicePlan(
             String service,
-            ServiceTasks wanted,
+            ServiceTasks desired,
             Map<String, Candidate> candidates,
             Collection<TaskEntry> tasks,
             Observed observed) {
         this.service = service;
-        this.wanted = wanted;
+        this.desired = desired;
         this.candidates = candidates;
         this.observed = observed;
         for (TaskEntry task : tasks) {
-            Slot seat = seats.computeIfAbsent(key(task), _ -> new Slot(task.slot()));
+            Slot taskSlot = slotsByKey.computeIfAbsent(key(task), _ -> new Slot(task.slot()));
             if (task.isWanted()) {
-                seat.tasks.add(task);
+                taskSlot.tasks.add(task);
             } else {
-                boolean isEnding = !isLost(task) && !isUnheard(task);
-                seat.isEnding |= isEnding;
-                if (isEnding) {
-                    countOn(task).ifPresent(node -> node.addEnding(wanted));
+                boolean isStopping = !isLost(task) && !isUnacknowledged(task);
+                taskSlot.isStopping |= isStopping;
+                if (isStopping) {
+                    nodeOf(task).ifPresent(node -> node.addStopping(desired));
                 }
             }
         }
-        seats.values().forEach(Slot::sort);
-        seats.values().removeIf(seat -> seat.isEmpty() && !seat.isEnding);
+        slotsByKey.values().forEach(Slot::sort);
+        slotsByKey.values().removeIf(taskSlot -> taskSlot.isEmpty() && !taskSlot.isStopping);
     }
 
     private String key(TaskEntry task) {
-        return wanted.isOnEveryNode() ? task.node() : Integer.toString(task.slot());
+        return desired.isGlobal() ? task.node() : Integer.toString(task.slot());
     }
 
     private boolean isLost(TaskEntry task) {
@@ -74,8 +74,8 @@ final class ServicePlan {
     }
 
     /** Returns whether the task's node is overdue in acknowledging its assignment or its stop request. */
-    private boolean isUnheard(TaskEntry task) {
-        return observed.deaf().contains(task.node())
+    private boolean isUnacknowledged(TaskEntry task) {
+        return observed.unresponsive().contains(task.node())
                 && (task.phase() == TaskPhase.ASSIGNED || !task.isWanted() && task.phase() != TaskPhase.ENDING);
     }
 
@@ -83,19 +83,19 @@ final class ServicePlan {
     private boolean isWellPlaced(TaskEntry task) {
         Candidate candidate = candidates.get(task.node());
         return task.phase() == TaskPhase.COMPLETE && isCurrent(task)
-                || candidate != null && candidate.canKeep(wanted) && !isUnheard(task);
+                || candidate != null && candidate.canKeep(desired) && !isUnacknowledged(task);
     }
 
     /** Finds the slot's task that has the current specification and can stay on its node. */
-    private Optional<TaskEntry> current(Slot seat) {
-        return seat.tasks.stream()
+    private Optional<TaskEntry> current(Slot taskSlot) {
+        return taskSlot.tasks.stream()
                 .filter(this::isCurrent)
                 .filter(this::isWellPlaced)
                 .findFirst();
     }
 
     private boolean isCurrent(TaskEntry task) {
-        return task.run().equals(wanted.run());
+        return task.run().equals(desired.run());
     }
 
     // ------------------------------------------------------------------ existing tasks
@@ -104,22 +104,22 @@ final class ServicePlan {
      * Stops the tasks whose replacement is running, and the surplus ones. The remaining tasks are counted on their
      * nodes.
      */
-    void tidy() {
-        for (Slot seat : seats.values()) {
-            Optional<TaskEntry> kept = current(seat);
-            boolean isTaken = kept.filter(TaskEntry::isRunning).isPresent();
-            endAll(
-                    seat,
+    void stopObsolete() {
+        for (Slot taskSlot : slotsByKey.values()) {
+            Optional<TaskEntry> kept = current(taskSlot);
+            boolean isReplaced = kept.filter(TaskEntry::isRunning).isPresent();
+            stopAll(
+                    taskSlot,
                     task -> !task.equals(kept.orElse(null))
-                            && (isTaken
+                            && (isReplaced
                                     || kept.isPresent() && isCurrent(task) && isWellPlaced(task)
-                                    || isUseless(task)));
+                                    || isIneligible(task)));
         }
-        for (Slot seat : seats.values()) {
-            seat.tasks.forEach(task -> countOn(task).ifPresent(node -> node.add(service, wanted)));
+        for (Slot taskSlot : slotsByKey.values()) {
+            taskSlot.tasks.forEach(task -> nodeOf(task).ifPresent(node -> node.add(service, desired)));
         }
-        if (!wanted.isOnEveryNode()) {
-            endSurplus();
+        if (!desired.isGlobal()) {
+            stopSurplus();
         }
     }
 
@@ -127,46 +127,47 @@ final class ServicePlan {
      * Returns whether a global service's task must stop without a replacement, because its node is no longer eligible.
      * A task on a lost node is kept, because it may still be running.
      */
-    private boolean isUseless(TaskEntry task) {
-        return wanted.isOnEveryNode() && !isLost(task) && !isWellPlaced(task);
+    private boolean isIneligible(TaskEntry task) {
+        return desired.isGlobal() && !isLost(task) && !isWellPlaced(task);
     }
 
-    private interface Choosing {
-        boolean isEnded(TaskEntry task);
+    private interface TaskFilter {
+        boolean matches(TaskEntry task);
     }
 
-    private void endAll(Slot seat, Choosing which) {
-        for (TaskEntry task : List.copyOf(seat.tasks)) {
-            if (which.isEnded(task)) {
-                seat.tasks.remove(task);
-                seat.isEnding |= !isLost(task);
-                ended.add(task.id());
+    private void stopAll(Slot taskSlot, TaskFilter filter) {
+        for (TaskEntry task : List.copyOf(taskSlot.tasks)) {
+            if (filter.matches(task)) {
+                taskSlot.tasks.remove(task);
+                taskSlot.isStopping |= !isLost(task);
+                stopped.add(task.id());
             }
         }
     }
 
-    private Optional<Candidate> countOn(TaskEntry task) {
+    private Optional<Candidate> nodeOf(TaskEntry task) {
         return Optional.ofNullable(candidates.get(task.node()));
     }
 
-    private void endSurplus() {
-        List<Slot> taken = new ArrayList<>(
-                seats.values().stream().filter(seat -> !seat.isEmpty()).toList());
-        while (taken.size() > wanted.replicas()) {
+    private void stopSurplus() {
+        List<Slot> taken = new ArrayList<>(slotsByKey.values().stream()
+                .filter(taskSlot -> !taskSlot.isEmpty())
+                .toList());
+        while (taken.size() > desired.replicas()) {
             Slot least = taken.stream()
-                    .max(Comparator.comparingInt((Slot seat) -> isLost(seat.tasks.getFirst()) ? 1 : 0)
-                            .thenComparingInt(seat -> tasksBeside(seat, true))
-                            .thenComparingInt(seat -> tasksBeside(seat, false))
-                            .thenComparingInt(seat -> seat.slot))
+                    .max(Comparator.comparingInt((Slot taskSlot) -> isLost(taskSlot.tasks.getFirst()) ? 1 : 0)
+                            .thenComparingInt(taskSlot -> tasksOnSameNode(taskSlot, true))
+                            .thenComparingInt(taskSlot -> tasksOnSameNode(taskSlot, false))
+                            .thenComparingInt(taskSlot -> taskSlot.number))
                     .orElseThrow();
             taken.remove(least);
-            least.tasks.forEach(task -> countOn(task).ifPresent(node -> node.remove(service, wanted)));
-            endAll(least, _ -> true);
+            least.tasks.forEach(task -> nodeOf(task).ifPresent(node -> node.remove(service, desired)));
+            stopAll(least, _ -> true);
         }
     }
 
-    private int tasksBeside(Slot seat, boolean isOfService) {
-        return countOn(seat.tasks.getFirst())
+    private int tasksOnSameNode(Slot taskSlot, boolean isOfService) {
+        return nodeOf(taskSlot.tasks.getFirst())
                 .map(node -> isOfService ? node.tasksOf(service) : node.tasks())
                 .orElse(0);
     }
@@ -174,7 +175,7 @@ final class ServicePlan {
     // ------------------------------------------------------------------ new tasks
 
     /** Returns whether a task still has an earlier specification. */
-    boolean isChanging() {
+    boolean isUpdating() {
         return tasks().anyMatch(task -> !isCurrent(task));
     }
 
@@ -184,138 +185,141 @@ final class ServicePlan {
     }
 
     private Stream<TaskEntry> tasks() {
-        return seats.values().stream().flatMap(seat -> seat.tasks.stream());
+        return slotsByKey.values().stream().flatMap(taskSlot -> taskSlot.tasks.stream());
     }
 
     /** Starts the missing tasks, and advances the rolling update of the outdated ones. */
-    void complete(Supplier<String> ids) {
-        var choice = new NodeSelector(service, wanted, candidates.values());
-        replaceMisplaced(choice, ids);
-        if (wanted.isOnEveryNode()) {
+    void startMissing(Supplier<String> ids) {
+        var selector = new NodeSelector(service, desired, candidates.values());
+        replaceMisplaced(selector, ids);
+        if (desired.isGlobal()) {
             completeNodes(ids);
         } else {
-            completeSlots(choice, ids);
+            completeSlots(selector, ids);
         }
-        exchange(choice, ids);
+        rollingUpdate(selector, ids);
     }
 
     private void completeNodes(Supplier<String> ids) {
         for (Candidate candidate : candidates.values()) {
-            if (!seats.containsKey(candidate.id())
-                    && candidate.refusal(service, wanted).isEmpty()) {
-                candidate.add(service, wanted);
-                begin(0, candidate, ids);
+            if (!slotsByKey.containsKey(candidate.id())
+                    && candidate.refusal(service, desired).isEmpty()) {
+                candidate.add(service, desired);
+                start(0, candidate, ids);
             }
         }
     }
 
-    private void completeSlots(NodeSelector choice, Supplier<String> ids) {
+    private void completeSlots(NodeSelector selector, Supplier<String> ids) {
         Set<Integer> slots = new HashSet<>();
-        seats.values().forEach(seat -> slots.add(seat.slot));
-        int missing = wanted.replicas() - seats.size();
+        slotsByKey.values().forEach(taskSlot -> slots.add(taskSlot.number));
+        int missing = desired.replicas() - slotsByKey.size();
         for (int slot = 1; missing > 0; slot++) {
             if (slots.contains(slot)) {
                 continue;
             }
-            Optional<Candidate> node = choice.take();
+            Optional<Candidate> node = selector.select();
             if (node.isEmpty()) {
-                waits = missing + " of " + wanted.replicas() + " tasks have no suitable node: " + choice.refusals();
+                pendingReason =
+                        missing + " of " + desired.replicas() + " tasks have no suitable node: " + selector.refusals();
                 return;
             }
-            begin(slot, node.get(), ids);
+            start(slot, node.get(), ids);
             missing--;
         }
     }
 
-    private void begin(int slot, Candidate node, Supplier<String> ids) {
-        begun.add(TaskEntry.of(ids.get(), service, slot, node.id(), wanted.run()));
+    private void start(int slot, Candidate node, Supplier<String> ids) {
+        started.add(TaskEntry.of(ids.get(), service, slot, node.id(), desired.run()));
     }
 
     /**
      * Reschedules the tasks whose nodes are lost, drained or no longer eligible. An old task keeps running until its
      * replacement runs.
      */
-    private void replaceMisplaced(NodeSelector choice, Supplier<String> ids) {
-        for (Slot seat : seats.values()) {
-            if (wanted.isOnEveryNode() || seat.isEmpty() || seat.tasks.stream().anyMatch(this::isWellPlaced)) {
+    private void replaceMisplaced(NodeSelector selector, Supplier<String> ids) {
+        for (Slot taskSlot : slotsByKey.values()) {
+            if (desired.isGlobal()
+                    || taskSlot.isEmpty()
+                    || taskSlot.tasks.stream().anyMatch(this::isWellPlaced)) {
                 continue;
             }
-            Optional<Candidate> node = choice.take();
+            Optional<Candidate> node = selector.select();
             if (node.isPresent()) {
-                begin(seat.slot, node.get(), ids);
+                start(taskSlot.number, node.get(), ids);
             } else {
-                waits = "task " + seat.slot + " cannot be rescheduled, because no other node is suitable: "
-                        + choice.refusals();
-                endAll(seat, this::isOnDrainedNode);
+                pendingReason = "task " + taskSlot.number
+                        + " cannot be rescheduled, because no other node is suitable: " + selector.refusals();
+                stopAll(taskSlot, this::isOnDrainedNode);
             }
         }
     }
 
     private boolean isOnDrainedNode(TaskEntry task) {
-        return countOn(task).filter(Candidate::isDrained).isPresent() && !isLost(task);
+        return nodeOf(task).filter(Candidate::isDrained).isPresent() && !isLost(task);
     }
 
-    private void exchange(NodeSelector choice, Supplier<String> ids) {
-        List<Slot> outdated = seats.values().stream()
-                .filter(seat -> !seat.isEmpty()
-                        && current(seat).isEmpty()
-                        && seat.tasks.stream().anyMatch(this::isWellPlaced))
+    private void rollingUpdate(NodeSelector selector, Supplier<String> ids) {
+        List<Slot> outdated = slotsByKey.values().stream()
+                .filter(taskSlot -> !taskSlot.isEmpty()
+                        && current(taskSlot).isEmpty()
+                        && taskSlot.tasks.stream().anyMatch(this::isWellPlaced))
                 .toList();
         if (outdated.isEmpty()) {
             return;
         }
-        int atATime = wanted.renewal().atATime();
-        long busy = begun.size()
-                + seats.values().stream().filter(this::isBeingExchanged).count();
-        long free = atATime == 0 ? outdated.size() : atATime - busy;
-        for (Slot seat : outdated) {
+        int parallelism = desired.updateConfig().parallelism();
+        long busy = started.size()
+                + slotsByKey.values().stream().filter(this::isBeingUpdated).count();
+        long free = parallelism == 0 ? outdated.size() : parallelism - busy;
+        for (Slot taskSlot : outdated) {
             if (free <= 0) {
                 return;
             }
-            boolean isStartFirst = wanted.renewal().isStartFirst();
+            boolean isStartFirst = desired.updateConfig().isStartFirst();
             if (!isStartFirst) { // Stopping the old tasks first frees their resources.
-                seat.tasks.forEach(task -> countOn(task).ifPresent(node -> node.remove(service, wanted)));
+                taskSlot.tasks.forEach(task -> nodeOf(task).ifPresent(node -> node.remove(service, desired)));
             }
-            Optional<Candidate> node = wanted.isOnEveryNode() ? sameNode(seat) : choice.take();
+            Optional<Candidate> node = desired.isGlobal() ? sameNode(taskSlot) : selector.select();
             if (node.isEmpty()) {
-                waits = "task " + seat.slot + " cannot be updated, because no node is suitable for its replacement: "
-                        + choice.refusals();
+                pendingReason = "task " + taskSlot.number
+                        + " cannot be updated, because no node is suitable for its replacement: " + selector.refusals();
                 if (!isStartFirst) {
-                    seat.tasks.forEach(task -> countOn(task).ifPresent(there -> there.add(service, wanted)));
+                    taskSlot.tasks.forEach(task -> nodeOf(task).ifPresent(there -> there.add(service, desired)));
                 }
                 continue; // The node of another slot may have capacity.
             }
             free--;
             if (isStartFirst) {
-                begin(seat.slot, node.get(), ids);
+                start(taskSlot.number, node.get(), ids);
             } else {
-                endAll(seat, _ -> true);
+                stopAll(taskSlot, _ -> true);
             }
         }
     }
 
-    private Optional<Candidate> sameNode(Slot seat) {
-        return countOn(seat.tasks.getFirst())
-                .filter(node -> node.refusal(service, wanted).isEmpty());
+    private Optional<Candidate> sameNode(Slot taskSlot) {
+        return nodeOf(taskSlot.tasks.getFirst())
+                .filter(node -> node.refusal(service, desired).isEmpty());
     }
 
     /** Returns whether a slot's update is still in progress, and so counts against the update parallelism. */
-    private boolean isBeingExchanged(Slot seat) {
-        if (seat.isEmpty()) {
-            return seat.isEnding;
+    private boolean isBeingUpdated(Slot taskSlot) {
+        if (taskSlot.isEmpty()) {
+            return taskSlot.isStopping;
         }
-        Optional<TaskEntry> current = current(seat);
+        Optional<TaskEntry> current = current(taskSlot);
         if (current.isEmpty()) {
             return false;
         }
         if (!current.get().isRunning()) {
             return true;
         }
-        Duration left = wanted.renewal()
-                .pause()
+        Duration left = desired.updateConfig()
+                .delay()
                 .minus(observed.running().getOrDefault(current.get().id(), Duration.ZERO));
         if (left.isPositive()) {
-            again = Collections.min(List.of(again, left, ServiceTasks.MAX_PAUSE));
+            nextStepIn = Collections.min(List.of(nextStepIn, left, ServiceTasks.MAX_UPDATE_DELAY));
         }
         return left.isPositive();
     }

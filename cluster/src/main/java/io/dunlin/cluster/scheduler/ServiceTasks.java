@@ -15,14 +15,14 @@ import java.util.stream.Collectors;
  * service's {@linkplain ServiceEntry#settings() settings}.
  *
  * @param run the encoded task specification, which is opaque to the scheduler
- * @param kind the kind of task, which a node must {@linkplain io.dunlin.cluster.state.TaskMeans#kinds() support}
- * @param replicas the number of tasks; {@link #ON_EVERY_NODE} for a global service, which runs one task on each
+ * @param kind the kind of task, which a node must {@linkplain io.dunlin.cluster.state.NodeCapacity#kinds() support}
+ * @param replicas the number of tasks; {@link #GLOBAL} for a global service, which runs one task on each
  *     eligible node
  * @param constraints the placement constraints, all of which a node must satisfy
  * @param spread the placement preferences, such as {@code node.labels.zone}: tasks are spread over the values of the
  *     first key, and within each value over those of the next
  * @param reserved the resources that each task reserves
- * @param mostOnNode the maximum number of tasks per node; 0 means unlimited
+ * @param maxPerNode the maximum number of tasks per node; 0 means unlimited
  */
 public record ServiceTasks(
         String run,
@@ -31,41 +31,41 @@ public record ServiceTasks(
         List<Constraint> constraints,
         List<String> spread,
         Resources reserved,
-        int mostOnNode,
-        UpdateConfig renewal) {
-    public static final int ON_EVERY_NODE = -1;
+        int maxPerNode,
+        UpdateConfig updateConfig) {
+    public static final int GLOBAL = -1;
 
     /**
      * The maximum number of replicas: more than a real swarm needs, but few enough that a typo cannot exhaust the
      * managers' memory.
      */
-    public static final int MOST = 10_000;
+    public static final int MAX_REPLICAS = 10_000;
 
     /**
      * The maximum update delay. If an earlier release accepted a longer one, the scheduler waits for it in steps of
      * this length.
      */
-    public static final Duration MAX_PAUSE = Duration.ofDays(365);
+    public static final Duration MAX_UPDATE_DELAY = Duration.ofDays(365);
 
     /**
      * The maximum of the specification's length times the number of replicas, because managers store a copy with each
      * task.
      */
-    private static final int MOST_TEXT = 16 << 20;
+    private static final int MAX_TOTAL_SPEC_LENGTH = 16 << 20;
 
     private static final String REPLICAS = "tasks.replicas";
     private static final String CONSTRAINTS = "tasks.constraints";
     private static final String SPREAD = "tasks.spread";
     private static final String CPUS = "tasks.milliCpus";
     private static final String MEMORY = "tasks.memoryBytes";
-    private static final String MOST_ON_NODE = "tasks.mostOnNode";
-    private static final String AT_A_TIME = "renewal.atATime";
-    private static final String PAUSE = "renewal.pauseMillis";
+    private static final String MAX_PER_NODE = "tasks.mostOnNode";
+    private static final String PARALLELISM = "renewal.atATime";
+    private static final String DELAY = "renewal.pauseMillis";
     private static final String START_FIRST = "renewal.isStartFirst";
-    private static final String TAKEN_BACK = "renewal.isTakenBack";
+    private static final String ROLLBACK_ON_FAILURE = "renewal.isTakenBack";
 
     /** The setting that marks an automatic rollback, which happens at most once per update. */
-    private static final String WENT_BACK = "renewal.wentBack";
+    private static final String ROLLED_BACK = "renewal.wentBack";
 
     private static final String CHANGED = "run.changedMillis";
 
@@ -73,35 +73,36 @@ public record ServiceTasks(
      * The monitoring period after an update starts, during which a failure triggers a rollback even if all tasks have
      * been replaced.
      */
-    private static final long TRIAL_MILLIS = Duration.ofMinutes(1).toMillis();
+    private static final long MONITOR_MILLIS = Duration.ofMinutes(1).toMillis();
 
     /**
      * The rolling update policy of a service.
      *
-     * @param atATime the number of tasks that are updated at the same time; 0 means all
-     * @param pause the update delay: how long a new task must run before the next one is updated
+     * @param parallelism the number of tasks that are updated at the same time; 0 means all
+     * @param delay the update delay: how long a new task must run before the next one is updated
      * @param isStartFirst whether the new task starts before the old one stops
-     * @param isTakenBack whether the service is rolled back when a new task fails; otherwise the update pauses
+     * @param isRollbackOnFailure whether the service is rolled back when a new task fails; otherwise the update pauses
      */
-    public record UpdateConfig(int atATime, Duration pause, boolean isStartFirst, boolean isTakenBack) {
+    public record UpdateConfig(int parallelism, Duration delay, boolean isStartFirst, boolean isRollbackOnFailure) {
         public static final UpdateConfig DEFAULT = new UpdateConfig(1, Duration.ZERO, false, false);
 
         public UpdateConfig {
-            if (atATime < 0 || pause.isNegative()) {
+            if (parallelism < 0 || delay.isNegative()) {
                 throw new IllegalArgumentException(
-                        "the update parallelism and delay must not be negative: " + atATime + ", " + pause);
+                        "the update parallelism and delay must not be negative: " + parallelism + ", " + delay);
             }
         }
     }
 
     public ServiceTasks {
-        if (replicas < ON_EVERY_NODE || replicas > MOST || mostOnNode < 0) {
+        if (replicas < GLOBAL || replicas > MAX_REPLICAS || maxPerNode < 0) {
             throw new IllegalArgumentException(
-                    replicas + " replicas with at most " + mostOnNode + " per node: expected 0 to " + MOST);
+                    replicas + " replicas with at most " + maxPerNode + " per node: expected 0 to " + MAX_REPLICAS);
         }
-        if ((long) run.length() * Math.max(1, replicas) > MOST_TEXT) {
+        if ((long) run.length() * Math.max(1, replicas) > MAX_TOTAL_SPEC_LENGTH) {
             throw new IllegalArgumentException("the task specification has " + run.length()
-                    + " characters, and is stored for " + replicas + " replicas: the maximum total is " + MOST_TEXT
+                    + " characters, and is stored for " + replicas + " replicas: the maximum total is "
+                    + MAX_TOTAL_SPEC_LENGTH
                     + ". Pass large settings to tasks in files");
         }
         constraints = List.copyOf(constraints);
@@ -114,11 +115,11 @@ public record ServiceTasks(
     }
 
     private ServiceTasks run(String other) {
-        return new ServiceTasks(other, kind, replicas, constraints, spread, reserved, mostOnNode, renewal);
+        return new ServiceTasks(other, kind, replicas, constraints, spread, reserved, maxPerNode, updateConfig);
     }
 
-    public boolean isOnEveryNode() {
-        return replicas == ON_EVERY_NODE;
+    public boolean isGlobal() {
+        return replicas == GLOBAL;
     }
 
     // ------------------------------------------------------------------ settings
@@ -139,7 +140,7 @@ public record ServiceTasks(
     public static long count(ServiceEntry service, int nodes) {
         try {
             long replicas = number(service.settings(), REPLICAS);
-            return replicas == ON_EVERY_NODE ? nodes : Math.clamp(replicas, 0, MOST);
+            return replicas == GLOBAL ? nodes : Math.clamp(replicas, 0, MAX_REPLICAS);
         } catch (NumberFormatException _) {
             return 0; // Such a service is not scheduled, and the scheduler reports it.
         }
@@ -159,12 +160,12 @@ public record ServiceTasks(
                 lines(settings, CONSTRAINTS).stream().map(Constraint::parse).toList(),
                 lines(settings, SPREAD),
                 new Resources(number(settings, CPUS), number(settings, MEMORY)),
-                (int) number(settings, MOST_ON_NODE),
+                (int) number(settings, MAX_PER_NODE),
                 new UpdateConfig(
-                        (int) number(settings, AT_A_TIME),
-                        Duration.ofMillis(number(settings, PAUSE)),
+                        (int) number(settings, PARALLELISM),
+                        Duration.ofMillis(number(settings, DELAY)),
                         settings.containsKey(START_FIRST),
-                        settings.containsKey(TAKEN_BACK)));
+                        settings.containsKey(ROLLBACK_ON_FAILURE)));
     }
 
     private static long number(Map<String, String> settings, String key) {
@@ -184,32 +185,32 @@ public record ServiceTasks(
         settings.put(SPREAD, String.join("\n", spread));
         settings.put(CPUS, Long.toString(reserved.milliCpus()));
         settings.put(MEMORY, Long.toString(reserved.memoryBytes()));
-        settings.put(MOST_ON_NODE, Integer.toString(mostOnNode));
-        settings.put(AT_A_TIME, Integer.toString(renewal.atATime()));
-        settings.put(PAUSE, Long.toString(renewal.pause().toMillis()));
-        if (renewal.isStartFirst()) {
+        settings.put(MAX_PER_NODE, Integer.toString(maxPerNode));
+        settings.put(PARALLELISM, Integer.toString(updateConfig.parallelism()));
+        settings.put(DELAY, Long.toString(updateConfig.delay().toMillis()));
+        if (updateConfig.isStartFirst()) {
             settings.put(START_FIRST, "");
         }
-        if (renewal.isTakenBack()) {
-            settings.put(TAKEN_BACK, "");
+        if (updateConfig.isRollbackOnFailure()) {
+            settings.put(ROLLBACK_ON_FAILURE, "");
         }
         return settings;
     }
 
     /**
      * Returns a service's settings updated to this desired state. A changed specification keeps the previous one for a
-     * {@linkplain #before rollback}.
+     * {@linkplain #rollBack rollback}.
      *
      * @param nowMillis the time of the update, in milliseconds since the epoch
      */
-    public SortedMap<String, String> in(SortedMap<String, String> settings, long nowMillis) {
+    public SortedMap<String, String> applyTo(SortedMap<String, String> settings, long nowMillis) {
         var after = new TreeMap<>(settings);
         String previous = settings.get(ServiceEntry.RUN);
         if (previous != null && !previous.equals(run)) {
-            after.put(ServiceEntry.BEFORE, previous);
+            after.put(ServiceEntry.PREVIOUS_RUN, previous);
             after.put(CHANGED, Long.toString(nowMillis));
         }
-        after.keySet().removeAll(List.of(START_FIRST, TAKEN_BACK, WENT_BACK));
+        after.keySet().removeAll(List.of(START_FIRST, ROLLBACK_ON_FAILURE, ROLLED_BACK));
         after.putAll(toSettings());
         return Collections.unmodifiableSortedMap(after);
     }
@@ -218,11 +219,11 @@ public record ServiceTasks(
      * Returns a service's settings rolled back to the previous task specification; empty if there is none. The replica
      * count and the placement are unchanged.
      */
-    public static SortedMap<String, String> before(SortedMap<String, String> settings, long nowMillis) {
-        String run = settings.get(ServiceEntry.BEFORE);
+    public static SortedMap<String, String> rollBack(SortedMap<String, String> settings, long nowMillis) {
+        String run = settings.get(ServiceEntry.PREVIOUS_RUN);
         return run == null
                 ? Collections.emptySortedMap()
-                : read(settings).run(run).in(settings, nowMillis);
+                : read(settings).run(run).applyTo(settings, nowMillis);
     }
 
     /**
@@ -231,21 +232,21 @@ public record ServiceTasks(
      * @param failing the specification that was found to fail. If the service has been updated since, its settings are
      *     returned unchanged
      */
-    public static SortedMap<String, String> takenBack(
+    public static SortedMap<String, String> rollBackAutomatically(
             SortedMap<String, String> settings, String failing, long nowMillis) {
-        if (!failing.equals(settings.get(ServiceEntry.RUN)) || settings.containsKey(WENT_BACK)) {
+        if (!failing.equals(settings.get(ServiceEntry.RUN)) || settings.containsKey(ROLLED_BACK)) {
             return settings;
         }
-        var after = new TreeMap<>(before(settings, nowMillis));
-        after.put(WENT_BACK, "");
+        var after = new TreeMap<>(rollBack(settings, nowMillis));
+        after.put(ROLLED_BACK, "");
         return after;
     }
 
     /** Returns whether a failure of the current specification triggers an automatic rollback. */
-    static boolean isToBeTakenBack(Map<String, String> settings, boolean isChanging, long nowMillis) {
-        return (isChanging || nowMillis - number(settings, CHANGED) < TRIAL_MILLIS)
-                && settings.containsKey(TAKEN_BACK)
-                && !settings.containsKey(WENT_BACK)
-                && settings.containsKey(ServiceEntry.BEFORE);
+    static boolean shouldRollBack(Map<String, String> settings, boolean isUpdating, long nowMillis) {
+        return (isUpdating || nowMillis - number(settings, CHANGED) < MONITOR_MILLIS)
+                && settings.containsKey(ROLLBACK_ON_FAILURE)
+                && !settings.containsKey(ROLLED_BACK)
+                && settings.containsKey(ServiceEntry.PREVIOUS_RUN);
     }
 }

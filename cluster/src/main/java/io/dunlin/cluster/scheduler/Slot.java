@@ -11,16 +11,16 @@ import java.util.List;
  */
 final class Slot {
     /** The slot number, starting at 1; 0 for a global service. */
-    final int slot;
+    final int number;
 
     /** The tasks whose desired state is running, longest-running first. */
     final List<TaskEntry> tasks = new ArrayList<>();
 
     /** Whether a task of this slot is shutting down on a live node. */
-    boolean isEnding;
+    boolean isStopping;
 
-    Slot(int slot) {
-        this.slot = slot;
+    Slot(int number) {
+        this.number = number;
     }
 
     void sort() {

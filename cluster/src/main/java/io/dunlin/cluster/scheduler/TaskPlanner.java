@@ -2,10 +2,10 @@ package io.dunlin.cluster.scheduler;
 
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Command.PlanTasks;
+import io.dunlin.cluster.state.NodeCapacity;
 import io.dunlin.cluster.state.NodeEntry;
 import io.dunlin.cluster.state.ServiceEntry;
 import io.dunlin.cluster.state.TaskEntry;
-import io.dunlin.cluster.state.TaskMeans;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -26,10 +26,10 @@ public final class TaskPlanner {
      * The maximum number of tasks started in one step. Each task carries its specification, and the size of a Raft log
      * entry is limited.
      */
-    private static final int MOST_AT_ONCE = 500;
+    private static final int MAX_TASKS_PER_STEP = 500;
 
     /** The maximum total length of the task specifications in one step, in characters. A single task may exceed it. */
-    private static final int MAX_TEXT_AT_ONCE = 1 << 20;
+    private static final int MAX_SPEC_LENGTH_PER_STEP = 1 << 20;
 
     private TaskPlanner() {}
 
@@ -41,19 +41,19 @@ public final class TaskPlanner {
      * @param waiting the human-readable reason why tasks are pending, by service id
      * @param errors the reason why a service could not be planned at all, by service id. Its tasks are left unchanged,
      *     and it also appears in {@code waiting}
-     * @param again the time until the next step is due if nothing else changes
+     * @param nextStepIn the time until the next step is due if nothing else changes
      */
     public record Step(
             PlanTasks command,
             Map<String, String> failing,
             Map<String, String> waiting,
             Map<String, String> errors,
-            Duration again) {
+            Duration nextStepIn) {
         /** The delay that means that no further step is due. */
         public static final Duration NEVER = Duration.ofDays(1_000_000);
 
-        public boolean isNothing() {
-            return command.begun().isEmpty() && command.ended().isEmpty() && failing.isEmpty();
+        public boolean isEmpty() {
+            return command.started().isEmpty() && command.stopped().isEmpty() && failing.isEmpty();
         }
     }
 
@@ -75,53 +75,53 @@ public final class TaskPlanner {
             if (!service.hasTasks()) {
                 continue;
             }
-            ServiceTasks wanted;
+            ServiceTasks desired;
             try {
-                wanted = ServiceTasks.of(service);
+                desired = ServiceTasks.of(service);
             } catch (RuntimeException e) {
                 errors.put(service.id(), ServiceTasks.unreadable(String.valueOf(e.getMessage())));
                 continue;
             }
             try {
                 var plan = new ServicePlan(
-                        service.id(), wanted, candidates, byService.getOrDefault(service.id(), List.of()), observed);
-                if (plan.isFailing()
-                        && ServiceTasks.isToBeTakenBack(service.settings(), plan.isChanging(), nowMillis)) {
-                    failing.put(service.id(), wanted.run());
+                        service.id(), desired, candidates, byService.getOrDefault(service.id(), List.of()), observed);
+                if (plan.isFailing() && ServiceTasks.shouldRollBack(service.settings(), plan.isUpdating(), nowMillis)) {
+                    failing.put(service.id(), desired.run());
                 }
-                plan.tidy();
+                plan.stopObsolete();
                 plans.put(service.id(), plan);
             } catch (RuntimeException e) {
                 errors.put(service.id(), internalError(e));
             }
         }
-        var begun = new ArrayList<TaskEntry>();
-        var ended = new ArrayList<String>();
-        Duration again = Step.NEVER;
+        var started = new ArrayList<TaskEntry>();
+        var stopped = new ArrayList<String>();
+        Duration nextStepIn = Step.NEVER;
         // Services that are being updated come first, so that they reclaim their capacity before a pending service
         // takes it.
         List<Map.Entry<String, ServicePlan>> order = plans.entrySet().stream()
-                .sorted(Comparator.comparing(each -> !each.getValue().isChanging()))
+                .sorted(Comparator.comparing(each -> !each.getValue().isUpdating()))
                 .toList();
         for (Map.Entry<String, ServicePlan> each : order) {
             ServicePlan plan = each.getValue();
             try {
                 if (!failing.containsKey(each.getKey())) {
-                    plan.complete(ids);
+                    plan.startMissing(ids);
                 }
             } catch (RuntimeException e) {
                 errors.put(each.getKey(), internalError(e));
                 continue;
             }
-            begun.addAll(plan.begun);
-            ended.addAll(plan.ended);
-            again = plan.again.compareTo(again) < 0 ? plan.again : again;
-            if (!plan.waits.isEmpty()) {
-                waiting.put(each.getKey(), plan.waits);
+            started.addAll(plan.started);
+            stopped.addAll(plan.stopped);
+            nextStepIn = plan.nextStepIn.compareTo(nextStepIn) < 0 ? plan.nextStepIn : nextStepIn;
+            if (!plan.pendingReason.isEmpty()) {
+                waiting.put(each.getKey(), plan.pendingReason);
             }
         }
         waiting.putAll(errors);
-        return new Step(new PlanTasks(state.taskPlans(), firstBatch(begun), ended), failing, waiting, errors, again);
+        return new Step(
+                new PlanTasks(state.taskPlans(), firstBatch(started), stopped), failing, waiting, errors, nextStepIn);
     }
 
     private static String internalError(RuntimeException failure) {
@@ -129,31 +129,31 @@ public final class TaskPlanner {
     }
 
     /** Returns as many tasks as fit into one log entry. The next step starts the others. */
-    private static List<TaskEntry> firstBatch(List<TaskEntry> begun) {
+    private static List<TaskEntry> firstBatch(List<TaskEntry> started) {
         long text = 0;
         int count = 0;
-        while (count < Math.min(begun.size(), MOST_AT_ONCE)) {
-            text += begun.get(count).run().length();
-            if (count > 0 && text > MAX_TEXT_AT_ONCE) {
+        while (count < Math.min(started.size(), MAX_TASKS_PER_STEP)) {
+            text += started.get(count).run().length();
+            if (count > 0 && text > MAX_SPEC_LENGTH_PER_STEP) {
                 break;
             }
             count++;
         }
-        return begun.subList(0, count);
+        return started.subList(0, count);
     }
 
     private static Map<String, Candidate> candidates(ClusterState state, Observed observed) {
         var candidates = new LinkedHashMap<String, Candidate>();
         for (NodeEntry node : state.nodes()) { // Nodes are ordered by id, so every plan visits them in the same order.
-            TaskMeans means = state.taskMeans().get(node.id());
-            if (means != null) {
+            NodeCapacity capacity = state.capacities().get(node.id());
+            if (capacity != null) {
                 candidates.put(
                         node.id(),
-                        new Candidate(new TaskPlace(
+                        new Candidate(new NodeInfo(
                                 node,
                                 observed.lost().contains(node.id()),
-                                observed.deaf().contains(node.id()),
-                                means)));
+                                observed.unresponsive().contains(node.id()),
+                                capacity)));
             }
         }
         return candidates;

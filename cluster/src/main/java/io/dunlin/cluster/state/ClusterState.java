@@ -26,16 +26,16 @@ public final class ClusterState {
     public static final int NEWEST_LEVEL = 6;
 
     /** The lowest format level that supports tasks. */
-    public static final int OF_TASKS = 4;
+    public static final int TASKS_LEVEL = 4;
 
     /** The lowest format level that supports secrets. */
-    public static final int OF_SECRETS = 5;
+    public static final int SECRETS_LEVEL = 5;
 
     /** The lowest format level that binds each node's id to its key. */
-    public static final int OF_NODE_KEYS = 6;
+    public static final int NODE_KEYS_LEVEL = 6;
 
     /** The prefix of a node's ingress endpoint name, which is followed by the node's name. */
-    static final String ENTRANCE = "ingress-";
+    static final String INGRESS_PREFIX = "ingress-";
 
     private final StateData data;
     private final Transitions transitions;
@@ -200,17 +200,17 @@ public final class ClusterState {
 
     /** Returns whether a request of this node with at least this number has been applied. */
     public boolean hasApplied(String node, long number) {
-        return data.answers.hasApplied(node, number);
+        return data.outcomes.hasApplied(node, number);
     }
 
     /** Returns the validity period of node certificates. */
-    public Duration certificateLife() {
-        return Duration.ofSeconds(data.trust.lifeSeconds());
+    public Duration certificateValidity() {
+        return Duration.ofSeconds(data.trust.validitySeconds());
     }
 
     /** Returns the number of times that the join token of a role has been rotated. */
-    public int tokenTurns(Role role) {
-        return data.trust.turns(role);
+    public int tokenRotations(Role role) {
+        return data.trust.tokenRotations(role);
     }
 
     /** Returns all networks, ordered by id. */
@@ -265,8 +265,8 @@ public final class ClusterState {
     }
 
     /** Returns the capacity that each node has reported, by node id. */
-    public Map<String, TaskMeans> taskMeans() {
-        return data.tasks.means();
+    public Map<String, NodeCapacity> capacities() {
+        return data.tasks.capacities();
     }
 
     /** Returns the number of {@linkplain PlanTasks plans} applied so far. */
@@ -282,7 +282,7 @@ public final class ClusterState {
     }
 
     /** Returns whether an endpoint belongs to a task of its node in that network. */
-    boolean isOfTask(Attach attach) {
+    boolean isTaskEndpoint(Attach attach) {
         return data.isTaskEndpoint(attach);
     }
 

@@ -16,7 +16,8 @@ public sealed interface Command {
      * @param pools the address pools from which networks get their subnets
      * @param dataPathPort the default UDP port of the nodes' data path
      */
-    record Found(String swarm, NodeEntry manager, String root, IpamConfig pools, int dataPathPort) implements Command {}
+    record InitSwarm(String swarm, NodeEntry manager, String root, IpamConfig pools, int dataPathPort)
+            implements Command {}
 
     /**
      * Adds a node whose join token has been verified. If its name is taken, a suffix is appended.
@@ -43,7 +44,7 @@ public sealed interface Command {
     record RemoveNode(String node, boolean isForced) implements Command {}
 
     /** Rotates the join token of a role. Nodes that have already joined are not affected. */
-    record TurnToken(Role role) implements Command {}
+    record RotateToken(Role role) implements Command {}
 
     /** Adds a trusted root CA certificate, in PEM format. */
     record AddRoot(String root) implements Command {}
@@ -85,15 +86,15 @@ public sealed interface Command {
     /**
      * Records the digest of a public key as belonging to a node. Requires format level 6.
      *
-     * @param shown the digest of the key that the node authenticated with
+     * @param presented the digest of the key that the node authenticated with
      */
-    record BindKey(String node, String shown, String key) implements Command {}
+    record BindKey(String node, String presented, String key) implements Command {}
 
     /** Records that a node uses a certificate from the next root CA. Requires format level 2. */
     record Certified(String node) implements Command {}
 
     /** Sets the validity period of new node certificates. Requires format level 2. */
-    record SetCertificateLife(long seconds) implements Command {}
+    record SetCertificateValidity(long seconds) implements Command {}
 
     record CreateNetwork(NetworkEntry network) implements Command {}
 
@@ -108,11 +109,11 @@ public sealed interface Command {
     /**
      * Allocates addresses to an endpoint. An endpoint that already has addresses keeps them unless it requests others.
      *
-     * @param wanted the requested addresses; if empty, one address is allocated in each subnet
+     * @param requested the requested addresses; if empty, one address is allocated in each subnet
      */
-    record Attach(String network, String node, String endpoint, List<Address> wanted) implements Command {
+    record Attach(String network, String node, String endpoint, List<Address> requested) implements Command {
         public Attach {
-            wanted = List.copyOf(wanted);
+            requested = List.copyOf(requested);
         }
     }
 
@@ -141,19 +142,19 @@ public sealed interface Command {
     record ScheduleKeys(long dueMillis) implements Command {}
 
     /** Records a node's capacity for tasks. Requires format level 4. */
-    record OfferTasks(String node, TaskMeans means) implements Command {}
+    record ReportCapacity(String node, NodeCapacity capacity) implements Command {}
 
     /**
      * Assigns new tasks to nodes, and marks others for shutdown. Requires format level 4.
      *
      * @param after the number of plans that had been applied when this one was computed; it is refused if that has
      *     changed
-     * @param ended the ids of the tasks to shut down
+     * @param stopped the ids of the tasks to shut down
      */
-    record PlanTasks(int after, List<TaskEntry> begun, List<String> ended) implements Command {
+    record PlanTasks(int after, List<TaskEntry> started, List<String> stopped) implements Command {
         public PlanTasks {
-            begun = List.copyOf(begun);
-            ended = List.copyOf(ended);
+            started = List.copyOf(started);
+            stopped = List.copyOf(stopped);
         }
     }
 
@@ -183,9 +184,9 @@ public sealed interface Command {
     record RaiseLevel(int level) implements Command {}
 
     /** Returns the lowest {@linkplain ClusterState#level() format level} at which this command may enter the log. */
-    default int leastLevel() {
+    default int minLevel() {
         return switch (this) {
-            case ReplaceRoot _, Certified _, SetCertificateLife _ -> 2;
+            case ReplaceRoot _, Certified _, SetCertificateValidity _ -> 2;
             case CreateService(var service)
             when !ServiceEntry.secrets(service.settings()).isEmpty() -> 5;
             case UpdateService update
@@ -194,7 +195,7 @@ public sealed interface Command {
                 service.hasTasks() ? 4 : service.ports().isEmpty() ? 1 : 3;
             case UpdateService(String _, List<PublishedPort> _, var settings) ->
                 settings.containsKey(ServiceEntry.RUN) ? 4 : 3;
-            case OfferTasks _, PlanTasks _, ReportTasks _ -> 4;
+            case ReportCapacity _, PlanTasks _, ReportTasks _ -> 4;
             case SealSecretsKey _, CreateSecret _, RemoveSecret _ -> 5;
             case ProposeRoot _, HoldsRoot _, RotateRoot _, BindKey _ -> 6;
             default -> 1;

@@ -12,9 +12,8 @@ import io.dunlin.cluster.state.Command.CreateNetwork;
 import io.dunlin.cluster.state.Command.CreateSecret;
 import io.dunlin.cluster.state.Command.CreateService;
 import io.dunlin.cluster.state.Command.Detach;
-import io.dunlin.cluster.state.Command.Found;
 import io.dunlin.cluster.state.Command.HoldsRoot;
-import io.dunlin.cluster.state.Command.OfferTasks;
+import io.dunlin.cluster.state.Command.InitSwarm;
 import io.dunlin.cluster.state.Command.PlanTasks;
 import io.dunlin.cluster.state.Command.ProposeRoot;
 import io.dunlin.cluster.state.Command.RaiseLevel;
@@ -24,15 +23,16 @@ import io.dunlin.cluster.state.Command.RemoveRoot;
 import io.dunlin.cluster.state.Command.RemoveSecret;
 import io.dunlin.cluster.state.Command.RemoveService;
 import io.dunlin.cluster.state.Command.ReplaceRoot;
+import io.dunlin.cluster.state.Command.ReportCapacity;
 import io.dunlin.cluster.state.Command.ReportTasks;
 import io.dunlin.cluster.state.Command.RotateRoot;
+import io.dunlin.cluster.state.Command.RotateToken;
 import io.dunlin.cluster.state.Command.ScheduleKeys;
 import io.dunlin.cluster.state.Command.SealSecretsKey;
-import io.dunlin.cluster.state.Command.SetCertificateLife;
+import io.dunlin.cluster.state.Command.SetCertificateValidity;
 import io.dunlin.cluster.state.Command.SetLevel;
 import io.dunlin.cluster.state.Command.SetNode;
 import io.dunlin.cluster.state.Command.SetRole;
-import io.dunlin.cluster.state.Command.TurnToken;
 import io.dunlin.cluster.state.Command.UpdateService;
 
 /**
@@ -44,96 +44,99 @@ final class CommandFormat {
 
     static void write(ByteWriter out, Command command) {
         switch (command) {
-            case Found(var swarm, var manager, var root, var pools, int dataPathPort) -> {
-                out.small(1).text(swarm);
+            case InitSwarm(var swarm, var manager, var root, var pools, int dataPathPort) -> {
+                out.int32(1).string(swarm);
                 manager.write(out);
-                Plans.write(out.text(root), pools);
-                out.small(dataPathPort);
+                IpamFormat.write(out.string(root), pools);
+                out.int32(dataPathPort);
             }
             case AddNode(var node, var replaced) -> {
-                node.write(out.small(2));
-                out.text(replaced);
+                node.write(out.int32(2));
+                out.string(replaced);
             }
-            case SetRole(var node, var role) -> out.small(3).text(node).constant(role);
+            case SetRole(var node, var role) -> out.int32(3).string(node).constant(role);
             case SetNode(var node, var availability, var labels) ->
-                out.small(4).text(node).constant(availability).texts(labels);
-            case SetLevel(var node, int level) -> out.small(5).text(node).small(level);
+                out.int32(4).string(node).constant(availability).stringMap(labels);
+            case SetLevel(var node, int level) -> out.int32(5).string(node).int32(level);
             case RemoveNode(var node, boolean isForced) ->
-                out.small(6).text(node).flag(isForced);
-            case TurnToken(var role) -> out.small(7).constant(role);
-            case AddRoot(var root) -> out.small(8).text(root);
-            case RemoveRoot(var root) -> out.small(9).text(root);
-            case CreateNetwork(var network) -> network.write(out.small(10));
+                out.int32(6).string(node).bool(isForced);
+            case RotateToken(var role) -> out.int32(7).constant(role);
+            case AddRoot(var root) -> out.int32(8).string(root);
+            case RemoveRoot(var root) -> out.int32(9).string(root);
+            case CreateNetwork(var network) -> network.write(out.int32(10));
             case RemoveNetwork(var network, boolean isForced) ->
-                out.small(11).text(network).flag(isForced);
+                out.int32(11).string(network).bool(isForced);
             case Attach(var network, var node, var endpoint, var wanted) ->
-                out.small(12).text(network).text(node).text(endpoint).all(wanted, ByteWriter::address);
+                out.int32(12).string(network).string(node).string(endpoint).all(wanted, ByteWriter::address);
             case Detach(var network, var node, var endpoint) ->
-                out.small(13).text(network).text(node).text(endpoint);
-            case CreateService(var service) -> service.write(out.small(14));
+                out.int32(13).string(network).string(node).string(endpoint);
+            case CreateService(var service) -> service.write(out.int32(14));
             case UpdateService(var service, var ports, var settings) ->
-                out.small(15).text(service).all(ports, PublishedPort::write).texts(settings);
-            case RemoveService(var service) -> out.small(16).text(service);
-            case ScheduleKeys(long dueMillis) -> out.small(17).number(dueMillis);
-            case RaiseLevel(int level) -> out.small(18).small(level);
+                out.int32(15).string(service).all(ports, PublishedPort::write).stringMap(settings);
+            case RemoveService(var service) -> out.int32(16).string(service);
+            case ScheduleKeys(long dueMillis) -> out.int32(17).int64(dueMillis);
+            case RaiseLevel(int level) -> out.int32(18).int32(level);
             case ReplaceRoot(var root, var sealedKey) ->
-                out.small(19).text(root).text(sealedKey);
-            case Certified(var node) -> out.small(20).text(node);
-            case SetCertificateLife(long seconds) -> out.small(21).number(seconds);
-            case OfferTasks(var node, var means) -> means.write(out.small(22).text(node));
+                out.int32(19).string(root).string(sealedKey);
+            case Certified(var node) -> out.int32(20).string(node);
+            case SetCertificateValidity(long seconds) -> out.int32(21).int64(seconds);
+            case ReportCapacity(var node, var means) ->
+                means.write(out.int32(22).string(node));
             case PlanTasks(int after, var begun, var ended) ->
-                out.small(23)
-                        .small(after)
+                out.int32(23)
+                        .int32(after)
                         .all(begun, (each, task) -> task.write(each))
-                        .all(ended, ByteWriter::text);
-            case ReportTasks(var node, var reports) -> out.small(24).text(node).all(reports, TaskReport::write);
-            case SealSecretsKey(var id, var byRoot) -> out.small(25).text(id).texts(byRoot);
-            case CreateSecret(var secret) -> secret.write(out.small(26));
-            case RemoveSecret(var name) -> out.small(27).text(name);
-            case ProposeRoot(var root) -> out.small(28).text(root);
+                        .all(ended, ByteWriter::string);
+            case ReportTasks(var node, var reports) ->
+                out.int32(24).string(node).all(reports, TaskReport::write);
+            case SealSecretsKey(var id, var byRoot) -> out.int32(25).string(id).stringMap(byRoot);
+            case CreateSecret(var secret) -> secret.write(out.int32(26));
+            case RemoveSecret(var name) -> out.int32(27).string(name);
+            case ProposeRoot(var root) -> out.int32(28).string(root);
             case HoldsRoot(var node, var root, boolean isTrusted) ->
-                out.small(29).text(node).text(root).flag(isTrusted);
+                out.int32(29).string(node).string(root).bool(isTrusted);
             case RotateRoot(var root, var replacedKey, var key) ->
-                out.small(30).text(root).text(replacedKey).text(key.id()).texts(key.byRoot());
+                out.int32(30).string(root).string(replacedKey).string(key.id()).stringMap(key.byRoot());
             case BindKey(var node, var shown, var key) ->
-                out.small(31).text(node).text(shown).text(key);
+                out.int32(31).string(node).string(shown).string(key);
         }
     }
 
     static Command read(ByteReader in) {
-        int kind = in.small();
+        int kind = in.int32();
         return switch (kind) {
-            case 1 -> new Found(in.text(), NodeEntry.read(in), in.text(), Plans.readConfig(in), in.small());
-            case 2 -> new AddNode(NodeEntry.read(in), in.text());
-            case 3 -> new SetRole(in.text(), in.constant(Role.class));
-            case 4 -> new SetNode(in.text(), in.constant(Availability.class), in.texts());
-            case 5 -> new SetLevel(in.text(), in.small());
-            case 6 -> new RemoveNode(in.text(), in.flag());
-            case 7 -> new TurnToken(in.constant(Role.class));
-            case 8 -> new AddRoot(in.text());
-            case 9 -> new RemoveRoot(in.text());
+            case 1 ->
+                new InitSwarm(in.string(), NodeEntry.read(in), in.string(), IpamFormat.readConfig(in), in.int32());
+            case 2 -> new AddNode(NodeEntry.read(in), in.string());
+            case 3 -> new SetRole(in.string(), in.constant(Role.class));
+            case 4 -> new SetNode(in.string(), in.constant(Availability.class), in.stringMap());
+            case 5 -> new SetLevel(in.string(), in.int32());
+            case 6 -> new RemoveNode(in.string(), in.bool());
+            case 7 -> new RotateToken(in.constant(Role.class));
+            case 8 -> new AddRoot(in.string());
+            case 9 -> new RemoveRoot(in.string());
             case 10 -> new CreateNetwork(NetworkEntry.read(in));
-            case 11 -> new RemoveNetwork(in.text(), in.flag());
-            case 12 -> new Attach(in.text(), in.text(), in.text(), in.all(ByteReader::address));
-            case 13 -> new Detach(in.text(), in.text(), in.text());
+            case 11 -> new RemoveNetwork(in.string(), in.bool());
+            case 12 -> new Attach(in.string(), in.string(), in.string(), in.all(ByteReader::address));
+            case 13 -> new Detach(in.string(), in.string(), in.string());
             case 14 -> new CreateService(ServiceEntry.read(in));
-            case 15 -> new UpdateService(in.text(), in.all(PublishedPort::read), in.texts());
-            case 16 -> new RemoveService(in.text());
-            case 17 -> new ScheduleKeys(in.number());
-            case 18 -> new RaiseLevel(in.small());
-            case 19 -> new ReplaceRoot(in.text(), in.text());
-            case 20 -> new Certified(in.text());
-            case 21 -> new SetCertificateLife(in.number());
-            case 22 -> new OfferTasks(in.text(), TaskMeans.read(in));
-            case 23 -> new PlanTasks(in.small(), in.all(TaskEntry::read), in.all(ByteReader::text));
-            case 24 -> new ReportTasks(in.text(), in.all(TaskReport::read));
-            case 25 -> new SealSecretsKey(in.text(), in.texts());
+            case 15 -> new UpdateService(in.string(), in.all(PublishedPort::read), in.stringMap());
+            case 16 -> new RemoveService(in.string());
+            case 17 -> new ScheduleKeys(in.int64());
+            case 18 -> new RaiseLevel(in.int32());
+            case 19 -> new ReplaceRoot(in.string(), in.string());
+            case 20 -> new Certified(in.string());
+            case 21 -> new SetCertificateValidity(in.int64());
+            case 22 -> new ReportCapacity(in.string(), NodeCapacity.read(in));
+            case 23 -> new PlanTasks(in.int32(), in.all(TaskEntry::read), in.all(ByteReader::string));
+            case 24 -> new ReportTasks(in.string(), in.all(TaskReport::read));
+            case 25 -> new SealSecretsKey(in.string(), in.stringMap());
             case 26 -> new CreateSecret(SecretEntry.read(in));
-            case 27 -> new RemoveSecret(in.text());
-            case 28 -> new ProposeRoot(in.text());
-            case 29 -> new HoldsRoot(in.text(), in.text(), in.flag());
-            case 30 -> new RotateRoot(in.text(), in.text(), new SealSecretsKey(in.text(), in.texts()));
-            case 31 -> new BindKey(in.text(), in.text(), in.text());
+            case 27 -> new RemoveSecret(in.string());
+            case 28 -> new ProposeRoot(in.string());
+            case 29 -> new HoldsRoot(in.string(), in.string(), in.bool());
+            case 30 -> new RotateRoot(in.string(), in.string(), new SealSecretsKey(in.string(), in.stringMap()));
+            case 31 -> new BindKey(in.string(), in.string(), in.string());
             default -> throw new MalformedBytes("unknown command type " + kind);
         };
     }

@@ -46,7 +46,7 @@ public record NetworkEntry(
     }
 
     /** Returns a copy with the given VNI and subnets. */
-    public NetworkEntry numbers(int otherVni, List<AddressPlan> otherSubnets) {
+    public NetworkEntry withAllocation(int otherVni, List<AddressPlan> otherSubnets) {
         return new NetworkEntry(
                 id, name, otherVni, otherSubnets, isEncrypted, isInternal, isAttachable, isIngress, mtu, labels);
     }
@@ -58,30 +58,30 @@ public record NetworkEntry(
     }
 
     void write(ByteWriter out) {
-        out.text(id)
-                .text(name)
-                .small(vni)
-                .all(subnets, Plans::write)
-                .flag(isEncrypted)
-                .flag(isInternal)
-                .flag(isAttachable)
-                .flag(isIngress)
-                .small(mtu)
-                .texts(labels);
+        out.string(id)
+                .string(name)
+                .int32(vni)
+                .all(subnets, IpamFormat::write)
+                .bool(isEncrypted)
+                .bool(isInternal)
+                .bool(isAttachable)
+                .bool(isIngress)
+                .int32(mtu)
+                .stringMap(labels);
     }
 
     /** Parses the output of {@link #toBytes}. */
     public static NetworkEntry read(ByteReader in) {
         return new NetworkEntry(
-                in.text(),
-                in.text(),
-                in.small(),
-                in.all(Plans::read),
-                in.flag(),
-                in.flag(),
-                in.flag(),
-                in.flag(),
-                in.small(),
-                in.texts());
+                in.string(),
+                in.string(),
+                in.int32(),
+                in.all(IpamFormat::read),
+                in.bool(),
+                in.bool(),
+                in.bool(),
+                in.bool(),
+                in.int32(),
+                in.stringMap());
     }
 }

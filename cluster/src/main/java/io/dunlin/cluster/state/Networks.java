@@ -2,8 +2,8 @@ package io.dunlin.cluster.state;
 
 import io.dunlin.cluster.bytes.ByteReader;
 import io.dunlin.cluster.bytes.ByteWriter;
+import io.dunlin.cluster.state.Allocation.Holder;
 import io.dunlin.cluster.state.Command.Attach;
-import io.dunlin.cluster.state.Grant.Holder;
 import io.dunlin.cluster.state.Outcome.Reason;
 import io.dunlin.ipam.Address;
 import io.dunlin.ipam.AddressPlan;
@@ -35,7 +35,7 @@ final class Networks {
     private final IpamState pools;
     private final SortedMap<String, NetworkEntry> byId = new TreeMap<>();
     private final Map<String, String> idsByName = new TreeMap<>();
-    private final SortedMap<String, SortedMap<Holder, Grant>> grants = new TreeMap<>();
+    private final SortedMap<String, SortedMap<Holder, Allocation>> allocations = new TreeMap<>();
 
     Networks(IpamState pools) {
         this.pools = pools;
@@ -51,45 +51,45 @@ final class Networks {
 
     /** Finds a network by its case-insensitive name. */
     Optional<NetworkEntry> named(String name) {
-        return Optional.ofNullable(idsByName.get(folded(name))).flatMap(this::find);
+        return Optional.ofNullable(idsByName.get(lowerCase(name))).flatMap(this::find);
     }
 
-    static String folded(String name) {
+    static String lowerCase(String name) {
         return name.toLowerCase(Locale.ROOT);
     }
 
     private void put(NetworkEntry network) {
         byId.put(network.id(), network);
-        idsByName.put(folded(network.name()), network.id());
+        idsByName.put(lowerCase(network.name()), network.id());
     }
 
-    Outcome create(NetworkEntry asked, long nowMillis) {
-        if (byId.containsKey(asked.id()) || idsByName.containsKey(folded(asked.name()))) {
-            return Outcome.refused(Reason.EXISTS, "network with name " + asked.name() + " already exists");
+    Outcome create(NetworkEntry requested, long nowMillis) {
+        if (byId.containsKey(requested.id()) || idsByName.containsKey(lowerCase(requested.name()))) {
+            return Outcome.refused(Reason.EXISTS, "network with name " + requested.name() + " already exists");
         }
         Optional<NetworkEntry> ingress =
                 byId.values().stream().filter(NetworkEntry::isIngress).findFirst();
-        if (asked.isIngress() && ingress.isPresent()) {
+        if (requested.isIngress() && ingress.isPresent()) {
             return Outcome.refused(
                     Reason.EXISTS, "ingress network (" + ingress.get().id() + ") is already present");
         }
-        var taking = new Taking(pools, nowMillis);
-        var requester = new Requester(asked.id());
-        int vni = taking.number(requester, NumberSpace.VNI, asked.vni());
-        List<AddressPlan> subnets = new ArrayList<>(asked.subnets());
-        subnets.forEach(plan -> taking.subnet(requester, plan));
+        var transaction = new PoolTransaction(pools, nowMillis);
+        var requester = new Requester(requested.id());
+        int vni = transaction.number(requester, NumberSpace.VNI, requested.vni());
+        List<AddressPlan> subnets = new ArrayList<>(requested.subnets());
+        subnets.forEach(plan -> transaction.subnet(requester, plan));
         if (subnets.isEmpty()) {
             pools.config().pools().stream()
                     .map(pool -> pool.range().family())
                     .distinct()
                     .sorted()
-                    .forEach(family -> taking.subnet(requester, family).ifPresent(subnets::add));
+                    .forEach(family -> transaction.subnet(requester, family).ifPresent(subnets::add));
         }
-        if (taking.refusal().isPresent()) {
-            taking.undo();
-            return refused("network " + asked.name(), taking.refusal().get());
+        if (transaction.refusal().isPresent()) {
+            transaction.rollBack();
+            return refused("network " + requested.name(), transaction.refusal().get());
         }
-        put(asked.numbers(vni, subnets));
+        put(requested.withAllocation(vni, subnets));
         return Outcome.DONE;
     }
 
@@ -103,21 +103,21 @@ final class Networks {
         if (network == null) {
             return notFound(id);
         }
-        SortedMap<Holder, Grant> granted = grants.getOrDefault(id, Collections.emptySortedMap());
-        if (!granted.isEmpty() && !isForced) {
-            Holder first = granted.firstKey();
+        SortedMap<Holder, Allocation> allocated = allocations.getOrDefault(id, Collections.emptySortedMap());
+        if (!allocated.isEmpty() && !isForced) {
+            Holder first = allocated.firstKey();
             return Outcome.refused(
                     Reason.IN_USE,
                     "network " + network.name() + " is in use by endpoint " + first.endpoint() + " of node "
-                            + first.node() + (granted.size() > 1 ? " and " + (granted.size() - 1) + " more" : ""));
+                            + first.node() + (allocated.size() > 1 ? " and " + (allocated.size() - 1) + " more" : ""));
         }
-        granted.values().forEach(grant -> giveBack(network, grant, nowMillis));
-        grants.remove(id);
+        allocated.values().forEach(allocation -> release(network, allocation, nowMillis));
+        allocations.remove(id);
         var requester = new Requester(id);
         network.subnets().forEach(plan -> pools.apply(new ReleaseSubnet(requester, plan.subnet(), nowMillis)));
         var _ = pools.apply(new ReleaseNumber(requester, NumberSpace.VNI, network.vni(), nowMillis));
         byId.remove(id);
-        idsByName.remove(folded(network.name()));
+        idsByName.remove(lowerCase(network.name()));
         return Outcome.DONE;
     }
 
@@ -125,19 +125,20 @@ final class Networks {
 
     /** Returns the addresses of an endpoint; empty if it is not attached. */
     List<Address> addresses(String network, String node, String endpoint) {
-        Grant grant = grants.getOrDefault(network, Collections.emptySortedMap()).get(new Holder(node, endpoint));
-        return grant == null ? List.of() : grant.addresses();
+        Allocation allocation =
+                allocations.getOrDefault(network, Collections.emptySortedMap()).get(new Holder(node, endpoint));
+        return allocation == null ? List.of() : allocation.addresses();
     }
 
     /** Returns the ids of the nodes that have endpoints in a network. */
     Set<String> nodesIn(String network) {
-        return grants.getOrDefault(network, Collections.emptySortedMap()).keySet().stream()
+        return allocations.getOrDefault(network, Collections.emptySortedMap()).keySet().stream()
                 .map(Holder::node)
                 .collect(Collectors.toUnmodifiableSet());
     }
 
     List<ClusterState.Attached> attached(String network) {
-        return grants.getOrDefault(network, Collections.emptySortedMap()).entrySet().stream()
+        return allocations.getOrDefault(network, Collections.emptySortedMap()).entrySet().stream()
                 .map(each -> new ClusterState.Attached(
                         each.getKey().node(),
                         each.getKey().endpoint(),
@@ -147,74 +148,78 @@ final class Networks {
 
     /** Returns a node's endpoints in a network, ordered by name. */
     List<NodeView.Endpoint> endpoints(String network, String node) {
-        return grants.getOrDefault(network, Collections.emptySortedMap()).entrySet().stream()
+        return allocations.getOrDefault(network, Collections.emptySortedMap()).entrySet().stream()
                 .filter(each -> each.getKey().node().equals(node))
                 .map(each -> new NodeView.Endpoint(
                         network, each.getKey().endpoint(), each.getValue().addresses()))
                 .toList();
     }
 
-    Outcome attach(Attach command, boolean isOfSwarm, long nowMillis) {
+    Outcome attach(Attach command, boolean isSwarmEndpoint, long nowMillis) {
         NetworkEntry network = byId.get(command.network());
         if (network == null) {
             return notFound(command.network());
         }
-        if (!network.isAttachable() && !isOfSwarm) {
+        if (!network.isAttachable() && !isSwarmEndpoint) {
             return Outcome.refused(
                     Reason.NOT_ALLOWED,
                     "network " + network.name()
                             + " is not attachable: only the swarm's tasks can use it (create an attachable one with \"network create --attachable\")");
         }
-        Optional<Outcome> stranger = stranger(network, command.wanted());
-        if (stranger.isPresent()) {
-            return stranger.get();
+        Optional<Outcome> checkInSubnets = checkInSubnets(network, command.requested());
+        if (checkInSubnets.isPresent()) {
+            return checkInSubnets.get();
         }
-        SortedMap<Holder, Grant> granted = grants.computeIfAbsent(network.id(), _ -> new TreeMap<>());
+        SortedMap<Holder, Allocation> allocated = allocations.computeIfAbsent(network.id(), _ -> new TreeMap<>());
         var holder = new Holder(command.node(), command.endpoint());
-        Grant before = granted.get(holder);
-        if (before != null && (command.wanted().isEmpty() || command.wanted().equals(before.addresses()))) {
+        Allocation before = allocated.get(holder);
+        if (before != null
+                && (command.requested().isEmpty() || command.requested().equals(before.addresses()))) {
             return Outcome.DONE;
         }
         if (before != null) {
-            giveBack(network, before, nowMillis); // The pools allow a requester only one address per subnet.
+            release(network, before, nowMillis); // The pools allow a requester only one address per subnet.
         }
         var requester = before != null ? before.requester() : new Requester(holder.node() + "/" + holder.endpoint());
-        var taking = new Taking(pools, nowMillis);
-        List<Address> addresses = take(network, requester, command.wanted(), taking);
-        if (taking.refusal().isPresent()) {
-            taking.undo();
+        var transaction = new PoolTransaction(pools, nowMillis);
+        List<Address> addresses = allocate(network, requester, command.requested(), transaction);
+        if (transaction.refusal().isPresent()) {
+            transaction.rollBack();
             if (before != null) {
-                take(
+                allocate(
                         network,
                         requester,
                         before.addresses(),
-                        new Taking(pools, nowMillis)); // The last holder can reclaim its addresses from quarantine.
+                        new PoolTransaction(
+                                pools, nowMillis)); // The last holder can reclaim its addresses from quarantine.
             }
-            return refused("endpoint " + command.endpoint(), taking.refusal().get());
+            return refused(
+                    "endpoint " + command.endpoint(), transaction.refusal().get());
         }
-        granted.put(holder, new Grant(requester, addresses));
+        allocated.put(holder, new Allocation(requester, addresses));
         return Outcome.DONE;
     }
 
     /** Allocates the requested addresses in a network, or one address in each subnet if none are requested. */
-    List<Address> take(NetworkEntry network, Requester requester, List<Address> wanted, Taking taking) {
+    List<Address> allocate(
+            NetworkEntry network, Requester requester, List<Address> requested, PoolTransaction transaction) {
         var addresses = new ArrayList<Address>();
         for (AddressPlan plan : network.subnets()) {
-            if (wanted.isEmpty()) {
-                taking.address(requester, plan.subnet()).ifPresent(addresses::add);
+            if (requested.isEmpty()) {
+                transaction.address(requester, plan.subnet()).ifPresent(addresses::add);
             }
         }
-        for (Address address : wanted) {
+        for (Address address : requested) {
             subnetOf(network, address)
-                    .flatMap(subnet -> taking.address(requester, subnet, address))
+                    .flatMap(subnet -> transaction.address(requester, subnet, address))
                     .ifPresent(addresses::add);
         }
         return addresses;
     }
 
     /** Returns a refusal if a requested address lies outside the network's subnets. */
-    static Optional<Outcome> stranger(NetworkEntry network, List<Address> wanted) {
-        return wanted.stream()
+    static Optional<Outcome> checkInSubnets(NetworkEntry network, List<Address> requested) {
+        return requested.stream()
                 .filter(address -> subnetOf(network, address).isEmpty())
                 .findFirst()
                 .map(address -> Outcome.refused(
@@ -233,34 +238,34 @@ final class Networks {
                 .findFirst();
     }
 
-    void giveBack(NetworkEntry network, Grant grant, long nowMillis) {
-        for (Address address : grant.addresses()) {
+    void release(NetworkEntry network, Allocation allocation, long nowMillis) {
+        for (Address address : allocation.addresses()) {
             subnetOf(network, address)
-                    .ifPresent(
-                            subnet -> pools.apply(new ReleaseAddress(grant.requester(), subnet, address, nowMillis)));
+                    .ifPresent(subnet ->
+                            pools.apply(new ReleaseAddress(allocation.requester(), subnet, address, nowMillis)));
         }
     }
 
     Outcome detach(String id, String node, String endpoint, long nowMillis) {
         NetworkEntry network = byId.get(id);
-        Grant grant = network == null
+        Allocation allocation = network == null
                 ? null
-                : grants.getOrDefault(id, new TreeMap<>()).remove(new Holder(node, endpoint));
-        if (network != null && grant != null) {
-            giveBack(network, grant, nowMillis);
+                : allocations.getOrDefault(id, new TreeMap<>()).remove(new Holder(node, endpoint));
+        if (network != null && allocation != null) {
+            release(network, allocation, nowMillis);
         }
         return Outcome.DONE; // Detaching an endpoint that is not attached succeeds too.
     }
 
     /** Releases the addresses of a removed node's endpoints, or transfers them to the node that replaces it. */
     void handOver(String node, Optional<String> successor, long nowMillis) {
-        grants.forEach((id, granted) -> List.copyOf(granted.keySet()).forEach(holder -> {
+        allocations.forEach((id, allocated) -> List.copyOf(allocated.keySet()).forEach(holder -> {
             if (!holder.node().equals(node)) {
                 return;
             }
             if (successor.isPresent()) {
-                granted.put(new Holder(successor.get(), holder.endpoint()), granted.get(holder));
-                granted.remove(holder);
+                allocated.put(new Holder(successor.get(), holder.endpoint()), allocated.get(holder));
+                allocated.remove(holder);
             } else {
                 detach(id, node, holder.endpoint(), nowMillis);
             }
@@ -289,16 +294,16 @@ final class Networks {
     /**
      * Converts a refusal of the address pools to an outcome.
      *
-     * @param who the object whose allocation failed, which starts the message
+     * @param subject the object whose allocation failed, which starts the message
      */
-    static Outcome refused(String who, Refusal why) {
+    static Outcome refused(String subject, Refusal why) {
         Reason reason = switch (why) {
             case Refusal.Exhausted _ -> Reason.EXHAUSTED;
             case Refusal.Taken _, Refusal.Overlaps _, Refusal.InQuarantine _, Refusal.HoldsAnother _ -> Reason.EXISTS;
             case Refusal.InUse _ -> Reason.IN_USE;
             case Refusal.Reserved _, Refusal.NotHeld _, Refusal.Invalid _ -> Reason.INVALID;
         };
-        return Outcome.refused(reason, who + ": " + why.message());
+        return Outcome.refused(reason, subject + ": " + why.message());
     }
 
     // ------------------------------------------------------------------ encoding
@@ -306,22 +311,23 @@ final class Networks {
     void write(ByteWriter out) {
         out.all(byId.values(), (each, network) -> network.write(each));
         out.all(
-                grants.entrySet(),
-                (each, of) -> each.text(of.getKey())
+                allocations.entrySet(),
+                (each, of) -> each.string(of.getKey())
                         .all(
                                 of.getValue().entrySet(),
-                                (one, grant) -> grant.getValue()
-                                        .write(one.text(grant.getKey().node())
-                                                .text(grant.getKey().endpoint()))));
+                                (one, allocation) -> allocation
+                                        .getValue()
+                                        .write(one.string(allocation.getKey().node())
+                                                .string(allocation.getKey().endpoint()))));
     }
 
     static Networks read(ByteReader in, IpamState pools) {
         var networks = new Networks(pools);
         in.all(NetworkEntry::read).forEach(networks::put);
         in.all(each -> {
-            var granted = new TreeMap<Holder, Grant>();
-            networks.grants.put(each.text(), granted);
-            return each.all(one -> granted.put(new Holder(one.text(), one.text()), Grant.read(one)) == null);
+            var allocated = new TreeMap<Holder, Allocation>();
+            networks.allocations.put(each.string(), allocated);
+            return each.all(one -> allocated.put(new Holder(one.string(), one.string()), Allocation.read(one)) == null);
         });
         return networks;
     }

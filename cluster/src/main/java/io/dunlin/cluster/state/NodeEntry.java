@@ -11,7 +11,7 @@ import java.util.TreeMap;
  *
  * @param id the node's id, which is never reused
  * @param name the node's name, which is unique among the current nodes
- * @param seat a manager's Raft ID, which is new for every promotion; 0 for a worker
+ * @param raftId a manager's Raft ID, which is new for every promotion; 0 for a worker
  * @param level the highest {@linkplain ClusterState#level() format level} that the node's version supports
  * @param sinceMillis when the node joined, in milliseconds since the epoch
  */
@@ -19,13 +19,13 @@ public record NodeEntry(
         String id,
         String name,
         Role role,
-        int seat,
+        int raftId,
         Availability availability,
         int level,
         SortedMap<String, String> labels,
         long sinceMillis) {
     /** The maximum length of a node name, which is that of a DNS label (RFC 1035 section 2.3.4). */
-    public static final int MOST_OF_NAME = 63;
+    public static final int MAX_NAME_LENGTH = 63;
 
     public NodeEntry {
         labels = Collections.unmodifiableSortedMap(new TreeMap<>(labels));
@@ -45,42 +45,42 @@ public record NodeEntry(
     }
 
     NodeEntry name(String other) {
-        return new NodeEntry(id, other, role, seat, availability, level, labels, sinceMillis);
+        return new NodeEntry(id, other, role, raftId, availability, level, labels, sinceMillis);
     }
 
     NodeEntry level(int other) {
-        return new NodeEntry(id, name, role, seat, availability, other, labels, sinceMillis);
+        return new NodeEntry(id, name, role, raftId, availability, other, labels, sinceMillis);
     }
 
     NodeEntry settings(Availability other, SortedMap<String, String> otherLabels) {
-        return new NodeEntry(id, name, role, seat, other, level, otherLabels, sinceMillis);
+        return new NodeEntry(id, name, role, raftId, other, level, otherLabels, sinceMillis);
     }
 
     /** Returns the name and the id, for use in messages. */
-    String text() {
+    String describe() {
         return "\"" + name + "\" (" + id + ")";
     }
 
     void write(ByteWriter out) {
-        out.text(id)
-                .text(name)
+        out.string(id)
+                .string(name)
                 .constant(role)
-                .small(seat)
+                .int32(raftId)
                 .constant(availability)
-                .small(level)
-                .texts(labels)
-                .number(sinceMillis);
+                .int32(level)
+                .stringMap(labels)
+                .int64(sinceMillis);
     }
 
     static NodeEntry read(ByteReader in) {
         return new NodeEntry(
-                in.text(),
-                in.text(),
+                in.string(),
+                in.string(),
                 in.constant(Role.class),
-                in.small(),
+                in.int32(),
                 in.constant(Availability.class),
-                in.small(),
-                in.texts(),
-                in.number());
+                in.int32(),
+                in.stringMap(),
+                in.int64());
     }
 }

@@ -52,7 +52,7 @@ public final class NodeKeys {
     public boolean accepts(NodeEntry node, String key) {
         return !isEnforced
                 || owns(node.id(), key)
-                || node.level() < ClusterState.OF_NODE_KEYS && !byNode.containsKey(node.id());
+                || node.level() < ClusterState.NODE_KEYS_LEVEL && !byNode.containsKey(node.id());
     }
 
     /** Returns the number of recorded keys. */
@@ -66,7 +66,7 @@ public final class NodeKeys {
 
     NodeKeys with(Command.BindKey bind) {
         var keys = new ArrayList<>(byNode.getOrDefault(bind.node(), List.of()));
-        for (String key : List.of(bind.shown(), bind.key())) {
+        for (String key : List.of(bind.presented(), bind.key())) {
             keys.remove(key);
             keys.add(key);
         }
@@ -82,16 +82,16 @@ public final class NodeKeys {
     }
 
     void write(ByteWriter out) {
-        out.flag(isEnforced)
+        out.bool(isEnforced)
                 .all(
                         byNode.entrySet(),
-                        (each, node) -> each.text(node.getKey()).all(node.getValue(), ByteWriter::text));
+                        (each, node) -> each.string(node.getKey()).all(node.getValue(), ByteWriter::string));
     }
 
     static NodeKeys read(ByteReader in) {
-        boolean isEnforced = in.flag();
+        boolean isEnforced = in.bool();
         var byNode = new TreeMap<String, List<String>>();
-        in.all(each -> Map.entry(each.text(), each.all(ByteReader::text)))
+        in.all(each -> Map.entry(each.string(), each.all(ByteReader::string)))
                 .forEach(node -> byNode.put(node.getKey(), node.getValue()));
         return new NodeKeys(isEnforced, byNode);
     }

@@ -13,7 +13,7 @@ import java.util.Optional;
  *
  * @param name the node's name
  * @param dataPathPort the default UDP port of the nodes' data path
- * @param seat the node's Raft ID if it is a manager; 0 for a worker
+ * @param raftId the node's Raft ID if it is a manager; 0 for a worker
  * @param managers the node ids of the managers
  * @param roots the trusted root CA certificates, in PEM format
  * @param removals the number of nodes removed so far
@@ -29,7 +29,7 @@ public record NodeView(
         String swarm,
         String name,
         int dataPathPort,
-        int seat,
+        int raftId,
         List<String> managers,
         List<String> roots,
         int removals,
@@ -70,16 +70,16 @@ public record NodeView(
         }
 
         private static void write(ByteWriter out, Task task) {
-            out.text(task.id)
-                    .text(task.service)
-                    .small(task.slot)
-                    .text(task.run)
-                    .flag(task.isWanted)
-                    .flag(task.isComplete);
+            out.string(task.id)
+                    .string(task.service)
+                    .int32(task.slot)
+                    .string(task.run)
+                    .bool(task.isWanted)
+                    .bool(task.isComplete);
         }
 
         private static Task read(ByteReader in) {
-            return new Task(in.text(), in.text(), in.small(), in.text(), in.flag(), in.flag());
+            return new Task(in.string(), in.string(), in.int32(), in.string(), in.bool(), in.bool());
         }
     }
 
@@ -94,26 +94,26 @@ public record NodeView(
         }
 
         private static void write(ByteWriter out, Endpoint endpoint) {
-            out.text(endpoint.network).text(endpoint.name).all(endpoint.addresses, ByteWriter::address);
+            out.string(endpoint.network).string(endpoint.name).all(endpoint.addresses, ByteWriter::address);
         }
 
         private static Endpoint read(ByteReader in) {
-            return new Endpoint(in.text(), in.text(), in.all(ByteReader::address));
+            return new Endpoint(in.string(), in.string(), in.all(ByteReader::address));
         }
     }
 
     /** Encodes the view. Equal views have equal encodings. */
     public byte[] toBytes() {
         var bytes = new ByteWriter()
-                .text(swarm)
-                .text(name)
-                .small(dataPathPort)
-                .small(seat)
-                .all(managers, ByteWriter::text)
-                .all(roots, ByteWriter::text)
-                .small(removals)
-                .all(removed, ByteWriter::text)
-                .number(keysDueMillis)
+                .string(swarm)
+                .string(name)
+                .int32(dataPathPort)
+                .int32(raftId)
+                .all(managers, ByteWriter::string)
+                .all(roots, ByteWriter::string)
+                .int32(removals)
+                .all(removed, ByteWriter::string)
+                .int64(keysDueMillis)
                 .all(networks, (out, network) -> network.write(out))
                 .all(endpoints, Endpoint::write)
                 .all(services, (out, service) -> service.write(out));
@@ -138,20 +138,20 @@ public record NodeView(
     public static NodeView read(byte[] bytes) {
         var in = new ByteReader(bytes);
         var view = new NodeView(
-                in.text(),
-                in.text(),
-                in.small(),
-                in.small(),
-                in.all(ByteReader::text),
-                in.all(ByteReader::text),
-                in.small(),
-                in.all(ByteReader::text),
-                in.number(),
+                in.string(),
+                in.string(),
+                in.int32(),
+                in.int32(),
+                in.all(ByteReader::string),
+                in.all(ByteReader::string),
+                in.int32(),
+                in.all(ByteReader::string),
+                in.int64(),
                 in.all(NetworkEntry::read),
                 in.all(Endpoint::read),
                 in.all(ServiceEntry::read),
                 in.isAtEnd() ? Optional.empty() : Optional.of(in.all(Task::read)));
-        in.end();
+        in.requireEnd();
         return view;
     }
 }

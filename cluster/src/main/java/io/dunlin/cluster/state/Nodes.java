@@ -21,13 +21,13 @@ import java.util.stream.Collectors;
 /** The nodes of the cluster state, and the ids of the removed ones. Not thread-safe. */
 final class Nodes {
     /** The number of characters of a node's id that are appended to its name if another node has the same name. */
-    private static final int ENDING = 6;
+    private static final int SUFFIX_LENGTH = 6;
 
     /**
      * The number of removed nodes that are announced to the others. Nodes removed earlier hold no key that is still in
      * use.
      */
-    private static final int MOST_TOLD = 32;
+    private static final int MAX_ANNOUNCED_REMOVALS = 32;
 
     private final SortedMap<String, NodeEntry> byId = new TreeMap<>();
 
@@ -37,7 +37,7 @@ final class Nodes {
     private final Map<String, String> removed = new LinkedHashMap<>();
 
     /** The highest Raft ID assigned so far. */
-    private int seats;
+    private int lastRaftId;
 
     Collection<NodeEntry> all() {
         return Collections.unmodifiableCollection(byId.values());
@@ -60,7 +60,7 @@ final class Nodes {
     List<String> removed() {
         Set<String> used = byId.values().stream().map(NodeEntry::name).collect(Collectors.toSet());
         return removed.values().stream()
-                .skip(Math.max(0, removed.size() - MOST_TOLD))
+                .skip(Math.max(0, removed.size() - MAX_ANNOUNCED_REMOVALS))
                 .filter(name -> !used.contains(name))
                 .distinct()
                 .toList();
@@ -71,8 +71,8 @@ final class Nodes {
     }
 
     /** Inserts a node, and assigns it a new Raft ID if it is a manager. */
-    void seat(NodeEntry node) {
-        put(node.role() == Role.MANAGER ? node.manager(++seats) : node.worker());
+    void insert(NodeEntry node) {
+        put(node.role() == Role.MANAGER ? node.manager(++lastRaftId) : node.worker());
     }
 
     Outcome setRole(String id, Role role) {
@@ -80,7 +80,7 @@ final class Nodes {
             if (before.role() == role) {
                 return before;
             }
-            return role == Role.MANAGER ? before.manager(seats + 1) : before.worker();
+            return role == Role.MANAGER ? before.manager(lastRaftId + 1) : before.worker();
         });
     }
 
@@ -88,7 +88,7 @@ final class Nodes {
     void takeOver(String id) {
         for (NodeEntry node : List.copyOf(byId.values())) {
             if (node.id().equals(id)) {
-                seat(node);
+                insert(node);
             } else if (node.role() == Role.MANAGER) {
                 put(node.worker());
             }
@@ -117,17 +117,17 @@ final class Nodes {
             }
             drop(replaced.id());
         }
-        seat(node.name(unique(node)));
+        insert(node.name(unique(node)));
         return Outcome.DONE;
     }
 
     /** Returns a unique name for a node, because gossip and commands identify nodes by name. */
     private String unique(NodeEntry node) {
         boolean isTaken = byId.values().stream().anyMatch(other -> other.name().equalsIgnoreCase(node.name()));
-        int room = NodeEntry.MOST_OF_NAME - ENDING - 1;
+        int maxLength = NodeEntry.MAX_NAME_LENGTH - SUFFIX_LENGTH - 1;
         return isTaken
-                ? node.name().substring(0, Math.min(node.name().length(), room)) + "-"
-                        + node.id().substring(0, Math.min(node.id().length(), ENDING))
+                ? node.name().substring(0, Math.min(node.name().length(), maxLength)) + "-"
+                        + node.id().substring(0, Math.min(node.id().length(), SUFFIX_LENGTH))
                 : node.name();
     }
 
@@ -141,7 +141,7 @@ final class Nodes {
             return lastManager(before);
         }
         put(after);
-        seats = Math.max(seats, after.seat());
+        lastRaftId = Math.max(lastRaftId, after.raftId());
         return Outcome.DONE;
     }
 
@@ -155,7 +155,8 @@ final class Nodes {
         }
         if (node.role() == Role.MANAGER && !command.isForced()) {
             return Outcome.refused(
-                    Reason.IN_USE, "node " + node.text() + " is a manager: demote it first, or remove it with --force");
+                    Reason.IN_USE,
+                    "node " + node.describe() + " is a manager: demote it first, or remove it with --force");
         }
         drop(node.id());
         return Outcome.DONE;
@@ -170,7 +171,7 @@ final class Nodes {
     String olderThan(int level) {
         return byId.values().stream()
                 .filter(node -> node.role() == Role.MANAGER && node.level() < level)
-                .map(NodeEntry::text)
+                .map(NodeEntry::describe)
                 .collect(Collectors.joining(", "));
     }
 
@@ -185,7 +186,7 @@ final class Nodes {
     private static Outcome lastManager(NodeEntry node) {
         return Outcome.refused(
                 Reason.NOT_ALLOWED,
-                "node " + node.text() + " is the last manager of the swarm: promote another one first");
+                "node " + node.describe() + " is the last manager of the swarm: promote another one first");
     }
 
     static Outcome notFound(String id) {
@@ -196,8 +197,8 @@ final class Nodes {
         out.all(byId.values(), (each, node) -> node.write(each))
                 .all(
                         removed.entrySet(),
-                        (each, node) -> each.text(node.getKey()).text(node.getValue()))
-                .small(seats);
+                        (each, node) -> each.string(node.getKey()).string(node.getValue()))
+                .int32(lastRaftId);
     }
 
     static Nodes read(ByteReader in) {
@@ -208,8 +209,8 @@ final class Nodes {
             }
             nodes.put(node);
         }
-        in.all(each -> nodes.removed.put(each.text(), each.text()) == null);
-        nodes.seats = in.small();
+        in.all(each -> nodes.removed.put(each.string(), each.string()) == null);
+        nodes.lastRaftId = in.int32();
         return nodes;
     }
 }

@@ -46,13 +46,13 @@ public sealed interface Outcome {
 
     static void write(ByteWriter out, Outcome outcome) {
         switch (outcome) {
-            case Done() -> out.flag(true);
+            case Done() -> out.bool(true);
             case Refused(Reason reason, String text) ->
-                out.flag(false).constant(reason).text(text);
+                out.bool(false).constant(reason).string(text);
         }
     }
 
     static Outcome read(ByteReader in) {
-        return in.flag() ? DONE : new Refused(in.constant(Reason.class), in.text());
+        return in.bool() ? DONE : new Refused(in.constant(Reason.class), in.string());
     }
 }

@@ -9,10 +9,10 @@ import io.dunlin.ipam.NumberSpace;
  *
  * @param published the port on the hosts; 0 lets the managers choose it, or each host in host mode
  * @param target the port of the service's backends
- * @param isOnHost whether the port is in host mode, where only nodes with a backend open it, for that backend;
+ * @param isHostMode whether the port is in host mode, where only nodes with a backend open it, for that backend;
  *     otherwise all nodes open it as part of the ingress routing mesh
  */
-public record PublishedPort(Protocol protocol, int published, int target, boolean isOnHost) {
+public record PublishedPort(Protocol protocol, int published, int target, boolean isHostMode) {
     private static final int MAX = 65_535;
 
     /** The transport protocol. Constants may only be appended, because the ordinal is stored. */
@@ -42,18 +42,18 @@ public record PublishedPort(Protocol protocol, int published, int target, boolea
     }
 
     PublishedPort published(int number) {
-        return new PublishedPort(protocol, number, target, isOnHost);
+        return new PublishedPort(protocol, number, target, isHostMode);
     }
 
     static void write(ByteWriter out, PublishedPort port) {
-        out.constant(port.protocol).small(port.published).small(port.target).flag(port.isOnHost);
+        out.constant(port.protocol).int32(port.published).int32(port.target).bool(port.isHostMode);
     }
 
     static PublishedPort read(ByteReader in) {
         Protocol protocol = in.constant(Protocol.class);
-        int published = in.small();
-        int target = in.small();
-        boolean isOnHost = in.flag();
-        return ByteReader.valid(() -> new PublishedPort(protocol, published, target, isOnHost));
+        int published = in.int32();
+        int target = in.int32();
+        boolean isHostMode = in.bool();
+        return ByteReader.valid(() -> new PublishedPort(protocol, published, target, isHostMode));
     }
 }

@@ -16,7 +16,7 @@ import java.util.Set;
  */
 final class PublishedPorts {
     /** The maximum number of published ports per service, because each port is a socket on every node. */
-    private static final int MOST = 1000;
+    private static final int MAX_PORTS = 1000;
 
     /** A protocol and a published port number. */
     private record Port(PublishedPort.Protocol protocol, int number) {
@@ -25,24 +25,25 @@ final class PublishedPorts {
         }
     }
 
-    private final ServiceEntry asked;
+    private final ServiceEntry requested;
     private final Map<Port, ServiceEntry> others = new HashMap<>();
 
-    PublishedPorts(ServiceEntry asked, Collection<ServiceEntry> all) {
-        this.asked = asked;
+    PublishedPorts(ServiceEntry requested, Collection<ServiceEntry> all) {
+        this.requested = requested;
         all.stream()
-                .filter(other -> !other.id().equals(asked.id()))
+                .filter(other -> !other.id().equals(requested.id()))
                 .forEach(other -> other.ports().forEach(port -> others.put(Port.of(port), other)));
     }
 
     /** Returns why the service cannot have the requested ports; empty if it can. */
     Optional<Outcome> conflict() {
-        if (asked.ports().size() > MOST) {
-            return refused(Reason.INVALID, "publishes " + asked.ports().size() + " ports: the maximum is " + MOST);
+        if (requested.ports().size() > MAX_PORTS) {
+            return refused(
+                    Reason.INVALID, "publishes " + requested.ports().size() + " ports: the maximum is " + MAX_PORTS);
         }
         var seen = new HashSet<Port>();
-        for (PublishedPort port : asked.ports()) {
-            if (!asked.hasVip() && !port.isOnHost()) {
+        for (PublishedPort port : requested.ports()) {
+            if (!requested.hasVip() && !port.isHostMode()) {
                 return refused(Reason.INVALID, "port published with ingress mode can't be used with dnsrr mode");
             }
             if (port.published() == 0) {
@@ -56,14 +57,14 @@ final class PublishedPorts {
                 return Optional.of(Outcome.refused(
                         Reason.EXISTS,
                         "port '" + port.published() + "' is already in use by service '" + other.name() + "' ("
-                                + other.id() + ")" + (port.isOnHost() ? "" : " as an ingress port")));
+                                + other.id() + ")" + (port.isHostMode() ? "" : " as an ingress port")));
             }
         }
         return Optional.empty();
     }
 
-    private Optional<Outcome> refused(Reason reason, String why) {
-        return Optional.of(Outcome.refused(reason, "service " + asked.name() + ": " + why));
+    private Optional<Outcome> refused(Reason reason, String message) {
+        return Optional.of(Outcome.refused(reason, "service " + requested.name() + ": " + message));
     }
 
     /**
@@ -72,11 +73,11 @@ final class PublishedPorts {
      */
     Optional<List<PublishedPort>> numbered() {
         Set<Port> taken = new HashSet<>(others.keySet());
-        asked.ports().forEach(port -> taken.add(Port.of(port)));
+        requested.ports().forEach(port -> taken.add(Port.of(port)));
         var numbered = new ArrayList<PublishedPort>();
-        for (PublishedPort port : asked.ports()) {
+        for (PublishedPort port : requested.ports()) {
             int number = port.published();
-            if (number == 0 && !port.isOnHost()) {
+            if (number == 0 && !port.isHostMode()) {
                 number = port.protocol().space().first();
                 while (!taken.add(new Port(port.protocol(), number))) {
                     number++;

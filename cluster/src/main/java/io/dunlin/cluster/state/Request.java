@@ -8,24 +8,24 @@ import io.dunlin.cluster.bytes.MalformedBytes;
  * A command with its sender and sequence number. A sender that gets no response resends the request to any manager, and
  * it takes effect only once.
  *
- * @param asker the id of the sending node
+ * @param sender the id of the sending node
  * @param number the sequence number, which exceeds all earlier ones of this sender, even across restarts
  * @param answeredBelow the number below which the sender has received all responses and resends no request
  * @param nowMillis the time at which a manager received the request, in milliseconds since the epoch on that manager's
  *     clock
  */
-public record Request(String asker, long number, long answeredBelow, long nowMillis, Command command) {
+public record Request(String sender, long number, long answeredBelow, long nowMillis, Command command) {
     /** Returns a copy with a different timestamp. */
     public Request at(long otherMillis) {
-        return new Request(asker, number, answeredBelow, otherMillis, command);
+        return new Request(sender, number, answeredBelow, otherMillis, command);
     }
 
     public byte[] toBytes() {
         var out = new ByteWriter()
-                .text(asker)
-                .number(number)
-                .number(answeredBelow)
-                .number(nowMillis);
+                .string(sender)
+                .int64(number)
+                .int64(answeredBelow)
+                .int64(nowMillis);
         CommandFormat.write(out, command);
         return out.toBytes();
     }
@@ -37,8 +37,8 @@ public record Request(String asker, long number, long answeredBelow, long nowMil
      */
     public static Request read(byte[] bytes) {
         var in = new ByteReader(bytes);
-        var request = new Request(in.text(), in.number(), in.number(), in.number(), CommandFormat.read(in));
-        in.end();
+        var request = new Request(in.string(), in.int64(), in.int64(), in.int64(), CommandFormat.read(in));
+        in.requireEnd();
         return request;
     }
 }

@@ -12,10 +12,10 @@ import io.dunlin.cluster.bytes.ByteWriter;
  */
 public record SecretEntry(String id, String name, String sealed, long sinceMillis) {
     void write(ByteWriter out) {
-        out.text(id).text(name).text(sealed).number(sinceMillis);
+        out.string(id).string(name).string(sealed).int64(sinceMillis);
     }
 
     static SecretEntry read(ByteReader in) {
-        return new SecretEntry(in.text(), in.text(), in.text(), in.number());
+        return new SecretEntry(in.string(), in.string(), in.string(), in.int64());
     }
 }

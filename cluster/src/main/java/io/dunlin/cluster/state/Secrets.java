@@ -18,7 +18,7 @@ public final class Secrets {
      * The maximum total length of all encrypted secrets, in characters. Every manager holds them in its heap and in
      * each snapshot.
      */
-    static final int MOST_TEXT = 8 << 20;
+    static final int MAX_TOTAL_LENGTH = 8 << 20;
 
     private final SortedMap<String, SecretEntry> byName = new TreeMap<>();
     private SealSecretsKey key = new SealSecretsKey("", new TreeMap<>());
@@ -41,17 +41,17 @@ public final class Secrets {
     }
 
     /** Returns whether the secrets can still be decrypted when only this root CA is left. */
-    boolean opensWith(String root) {
+    boolean isDecryptableWith(String root) {
         return key().isEmpty() || key.byRoot().containsKey(root);
     }
 
     /**
      * Stores the key, unless another manager has concurrently created a different one or started a root CA rotation.
      */
-    Outcome keep(SealSecretsKey sealed, List<String> roots) {
+    Outcome storeKey(SealSecretsKey sealed, List<String> roots) {
         boolean isAnother = key().isPresent() && !key.id().equals(sealed.id());
         if (isAnother || !sealed.byRoot().keySet().containsAll(roots)) {
-            return changedMeanwhile();
+            return concurrentChange();
         }
         key = sealed;
         return Outcome.DONE;
@@ -66,7 +66,7 @@ public final class Secrets {
         key = next;
     }
 
-    static Outcome changedMeanwhile() {
+    static Outcome concurrentChange() {
         return Outcome.refused(Reason.STALE, "another manager has just changed the swarm's keys: try again");
     }
 
@@ -79,10 +79,10 @@ public final class Secrets {
         long used = byName.values().stream()
                 .mapToLong(each -> each.sealed().length())
                 .sum();
-        if (used + secret.sealed().length() > MOST_TEXT) {
+        if (used + secret.sealed().length() > MAX_TOTAL_LENGTH) {
             return Outcome.refused(
                     Reason.EXHAUSTED,
-                    "the swarm's secrets take " + used + " of " + MOST_TEXT + " bytes, and " + secret.name()
+                    "the swarm's secrets take " + used + " of " + MAX_TOTAL_LENGTH + " bytes, and " + secret.name()
                             + " does not fit: remove some");
         }
         byName.put(secret.name(), secret);
@@ -125,12 +125,12 @@ public final class Secrets {
     }
 
     void write(ByteWriter out) {
-        out.text(key.id()).texts(key.byRoot()).all(byName.values(), (each, secret) -> secret.write(each));
+        out.string(key.id()).stringMap(key.byRoot()).all(byName.values(), (each, secret) -> secret.write(each));
     }
 
     static Secrets read(ByteReader in) {
         var secrets = new Secrets();
-        secrets.key = new SealSecretsKey(in.text(), in.texts());
+        secrets.key = new SealSecretsKey(in.string(), in.stringMap());
         in.all(SecretEntry::read).forEach(secret -> secrets.byName.put(secret.name(), secret));
         return secrets;
     }

@@ -31,7 +31,7 @@ public record ServiceEntry(
     public static final String RUN = "run";
 
     /** The key of the previous task specification, which a rollback restores. */
-    public static final String BEFORE = "before.run";
+    public static final String PREVIOUS_RUN = "before.run";
 
     /** The key of the kind of task. */
     public static final String KIND = "run.kind";
@@ -39,7 +39,7 @@ public record ServiceEntry(
     private static final String CONTAINERS = "image";
 
     /** The key prefixes of the settings that describe tasks. */
-    private static final List<String> OF_TASKS = List.of(RUN, "tasks.", "renewal.", "before.");
+    private static final List<String> TASK_KEY_PREFIXES = List.of(RUN, "tasks.", "renewal.", "before.");
 
     public ServiceEntry {
         vips = List.copyOf(vips);
@@ -75,13 +75,13 @@ public record ServiceEntry(
             return this;
         }
         var others = new TreeMap<>(settings);
-        others.keySet().removeIf(key -> OF_TASKS.stream().anyMatch(key::startsWith));
+        others.keySet().removeIf(key -> TASK_KEY_PREFIXES.stream().anyMatch(key::startsWith));
         return settings(others);
     }
 
     /** Returns the names of the secrets that these settings pass to tasks. */
     static List<String> secrets(Map<String, String> settings) {
-        return TaskText.of(settings.getOrDefault(RUN, "")).secrets();
+        return EncodedTaskSpec.of(settings.getOrDefault(RUN, "")).secrets();
     }
 
     /**
@@ -90,8 +90,10 @@ public record ServiceEntry(
      */
     ServiceEntry withoutSecret(String secret) {
         var others = new TreeMap<>(settings);
-        if (TaskText.of(settings.getOrDefault(BEFORE, "")).secrets().contains(secret)) {
-            others.remove(BEFORE);
+        if (EncodedTaskSpec.of(settings.getOrDefault(PREVIOUS_RUN, ""))
+                .secrets()
+                .contains(secret)) {
+            others.remove(PREVIOUS_RUN);
         }
         return settings(others);
     }
@@ -105,23 +107,23 @@ public record ServiceEntry(
     }
 
     void write(ByteWriter out) {
-        out.text(id)
-                .text(network)
-                .text(name)
-                .flag(hasVip)
+        out.string(id)
+                .string(network)
+                .string(name)
+                .bool(hasVip)
                 .all(vips, ByteWriter::address)
                 .all(ports, PublishedPort::write)
-                .texts(settings);
+                .stringMap(settings);
     }
 
     static ServiceEntry read(ByteReader in) {
         return new ServiceEntry(
-                in.text(),
-                in.text(),
-                in.text(),
-                in.flag(),
+                in.string(),
+                in.string(),
+                in.string(),
+                in.bool(),
                 in.all(ByteReader::address),
                 in.all(PublishedPort::read),
-                in.texts());
+                in.stringMap());
     }
 }

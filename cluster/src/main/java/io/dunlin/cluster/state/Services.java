@@ -40,41 +40,46 @@ final class Services {
                 .findFirst();
     }
 
-    Outcome create(ServiceEntry asked, long nowMillis) {
-        Optional<NetworkEntry> network = networks.find(asked.network());
+    Outcome create(ServiceEntry requested, long nowMillis) {
+        Optional<NetworkEntry> network = networks.find(requested.network());
         if (network.isEmpty()) {
-            return Networks.notFound(asked.network());
+            return Networks.notFound(requested.network());
         }
         boolean isTaken = byId.values().stream()
-                .anyMatch(each -> each.id().equals(asked.id())
-                        || each.network().equals(asked.network()) && each.name().equalsIgnoreCase(asked.name()));
+                .anyMatch(each -> each.id().equals(requested.id())
+                        || each.network().equals(requested.network())
+                                && each.name().equalsIgnoreCase(requested.name()));
         if (isTaken) {
             return Outcome.refused(
-                    Reason.EXISTS, "network " + network.get().name() + " already has a service named " + asked.name());
+                    Reason.EXISTS,
+                    "network " + network.get().name() + " already has a service named " + requested.name());
         }
-        var published = new PublishedPorts(asked, byId.values());
-        Optional<Outcome> wrong = published.conflict().or(() -> Networks.stranger(network.get(), asked.vips()));
-        if (wrong.isPresent()) {
-            return wrong.get();
+        var published = new PublishedPorts(requested, byId.values());
+        Optional<Outcome> refusal =
+                published.conflict().or(() -> Networks.checkInSubnets(network.get(), requested.vips()));
+        if (refusal.isPresent()) {
+            return refusal.get();
         }
         Optional<List<PublishedPort>> ports = published.numbered();
         if (ports.isEmpty()) {
-            return noPort(asked);
+            return noPort(requested);
         }
-        var taking = new Taking(pools, nowMillis);
-        List<Address> vips =
-                asked.hasVip() ? networks.take(network.get(), requesterOfVips(asked), asked.vips(), taking) : List.of();
-        if (taking.refusal().isPresent()) {
-            taking.undo();
-            return Networks.refused("service " + asked.name(), taking.refusal().get());
+        var transaction = new PoolTransaction(pools, nowMillis);
+        List<Address> vips = requested.hasVip()
+                ? networks.allocate(network.get(), requesterOfVips(requested), requested.vips(), transaction)
+                : List.of();
+        if (transaction.refusal().isPresent()) {
+            transaction.rollBack();
+            return Networks.refused(
+                    "service " + requested.name(), transaction.refusal().get());
         }
-        byId.put(asked.id(), asked.vips(vips).publish(ports.get()));
+        byId.put(requested.id(), requested.vips(vips).publish(ports.get()));
         return Outcome.DONE;
     }
 
-    private static Outcome noPort(ServiceEntry asked) {
+    private static Outcome noPort(ServiceEntry requested) {
         return Outcome.refused(
-                Reason.EXHAUSTED, "service " + asked.name() + ": no port is free, choose one with published=PORT");
+                Reason.EXHAUSTED, "service " + requested.name() + ": no port is free, choose one with published=PORT");
     }
 
     Outcome update(UpdateService command) {
@@ -82,15 +87,15 @@ final class Services {
         if (before == null) {
             return notFound(command.service());
         }
-        ServiceEntry asked = before.publish(command.ports()).settings(command.settings());
-        var published = new PublishedPorts(asked, byId.values());
-        Optional<Outcome> wrong = published.conflict();
-        if (wrong.isPresent()) {
-            return wrong.get();
+        ServiceEntry requested = before.publish(command.ports()).settings(command.settings());
+        var published = new PublishedPorts(requested, byId.values());
+        Optional<Outcome> refusal = published.conflict();
+        if (refusal.isPresent()) {
+            return refusal.get();
         }
         Optional<List<PublishedPort>> ports = published.numbered();
-        ports.ifPresent(all -> byId.put(asked.id(), asked.publish(all)));
-        return ports.isPresent() ? Outcome.DONE : noPort(asked);
+        ports.ifPresent(all -> byId.put(requested.id(), requested.publish(all)));
+        return ports.isPresent() ? Outcome.DONE : noPort(requested);
     }
 
     Outcome remove(String id, long nowMillis) {
@@ -100,7 +105,7 @@ final class Services {
         }
         networks.find(service.network())
                 .ifPresent(network ->
-                        networks.giveBack(network, new Grant(requesterOfVips(service), service.vips()), nowMillis));
+                        networks.release(network, new Allocation(requesterOfVips(service), service.vips()), nowMillis));
         return Outcome.DONE;
     }
 

@@ -20,8 +20,8 @@ final class StateData {
     long nowMillis = Long.MIN_VALUE;
     long keysDueMillis = Long.MAX_VALUE;
     Nodes nodes = new Nodes();
-    Trust trust = new Trust();
-    Answers answers = new Answers();
+    TrustState trust = new TrustState();
+    OutcomeCache outcomes = new OutcomeCache();
     IpamState pools;
     Networks networks;
     Services services;
@@ -36,7 +36,7 @@ final class StateData {
     }
 
     boolean runsTasks() {
-        return level >= ClusterState.OF_TASKS;
+        return level >= ClusterState.TASKS_LEVEL;
     }
 
     List<String> managerIds() {
@@ -61,21 +61,21 @@ final class StateData {
 
     byte[] toBytes() {
         var out = new ByteWriter()
-                .small(level)
-                .text(swarm)
-                .small(dataPathPort)
-                .number(nowMillis)
-                .number(keysDueMillis);
+                .int32(level)
+                .string(swarm)
+                .int32(dataPathPort)
+                .int64(nowMillis)
+                .int64(keysDueMillis);
         nodes.write(out);
         trust.write(out, level);
-        answers.write(out);
-        out.raw(pools.toBytes());
+        outcomes.write(out);
+        out.byteArray(pools.toBytes());
         networks.write(out);
         services.write(out);
         if (runsTasks()) {
             tasks.write(out);
         }
-        if (level >= ClusterState.OF_SECRETS) {
+        if (level >= ClusterState.SECRETS_LEVEL) {
             secrets.write(out);
         }
         return out.toBytes();
@@ -83,24 +83,24 @@ final class StateData {
 
     static StateData read(byte[] bytes) {
         var in = new ByteReader(bytes);
-        int level = in.small();
+        int level = in.int32();
         if (level < 1 || level > ClusterState.NEWEST_LEVEL) {
             throw new MalformedBytes("unsupported state format level " + level + ": this version supports 1 to "
                     + ClusterState.NEWEST_LEVEL);
         }
-        String swarm = in.text();
-        int dataPathPort = in.small();
-        long nowMillis = in.number();
-        long keysDueMillis = in.number();
+        String swarm = in.string();
+        int dataPathPort = in.int32();
+        long nowMillis = in.int64();
+        long keysDueMillis = in.int64();
         Nodes nodes = Nodes.read(in);
-        Trust trust = Trust.read(in, level);
-        Answers answers = Answers.read(in);
-        var state = new StateData(pools(in.raw()));
+        TrustState trust = TrustState.read(in, level);
+        OutcomeCache outcomes = OutcomeCache.read(in);
+        var state = new StateData(pools(in.byteArray()));
         state.networks = Networks.read(in, state.pools);
         state.services = Services.read(in, state.pools, state.networks);
-        state.tasks = level >= ClusterState.OF_TASKS ? Tasks.read(in) : new Tasks();
-        state.secrets = level >= ClusterState.OF_SECRETS ? Secrets.read(in) : new Secrets();
-        in.end();
+        state.tasks = level >= ClusterState.TASKS_LEVEL ? Tasks.read(in) : new Tasks();
+        state.secrets = level >= ClusterState.SECRETS_LEVEL ? Secrets.read(in) : new Secrets();
+        in.requireEnd();
         state.level = level;
         state.swarm = swarm;
         state.dataPathPort = dataPathPort;
@@ -108,7 +108,7 @@ final class StateData {
         state.keysDueMillis = keysDueMillis;
         state.nodes = nodes;
         state.trust = trust;
-        state.answers = answers;
+        state.outcomes = outcomes;
         return state;
     }
 

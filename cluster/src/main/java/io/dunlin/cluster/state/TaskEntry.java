@@ -27,19 +27,19 @@ public record TaskEntry(
         TaskPhase phase,
         String text,
         long sinceMillis) {
-    private static final int OF_ID = 6;
+    private static final int SHORT_ID_LENGTH = 6;
 
     /** Returns a newly assigned task, which its node has not acknowledged yet. */
     public static TaskEntry of(String id, String service, int slot, String node, String run) {
         return new TaskEntry(id, service, slot, node, run, true, TaskPhase.ASSIGNED, "", 0);
     }
 
-    TaskEntry unwanted() {
+    TaskEntry markedForShutdown() {
         return new TaskEntry(id, service, slot, node, run, false, phase, text, sinceMillis);
     }
 
-    TaskEntry phase(TaskPhase other, String why, long nowMillis) {
-        return new TaskEntry(id, service, slot, node, run, isWanted, other, why, nowMillis);
+    TaskEntry phase(TaskPhase other, String message, long nowMillis) {
+        return new TaskEntry(id, service, slot, node, run, isWanted, other, message, nowMillis);
     }
 
     /** Returns the prefix of the id with which the name of the task's endpoint ends. */
@@ -49,12 +49,12 @@ public record TaskEntry(
 
     /** Returns the short prefix of a task id. */
     public static String shortId(String id) {
-        return id.substring(0, Math.min(OF_ID, id.length()));
+        return id.substring(0, Math.min(SHORT_ID_LENGTH, id.length()));
     }
 
     /** Returns the names of the secrets that the task uses. */
     public List<String> secrets() {
-        return TaskText.of(run).secrets();
+        return EncodedTaskSpec.of(run).secrets();
     }
 
     public boolean isRunning() {
@@ -62,27 +62,27 @@ public record TaskEntry(
     }
 
     void write(ByteWriter out) {
-        out.text(id)
-                .text(service)
-                .small(slot)
-                .text(node)
-                .text(run)
-                .flag(isWanted)
+        out.string(id)
+                .string(service)
+                .int32(slot)
+                .string(node)
+                .string(run)
+                .bool(isWanted)
                 .constant(phase)
-                .text(text)
-                .number(sinceMillis);
+                .string(text)
+                .int64(sinceMillis);
     }
 
     static TaskEntry read(ByteReader in) {
         return new TaskEntry(
-                in.text(),
-                in.text(),
-                in.small(),
-                in.text(),
-                in.text(),
-                in.flag(),
+                in.string(),
+                in.string(),
+                in.int32(),
+                in.string(),
+                in.string(),
+                in.bool(),
                 in.constant(TaskPhase.class),
-                in.text(),
-                in.number());
+                in.string(),
+                in.int64());
     }
 }

@@ -11,10 +11,10 @@ import io.dunlin.cluster.bytes.ByteWriter;
  */
 public record TaskReport(String task, TaskPhase phase, String text) {
     static void write(ByteWriter out, TaskReport report) {
-        out.text(report.task).constant(report.phase).text(report.text);
+        out.string(report.task).constant(report.phase).string(report.text);
     }
 
     static TaskReport read(ByteReader in) {
-        return new TaskReport(in.text(), in.constant(TaskPhase.class), in.text());
+        return new TaskReport(in.string(), in.constant(TaskPhase.class), in.string());
     }
 }

@@ -17,10 +17,10 @@ import java.util.function.Predicate;
 /** The tasks of the cluster state, and the nodes' capacity for them. Not thread-safe. */
 final class Tasks {
     /** The maximum length of a task's status message. */
-    private static final int LONGEST_TEXT = 500;
+    private static final int MAX_MESSAGE_LENGTH = 500;
 
     private final SortedMap<String, TaskEntry> byId = new TreeMap<>();
-    private final SortedMap<String, TaskMeans> means = new TreeMap<>();
+    private final SortedMap<String, NodeCapacity> capacities = new TreeMap<>();
     private int plans;
 
     Collection<TaskEntry> all() {
@@ -28,8 +28,8 @@ final class Tasks {
     }
 
     /** Returns the capacity that each node has reported, by node id. */
-    Map<String, TaskMeans> means() {
-        return Collections.unmodifiableMap(means);
+    Map<String, NodeCapacity> capacities() {
+        return Collections.unmodifiableMap(capacities);
     }
 
     /** Returns the number of plans applied so far. */
@@ -37,8 +37,8 @@ final class Tasks {
         return plans;
     }
 
-    void offer(String node, TaskMeans offered) {
-        means.put(node, offered);
+    void setCapacity(String node, NodeCapacity offered) {
+        capacities.put(node, offered);
     }
 
     /** Applies a plan. Tasks whose service or node has been removed since the plan was computed are skipped. */
@@ -49,10 +49,10 @@ final class Tasks {
                     "stale plan: it is based on plan " + plan.after() + ", but the latest plan is " + plans);
         }
         plans++;
-        plan.begun().stream()
+        plan.started().stream()
                 .filter(task -> isService.test(task.service()) && isNode.test(task.node()))
                 .forEach(task -> byId.put(task.id(), task.phase(TaskPhase.ASSIGNED, "", nowMillis)));
-        plan.ended().forEach(id -> byId.computeIfPresent(id, (_, task) -> task.unwanted()));
+        plan.stopped().forEach(id -> byId.computeIfPresent(id, (_, task) -> task.markedForShutdown()));
         return Outcome.DONE;
     }
 
@@ -67,7 +67,7 @@ final class Tasks {
                 byId.remove(report.task());
                 continue;
             }
-            String text = report.text().substring(0, Math.min(report.text().length(), LONGEST_TEXT));
+            String text = report.text().substring(0, Math.min(report.text().length(), MAX_MESSAGE_LENGTH));
             boolean isSame = task.get().phase() == report.phase(); // A node that restarts reports the same phase again.
             byId.put(
                     report.task(),
@@ -77,14 +77,14 @@ final class Tasks {
     }
 
     /** Marks the tasks of a removed service for shutdown. */
-    void end(String service) {
-        byId.replaceAll((_, task) -> task.service().equals(service) ? task.unwanted() : task);
+    void shutDown(String service) {
+        byId.replaceAll((_, task) -> task.service().equals(service) ? task.markedForShutdown() : task);
     }
 
     /** Removes the tasks and the capacity of a removed node. */
     void forget(String node) {
         byId.values().removeIf(task -> task.node().equals(node));
-        means.remove(node);
+        capacities.remove(node);
     }
 
     List<TaskEntry> on(String node) {
@@ -92,16 +92,16 @@ final class Tasks {
     }
 
     void write(ByteWriter out) {
-        out.small(plans)
+        out.int32(plans)
                 .all(byId.values(), (each, task) -> task.write(each))
-                .all(means.entrySet(), (each, node) -> node.getValue().write(each.text(node.getKey())));
+                .all(capacities.entrySet(), (each, node) -> node.getValue().write(each.string(node.getKey())));
     }
 
     static Tasks read(ByteReader in) {
         var tasks = new Tasks();
-        tasks.plans = in.small();
+        tasks.plans = in.int32();
         in.all(TaskEntry::read).forEach(task -> tasks.byId.put(task.id(), task));
-        in.all(each -> tasks.means.put(each.text(), TaskMeans.read(each)) == null);
+        in.all(each -> tasks.capacities.put(each.string(), NodeCapacity.read(each)) == null);
         return tasks;
     }
 }

@@ -9,9 +9,8 @@ import io.dunlin.cluster.state.Command.CreateNetwork;
 import io.dunlin.cluster.state.Command.CreateSecret;
 import io.dunlin.cluster.state.Command.CreateService;
 import io.dunlin.cluster.state.Command.Detach;
-import io.dunlin.cluster.state.Command.Found;
 import io.dunlin.cluster.state.Command.HoldsRoot;
-import io.dunlin.cluster.state.Command.OfferTasks;
+import io.dunlin.cluster.state.Command.InitSwarm;
 import io.dunlin.cluster.state.Command.PlanTasks;
 import io.dunlin.cluster.state.Command.ProposeRoot;
 import io.dunlin.cluster.state.Command.RaiseLevel;
@@ -21,15 +20,16 @@ import io.dunlin.cluster.state.Command.RemoveRoot;
 import io.dunlin.cluster.state.Command.RemoveSecret;
 import io.dunlin.cluster.state.Command.RemoveService;
 import io.dunlin.cluster.state.Command.ReplaceRoot;
+import io.dunlin.cluster.state.Command.ReportCapacity;
 import io.dunlin.cluster.state.Command.ReportTasks;
 import io.dunlin.cluster.state.Command.RotateRoot;
+import io.dunlin.cluster.state.Command.RotateToken;
 import io.dunlin.cluster.state.Command.ScheduleKeys;
 import io.dunlin.cluster.state.Command.SealSecretsKey;
-import io.dunlin.cluster.state.Command.SetCertificateLife;
+import io.dunlin.cluster.state.Command.SetCertificateValidity;
 import io.dunlin.cluster.state.Command.SetLevel;
 import io.dunlin.cluster.state.Command.SetNode;
 import io.dunlin.cluster.state.Command.SetRole;
-import io.dunlin.cluster.state.Command.TurnToken;
 import io.dunlin.cluster.state.Command.UpdateService;
 import io.dunlin.cluster.state.Outcome.Reason;
 import io.dunlin.ipam.IpamState;
@@ -51,7 +51,7 @@ final class Transitions {
     }
 
     Outcome apply(Request request) {
-        boolean isFirst = request.command() instanceof Found;
+        boolean isFirst = request.command() instanceof InitSwarm;
         if (data.swarm.isEmpty() != isFirst) {
             return Outcome.refused(
                     Reason.NOT_ALLOWED,
@@ -59,14 +59,14 @@ final class Transitions {
                             ? "this swarm (" + data.swarm + ") is already initialized"
                             : "the swarm is not initialized yet");
         }
-        Optional<NodeEntry> sender = data.nodes.find(request.asker());
+        Optional<NodeEntry> sender = data.nodes.find(request.sender());
         if (!isFirst && sender.isEmpty()) {
-            return Outcome.refused(Reason.NOT_ALLOWED, "node " + request.asker() + " is no part of this swarm");
+            return Outcome.refused(Reason.NOT_ALLOWED, "node " + request.sender() + " is no part of this swarm");
         }
         if (sender.isPresent() && !Permissions.allow(sender.get(), request.command())) {
             return Permissions.notAManager();
         }
-        Optional<Outcome> known = data.answers.known(request);
+        Optional<Outcome> known = data.outcomes.lookUp(request);
         if (known.isPresent()) {
             return known.get();
         }
@@ -74,20 +74,20 @@ final class Transitions {
         Outcome outcome = apply(request.command());
         completeRotation();
         data.changes++;
-        if (data.nodes.find(request.asker()).isPresent()) {
-            data.answers.keep(request, outcome);
+        if (data.nodes.find(request.sender()).isPresent()) {
+            data.outcomes.put(request, outcome);
         }
         return outcome;
     }
 
     private Outcome apply(Command command) {
-        if (command.leastLevel() > data.level) {
+        if (command.minLevel() > data.level) {
             return Outcome.refused(
                     Reason.TOO_NEW,
-                    "this change needs format level " + command.leastLevel() + ": the swarm is at level " + data.level);
+                    "this change needs format level " + command.minLevel() + ": the swarm is at level " + data.level);
         }
         return switch (command) {
-            case Found found -> init(found);
+            case InitSwarm found -> init(found);
             case AddNode add -> add(add);
             case SetRole(var node, var role) ->
                 role == Role.MANAGER
@@ -98,8 +98,8 @@ final class Transitions {
                 data.nodes.change(node, before -> before.settings(availability, labels));
             case SetLevel(var node, int newest) -> data.nodes.change(node, before -> before.level(newest));
             case RemoveNode remove -> remove(remove);
-            case TurnToken(var role) -> {
-                data.trust.turn(role);
+            case RotateToken(var role) -> {
+                data.trust.rotateToken(role);
                 yield Outcome.DONE;
             }
             case AddRoot(var root) -> data.trust.add(root);
@@ -117,7 +117,7 @@ final class Transitions {
             case UpdateService update ->
                 data.secrets.missing(update.settings()).orElseGet(() -> data.services.update(update));
             case RemoveService(var service) -> {
-                data.tasks.end(service);
+                data.tasks.shutDown(service);
                 yield data.services.remove(service, data.nowMillis);
             }
             case ScheduleKeys(long dueMillis) -> {
@@ -125,7 +125,7 @@ final class Transitions {
                 yield Outcome.DONE;
             }
             case RaiseLevel(int higher) -> raise(higher);
-            case ReplaceRoot replace when !data.secrets.opensWith(replace.root()) -> Secrets.changedMeanwhile();
+            case ReplaceRoot replace when !data.secrets.isDecryptableWith(replace.root()) -> Secrets.concurrentChange();
             case ReplaceRoot replace ->
                 data.trust.replace(
                         replace, data.nodes.all().stream().map(NodeEntry::id).toList());
@@ -144,12 +144,12 @@ final class Transitions {
                 data.trust.certified(node);
                 yield Outcome.DONE;
             }
-            case SetCertificateLife(long seconds) -> {
-                data.trust.live(seconds);
+            case SetCertificateValidity(long seconds) -> {
+                data.trust.setValidity(seconds);
                 yield Outcome.DONE;
             }
-            case OfferTasks(var node, var means) -> {
-                data.tasks.offer(node, means);
+            case ReportCapacity(var node, var capacity) -> {
+                data.tasks.setCapacity(node, capacity);
                 yield Outcome.DONE;
             }
             case PlanTasks plan ->
@@ -159,7 +159,7 @@ final class Transitions {
                         node -> data.nodes.find(node).isPresent(),
                         data.nowMillis);
             case ReportTasks report -> data.tasks.report(report, data.nowMillis);
-            case SealSecretsKey key -> data.secrets.keep(key, data.trust.sealingRoots());
+            case SealSecretsKey key -> data.secrets.storeKey(key, data.trust.sealingRoots());
             case CreateSecret(var secret) -> data.secrets.create(secret);
             case RemoveSecret(var name) -> data.secrets.remove(name, data.services, data.tasks);
         };
@@ -169,12 +169,13 @@ final class Transitions {
      * Returns whether an endpoint may attach to a network that is not attachable. {@link WorkerRequests} is stricter.
      */
     private boolean isSwarmEndpoint(Attach attach) {
-        return data.runsTasks() && (attach.endpoint().startsWith(ClusterState.ENTRANCE) || data.isTaskEndpoint(attach));
+        return data.runsTasks()
+                && (attach.endpoint().startsWith(ClusterState.INGRESS_PREFIX) || data.isTaskEndpoint(attach));
     }
 
     private Outcome rotate(RotateRoot rotate) {
         if (!data.secrets.hasKey(rotate.replacedKey())) {
-            return Secrets.changedMeanwhile();
+            return Secrets.concurrentChange();
         }
         Outcome outcome = data.trust.rotate(
                 rotate.root(),
@@ -196,7 +197,7 @@ final class Transitions {
         }
     }
 
-    private Outcome init(Found found) {
+    private Outcome init(InitSwarm found) {
         switch (IpamState.of(found.pools(), UsageListener.NONE)) {
             case Granted<IpamState>(IpamState fresh) -> data.pools = fresh;
             case Refused<IpamState>(var why) -> {
@@ -207,7 +208,7 @@ final class Transitions {
         data.services = new Services(data.pools, data.networks);
         data.swarm = found.swarm();
         data.dataPathPort = found.dataPathPort();
-        data.nodes.seat(found.manager().manager(0));
+        data.nodes.insert(found.manager().manager(0));
         return data.trust.add(found.root());
     }
 
@@ -236,7 +237,7 @@ final class Transitions {
     private Outcome tooOld(NodeEntry node) {
         return Outcome.refused(
                 Reason.TOO_NEW,
-                "node " + node.text() + " runs a version that is too old to manage this swarm: upgrade it first");
+                "node " + node.describe() + " runs a version that is too old to manage this swarm: upgrade it first");
     }
 
     private Outcome add(AddNode add) {
@@ -261,7 +262,7 @@ final class Transitions {
     private void releaseNode(String node, Optional<String> successor) {
         data.networks.handOver(node, successor, data.nowMillis);
         data.trust.forget(node);
-        data.answers.forget(node);
+        data.outcomes.forget(node);
         data.tasks.forget(node);
         data.keysDueMillis = data.nowMillis; // The removed node knows the current keys.
     }

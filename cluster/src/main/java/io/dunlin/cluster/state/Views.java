@@ -8,8 +8,7 @@ import io.dunlin.cluster.state.Command.CreateNetwork;
 import io.dunlin.cluster.state.Command.CreateSecret;
 import io.dunlin.cluster.state.Command.CreateService;
 import io.dunlin.cluster.state.Command.Detach;
-import io.dunlin.cluster.state.Command.Found;
-import io.dunlin.cluster.state.Command.OfferTasks;
+import io.dunlin.cluster.state.Command.InitSwarm;
 import io.dunlin.cluster.state.Command.PlanTasks;
 import io.dunlin.cluster.state.Command.RaiseLevel;
 import io.dunlin.cluster.state.Command.RemoveNetwork;
@@ -18,14 +17,15 @@ import io.dunlin.cluster.state.Command.RemoveRoot;
 import io.dunlin.cluster.state.Command.RemoveSecret;
 import io.dunlin.cluster.state.Command.RemoveService;
 import io.dunlin.cluster.state.Command.ReplaceRoot;
+import io.dunlin.cluster.state.Command.ReportCapacity;
 import io.dunlin.cluster.state.Command.ReportTasks;
+import io.dunlin.cluster.state.Command.RotateToken;
 import io.dunlin.cluster.state.Command.ScheduleKeys;
 import io.dunlin.cluster.state.Command.SealSecretsKey;
-import io.dunlin.cluster.state.Command.SetCertificateLife;
+import io.dunlin.cluster.state.Command.SetCertificateValidity;
 import io.dunlin.cluster.state.Command.SetLevel;
 import io.dunlin.cluster.state.Command.SetNode;
 import io.dunlin.cluster.state.Command.SetRole;
-import io.dunlin.cluster.state.Command.TurnToken;
 import io.dunlin.cluster.state.Command.UpdateService;
 import java.util.Collection;
 import java.util.List;
@@ -44,9 +44,9 @@ public final class Views {
 
     /** Returns a node's current view. A node that is not a member gets only the swarm-wide fields. */
     public static NodeView of(ClusterState state, String node) {
-        boolean isPart = state.node(node).isPresent();
+        boolean isMember = state.node(node).isPresent();
         Set<String> published = state.services().stream()
-                .filter(service -> isPart && isPublished(service))
+                .filter(service -> isMember && isPublished(service))
                 .map(ServiceEntry::network)
                 .collect(Collectors.toSet());
         List<TaskEntry> tasks = state.tasksOn(node);
@@ -65,7 +65,7 @@ public final class Views {
                 state.swarm(),
                 state.node(node).map(NodeEntry::name).orElse(""),
                 state.dataPathPort(),
-                state.node(node).map(NodeEntry::seat).orElse(0),
+                state.node(node).map(NodeEntry::raftId).orElse(0),
                 state.nodes().stream()
                         .filter(each -> each.role() == Role.MANAGER)
                         .map(NodeEntry::id)
@@ -90,22 +90,23 @@ public final class Views {
     private static boolean takesTasks(ClusterState state, String node) {
         return state.runsTasks()
                 && state.node(node)
-                        .filter(each -> each.level() >= ClusterState.OF_TASKS)
+                        .filter(each -> each.level() >= ClusterState.TASKS_LEVEL)
                         .isPresent();
     }
 
     /** Returns whether a service is published on the ingress routing mesh, so that every node needs its network. */
     private static boolean isPublished(ServiceEntry service) {
-        return service.ports().stream().anyMatch(port -> !port.isOnHost());
+        return service.ports().stream().anyMatch(port -> !port.isHostMode());
     }
 
     /**
      * Returns a predicate for the nodes whose view a command may change. Must be called before the command is applied,
      * while the objects that it removes still exist.
      */
-    public static Predicate<String> concerned(ClusterState state, Command command) {
+    public static Predicate<String> affected(ClusterState state, Command command) {
         return switch (command) {
-            case Found _, SetRole _, RemoveNode _, AddRoot _, RemoveRoot _, ReplaceRoot _, ScheduleKeys _ -> _ -> true;
+            case InitSwarm _, SetRole _, RemoveNode _, AddRoot _, RemoveRoot _, ReplaceRoot _, ScheduleKeys _ ->
+                _ -> true;
             case Certified(var node) -> {
                 // After the last node, the old root CA is no longer trusted.
                 boolean isLast = state.uncertified().equals(List.of(node));
@@ -115,7 +116,7 @@ public final class Views {
                 id -> node.role() == Role.MANAGER || id.equals(node.id()) || !replaced.isEmpty();
             case SetLevel(var node, int _) -> node::equals;
             case RaiseLevel _ -> _ -> true;
-            case SetNode _, TurnToken _, CreateNetwork _, SetCertificateLife _, OfferTasks _ -> _ -> false;
+            case SetNode _, RotateToken _, CreateNetwork _, SetCertificateValidity _, ReportCapacity _ -> _ -> false;
             case SealSecretsKey _, CreateSecret _, RemoveSecret _ -> _ -> false;
             case PlanTasks(int _, var begun, var ended) -> {
                 Set<String> tasks = Set.copyOf(ended);

@@ -2,7 +2,7 @@ package io.dunlin.cluster.state;
 
 import io.dunlin.cluster.state.Command.Attach;
 import io.dunlin.cluster.state.Command.Detach;
-import io.dunlin.cluster.state.Command.OfferTasks;
+import io.dunlin.cluster.state.Command.ReportCapacity;
 import io.dunlin.cluster.state.Command.ReportTasks;
 import io.dunlin.cluster.state.Outcome.Reason;
 import java.util.LinkedHashMap;
@@ -37,7 +37,7 @@ public final class WorkerRequests {
 
     /** Returns whether a request changes only the sender's own objects, as every request of a worker must. */
     public static boolean isOwn(Request request) {
-        return Permissions.isOwn(request.asker(), request.command());
+        return Permissions.isOwn(request.sender(), request.command());
     }
 
     /** Runs the checks that do not depend on the state, which any manager can do. Returns the refusal, if any. */
@@ -49,7 +49,7 @@ public final class WorkerRequests {
             case Attach(var network, String _, var endpoint, var wanted) ->
                 checkCount("addresses", wanted, MAX_ADDRESSES).or(() -> checkNames(Stream.of(network, endpoint)));
             case Detach(var network, String _, var endpoint) -> checkNames(Stream.of(network, endpoint));
-            case OfferTasks(String _, var means) ->
+            case ReportCapacity(String _, var means) ->
                 checkCount("kinds of tasks", means.kinds(), MAX_TASK_KINDS)
                         .or(() -> checkNames(means.kinds().stream()));
             default -> Optional.empty();
@@ -86,7 +86,7 @@ public final class WorkerRequests {
             return Optional.of(Networks.notFound(attach.network()));
         }
         NetworkEntry network = found.get();
-        if (!network.isAttachable() && !isOwnIngress(state, attach) && !state.isOfTask(attach)) {
+        if (!network.isAttachable() && !isOwnIngress(state, attach) && !state.isTaskEndpoint(attach)) {
             return Optional.of(Outcome.refused(
                     Reason.NOT_ALLOWED,
                     "network " + network.name() + " is not attachable: only the swarm's tasks can use it"
@@ -107,7 +107,7 @@ public final class WorkerRequests {
      * needs one only on nodes that have a task in the network.
      */
     private static boolean isOwnIngress(ClusterState state, Attach attach) {
-        String name = ClusterState.ENTRANCE
+        String name = ClusterState.INGRESS_PREFIX
                 + state.node(attach.node()).map(NodeEntry::name).orElse("");
         if (!attach.endpoint().equals(name.substring(0, Math.min(name.length(), MAX_INGRESS_NAME)))) {
             return false;
@@ -118,7 +118,7 @@ public final class WorkerRequests {
         return state.services().stream()
                 .filter(service -> service.network().equals(attach.network()))
                 .flatMap(service -> service.ports().stream())
-                .anyMatch(port -> !port.isOnHost() || hasTaskThere);
+                .anyMatch(port -> !port.isHostMode() || hasTaskThere);
     }
 
     /**
@@ -138,7 +138,7 @@ public final class WorkerRequests {
             }
         }
         return new Request(
-                request.asker(),
+                request.sender(),
                 request.number(),
                 request.answeredBelow(),
                 request.nowMillis(),

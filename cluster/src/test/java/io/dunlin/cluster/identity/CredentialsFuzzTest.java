@@ -19,8 +19,8 @@ class CredentialsFuzzTest {
             assertThat(e.getMessage()).isNotBlank();
         }
         try {
-            String written = RootAuthority.read(text).toPem();
-            assertThat(RootAuthority.read(written).toPem()).isEqualTo(written);
+            String written = RootCa.read(text).toPem();
+            assertThat(RootCa.read(written).toPem()).isEqualTo(written);
         } catch (IOException e) {
             assertThat(e.getMessage()).isNotBlank();
         }

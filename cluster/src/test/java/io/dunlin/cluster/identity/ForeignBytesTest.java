@@ -27,6 +27,6 @@ class ForeignBytesTest {
     @Test
     void aRequestThatIsCutShortIsRefusedInWords() throws IOException {
         byte[] request = input("cut-short");
-        assertThatThrownBy(() -> RootAuthority.node(request)).hasMessage("malformed certificate signing request");
+        assertThatThrownBy(() -> RootCa.node(request)).hasMessage("malformed certificate signing request");
     }
 }

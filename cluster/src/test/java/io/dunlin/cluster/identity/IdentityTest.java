@@ -22,20 +22,20 @@ class IdentityTest {
     private static final Subject WORKER = new Subject("swarm1", "node1", Role.WORKER);
 
     private final SecureRandom random = new SecureRandom();
-    private RootAuthority root;
+    private RootCa root;
     private KeyPair keys;
 
     @BeforeEach
     void begin() throws GeneralSecurityException {
-        root = RootAuthority.create("swarm1", NOW, random);
-        keys = Keys.make(random);
+        root = RootCa.create("swarm1", NOW, random);
+        keys = Keys.generate(random);
     }
 
     private X509Certificate sign(Instant when) throws IOException, GeneralSecurityException {
-        return root.sign(Keys.request(keys), WORKER, when, RootAuthority.OF_NODE, random);
+        return root.sign(Keys.signingRequest(keys), WORKER, when, RootCa.DEFAULT_NODE_VALIDITY, random);
     }
 
-    private static Subject check(X509Certificate shown, RootAuthority root, Instant now) throws IOException {
+    private static Subject check(X509Certificate shown, RootCa root, Instant now) throws IOException {
         return Certificates.check(shown, List.of(root.certificate()), false, now);
     }
 
@@ -48,7 +48,7 @@ class IdentityTest {
         assertThat(JoinToken.parse(" " + worker.text() + "\n")).isEqualTo(worker);
         assertThat(root.token(Role.MANAGER, 0)).isNotEqualTo(worker);
         assertThat(root.token(Role.WORKER, 1)).as("after a rotation").isNotEqualTo(worker);
-        assertThat(RootAuthority.read(root.toPem()).token(Role.WORKER, 0))
+        assertThat(RootCa.read(root.toPem()).token(Role.WORKER, 0))
                 .as("of another manager")
                 .isEqualTo(worker);
     }
@@ -71,7 +71,7 @@ class IdentityTest {
         assertThatThrownBy(() -> check(certificate, root, NOW.minus(Duration.ofHours(10))))
                 .isInstanceOf(Untrusted.class)
                 .hasMessageContaining("the clocks differ by at least 9 h");
-        Instant late = NOW.plus(RootAuthority.OF_NODE).plusSeconds(1);
+        Instant late = NOW.plus(RootCa.DEFAULT_NODE_VALIDITY).plusSeconds(1);
         assertThatThrownBy(() -> check(certificate, root, late)).hasMessageContaining("expired at 2027-04-05");
         assertThat(Certificates.check(certificate, List.of(root.certificate()), true, late))
                 .isEqualTo(WORKER);
@@ -79,7 +79,7 @@ class IdentityTest {
 
     @Test
     void anotherSwarmsCertificateIsRefusedAlsoIfItHasTheSameName() throws Exception {
-        var other = RootAuthority.create("swarm1", NOW, random);
+        var other = RootCa.create("swarm1", NOW, random);
         assertThatThrownBy(() -> check(sign(NOW), other, NOW)).hasMessageContaining("was not issued by this swarm");
         assertThatThrownBy(() -> check(root.certificate(), root, NOW))
                 .hasMessageContaining("was not issued by this swarm");
@@ -91,9 +91,9 @@ class IdentityTest {
         String pem = own.toPem();
         assertThat(Credentials.read(pem).toPem()).isEqualTo(pem);
         assertThat(Credentials.read(pem).subject()).isEqualTo(WORKER);
-        assertThat(own.isDue(NOW.plus(Duration.ofDays(44)))).isFalse();
-        assertThat(own.isDue(NOW.plus(Duration.ofDays(46)))).isTrue();
-        assertThatThrownBy(() -> Credentials.of(Keys.make(random), sign(NOW).getEncoded(), List.of()))
+        assertThat(own.isRenewalDue(NOW.plus(Duration.ofDays(44)))).isFalse();
+        assertThat(own.isRenewalDue(NOW.plus(Duration.ofDays(46)))).isTrue();
+        assertThatThrownBy(() -> Credentials.of(Keys.generate(random), sign(NOW).getEncoded(), List.of()))
                 .hasMessage("the certificate was issued for a different key");
         assertThatThrownBy(() -> Credentials.read(pem.replace("\nM", "\n!")))
                 .isInstanceOf(IOException.class)
@@ -102,11 +102,11 @@ class IdentityTest {
 
     @Test
     void onlyWhoHasTheKeyGetsACertificateForIt() throws Exception {
-        byte[] request = Keys.request(keys);
+        byte[] request = Keys.signingRequest(keys);
         request[request.length - 5] ^= 1;
-        assertThatThrownBy(() -> root.sign(request, WORKER, NOW, RootAuthority.OF_NODE, random))
+        assertThatThrownBy(() -> root.sign(request, WORKER, NOW, RootCa.DEFAULT_NODE_VALIDITY, random))
                 .isInstanceOf(IOException.class);
-        assertThatThrownBy(() -> root.sign(new byte[20], WORKER, NOW, RootAuthority.OF_NODE, random))
+        assertThatThrownBy(() -> root.sign(new byte[20], WORKER, NOW, RootCa.DEFAULT_NODE_VALIDITY, random))
                 .isInstanceOf(IOException.class);
     }
 }

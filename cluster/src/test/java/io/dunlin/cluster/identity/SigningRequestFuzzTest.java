@@ -15,11 +15,11 @@ import java.util.List;
 class SigningRequestFuzzTest {
     private static final Instant NOW = Instant.parse("2026-01-31T12:00:00Z");
     private static final SecureRandom RANDOM = new SecureRandom();
-    private static final RootAuthority ROOT = root();
+    private static final RootCa ROOT = root();
 
-    private static RootAuthority root() {
+    private static RootCa root() {
         try {
-            return RootAuthority.create("s1", NOW, RANDOM);
+            return RootCa.create("s1", NOW, RANDOM);
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException(e);
         }
@@ -28,8 +28,8 @@ class SigningRequestFuzzTest {
     @FuzzTest
     void signsOrRefusesAnyBytes(byte[] bytes) {
         try {
-            var subject = new Subject("s1", RootAuthority.node(bytes), Role.WORKER);
-            X509Certificate signed = ROOT.sign(bytes, subject, NOW, RootAuthority.OF_NODE, RANDOM);
+            var subject = new Subject("s1", RootCa.node(bytes), Role.WORKER);
+            X509Certificate signed = ROOT.sign(bytes, subject, NOW, RootCa.DEFAULT_NODE_VALIDITY, RANDOM);
             assertThat(Subject.of(signed)).isEqualTo(subject);
         } catch (IOException | GeneralSecurityException e) {
             // refused; ForeignBytesTest has one that is refused without words

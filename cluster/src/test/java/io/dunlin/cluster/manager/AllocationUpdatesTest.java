@@ -63,7 +63,7 @@ class AllocationUpdatesTest {
 
     private void apply(Command command) {
         number++;
-        Predicate<String> concerned = Views.concerned(state, command);
+        Predicate<String> concerned = Views.affected(state, command);
         assertThat(state.apply(new Request("m", number, number, 1, command))).isEqualTo(Outcome.DONE);
         watches.changed(state, concerned);
     }
@@ -79,9 +79,9 @@ class AllocationUpdatesTest {
     @BeforeEach
     void twoWorkersInOneNetwork() {
         NodeEntry manager = NodeEntry.of("m", "m", Role.MANAGER, ClusterState.NEWEST_LEVEL, 1);
-        apply(new Command.Found("s", manager, "root", IpamConfig.defaults(), 4789));
-        apply(new Command.CreateNetwork(
-                NetworkEntry.of("a", "backend").numbers(0, List.of(AddressPlan.of(Subnet.parse("10.8.0.0/16"))))));
+        apply(new Command.InitSwarm("s", manager, "root", IpamConfig.defaults(), 4789));
+        apply(new Command.CreateNetwork(NetworkEntry.of("a", "backend")
+                .withAllocation(0, List.of(AddressPlan.of(Subnet.parse("10.8.0.0/16"))))));
         for (String node : List.of("w0", "w1")) {
             addWorker(node);
             attach(node, "first");
@@ -164,9 +164,9 @@ class AllocationUpdatesTest {
     @Test
     void aWorkerOfTheLastReleaseGetsTheFormatThatItKnows() {
         byte[] released = new ByteWriter()
-                .number(0)
-                .raw(Views.of(state, "w0").toBytes())
-                .small(0)
+                .int64(0)
+                .byteArray(Views.of(state, "w0").toBytes())
+                .int32(0)
                 .toBytes();
         assertThat(watches.next(state, "w0", new byte[0], false).join().toBytes(new byte[0]))
                 .isEqualTo(released);

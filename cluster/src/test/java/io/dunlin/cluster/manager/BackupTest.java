@@ -16,7 +16,7 @@ class BackupTest {
     private static final byte[] BACKUP = new Backup("root", 7, new byte[] {1, 2, 3}).toBytes();
 
     private static ByteWriter startOfVersion1() {
-        return new ByteWriter().text("dunlin swarm").small(1).text("root").number(7);
+        return new ByteWriter().string("dunlin swarm").int32(1).string("root").int64(7);
     }
 
     @Test
@@ -33,14 +33,14 @@ class BackupTest {
 
     @Test
     void aBackupFromBeforeTheChecksumIsRead() throws IOException {
-        byte[] old = startOfVersion1().raw(new byte[] {1, 2, 3}).toBytes();
+        byte[] old = startOfVersion1().byteArray(new byte[] {1, 2, 3}).toBytes();
         assertThat(Backup.read(old).toBytes()).isEqualTo(BACKUP);
     }
 
     @Test
     void aFileLargerThanTheHeapIsRefusedFromItsFirstBytes(@TempDir Path directory) throws IOException {
         int huge = 2_000_000_000;
-        byte[] header = startOfVersion1().small(huge).toBytes();
+        byte[] header = startOfVersion1().int32(huge).toBytes();
         assertThatThrownBy(() -> Backup.read(sparse(directory, new byte[0], huge)))
                 .hasMessageContaining("the backup header is missing");
         assertThatThrownBy(() -> Backup.read(sparse(directory, BACKUP, huge)))

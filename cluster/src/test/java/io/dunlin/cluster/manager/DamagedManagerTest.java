@@ -39,7 +39,7 @@ class DamagedManagerTest {
         hosts = new LocalHosts(directory, "127.78.37");
         first = hosts.found("host", 1);
         create(first, "stored");
-        await(() -> first.news().isPresent());
+        await(() -> first.assignments().isPresent());
     }
 
     @AfterEach
@@ -80,7 +80,7 @@ class DamagedManagerTest {
     private Membership joinManager(String name, int place) throws IOException {
         Membership node = hosts.join(name, place, first.requireManager().token(Role.MANAGER), first);
         await(() -> voting(node) == place && voting(first) == place);
-        await(() -> node.news()
+        await(() -> node.assignments()
                 .filter(news -> news.view().managers().size() == place)
                 .isPresent());
         return node;
@@ -91,7 +91,7 @@ class DamagedManagerTest {
     void theOnlyManagerContinuesAsAWorkerUntilABackupIsRestored(String name) throws IOException {
         Backup backup = first.requireManager().backup();
         Membership again = resumeWithEmpty(first, "host", 1, name);
-        assertThat(again.news()).isPresent();
+        assertThat(again.assignments()).isPresent();
         assertThat(again.manager()).isEmpty();
         assertThat(again.trouble()).contains(file("host", name) + " is damaged", "swarm restore FILE");
         assertThatThrownBy(again::requireManagerLog).hasMessage(again.trouble());
@@ -106,7 +106,7 @@ class DamagedManagerTest {
         assertThat(again.trouble()).contains(file("host", "vote") + " is damaged", "--force-new-cluster");
         again.requireManagerLog();
         again.close();
-        assertManages(hosts.put(Memberships.resumeAlone(hosts.setup("host", 1), hosts.at(1))));
+        assertManages(hosts.put(Memberships.forceNewCluster(hosts.setup("host", 1), hosts.at(1))));
     }
 
     @Test
@@ -144,7 +144,7 @@ class DamagedManagerTest {
         assertThat(again.trouble()).contains("--force-new-cluster\" there", "node promote second");
 
         first.close();
-        Membership alone = hosts.put(Memberships.resumeAlone(hosts.setup("host", 1), hosts.at(1)));
+        Membership alone = hosts.put(Memberships.forceNewCluster(hosts.setup("host", 1), hosts.at(1)));
         assertThat(alone.change(new Command.SetRole(again.node(), Role.MANAGER)))
                 .isEqualTo(Outcome.DONE);
         await(again::trouble, () -> voting(again) == 2);
@@ -173,7 +173,7 @@ class DamagedManagerTest {
             return real.clock().instant();
         };
         var host = new Host(clock.withZone(ZoneOffset.UTC), real.nanoClock(), real.pause(), real.random());
-        var setup = new Membership.Setup(plain.name(), plain.directory(), plain.listen(), host, plain.patience());
+        var setup = new Membership.Setup(plain.name(), plain.directory(), plain.listen(), host, plain.commitTimeout());
         Membership second = hosts.put(
                 Memberships.join(setup, hosts.at(2), first.requireManager().token(Role.WORKER), first.managers()));
         assertThat(first.change(new Command.SetRole(second.node(), Role.MANAGER)))

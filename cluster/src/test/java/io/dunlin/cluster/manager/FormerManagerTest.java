@@ -8,7 +8,7 @@ import io.dunlin.cluster.bytes.ByteReader;
 import io.dunlin.cluster.bytes.ByteWriter;
 import io.dunlin.cluster.identity.Credentials;
 import io.dunlin.cluster.identity.Keys;
-import io.dunlin.cluster.identity.RootAuthority;
+import io.dunlin.cluster.identity.RootCa;
 import io.dunlin.cluster.identity.Seal;
 import io.dunlin.cluster.identity.Subject;
 import io.dunlin.cluster.identity.Tls;
@@ -52,7 +52,7 @@ class FormerManagerTest {
     private Membership first;
 
     /** What every manager has on its disk before the rotation. */
-    private RootAuthority oldRoot;
+    private RootCa oldRoot;
 
     @BeforeEach
     void found() throws IOException {
@@ -66,8 +66,8 @@ class FormerManagerTest {
         hosts.close();
     }
 
-    private RootAuthority storedRoot(int host) throws IOException {
-        return RootAuthority.read(Files.readString(directory.resolve("host" + host + "/manager/root.pem")));
+    private RootCa storedRoot(int host) throws IOException {
+        return RootCa.read(Files.readString(directory.resolve("host" + host + "/manager/root.pem")));
     }
 
     private Membership join(int host, Role role) throws IOException {
@@ -97,15 +97,16 @@ class FormerManagerTest {
     private void awaitNewRoot(Membership manager) {
         await(() -> read(
                 manager,
-                state ->
-                        state.roots().size() == 1 && !oldRoot.isOf(state.roots().getFirst())));
+                state -> state.roots().size() == 1
+                        && !oldRoot.hasCertificate(state.roots().getFirst())));
     }
 
     /** Signs a certificate for a new key with the old root. */
     private Credentials underOldRoot(String node, Role role) throws IOException, GeneralSecurityException {
-        KeyPair keys = Keys.make(random);
+        KeyPair keys = Keys.generate(random);
         var subject = new Subject(read(first, ClusterState::swarm), node, role);
-        byte[] certificate = oldRoot.sign(Keys.request(keys), subject, Instant.now(), RootAuthority.OF_NODE, random)
+        byte[] certificate = oldRoot.sign(
+                        Keys.signingRequest(keys), subject, Instant.now(), RootCa.DEFAULT_NODE_VALIDITY, random)
                 .getEncoded();
         return Credentials.of(keys, certificate, read(first, ClusterState::roots));
     }
@@ -125,17 +126,17 @@ class FormerManagerTest {
     private static ByteWriter watch() {
         return new ByteWriter()
                 .constant(RpcMethod.WATCH)
-                .number(0)
-                .raw(new byte[0])
-                .number(1);
+                .int64(0)
+                .byteArray(new byte[0])
+                .int64(1);
     }
 
     private void assertLockedOut(Credentials own) throws GeneralSecurityException {
         String newRoot = read(first, ClusterState::roots).getLast();
         for (ByteWriter request : List.of(
-                new ByteWriter().constant(RpcMethod.ROOT_KEY).text(newRoot),
-                new ByteWriter().constant(RpcMethod.RENEW).raw(Keys.request(own.keys())),
-                new ByteWriter().constant(RpcMethod.AGREE).small(0),
+                new ByteWriter().constant(RpcMethod.ROOT_KEY).string(newRoot),
+                new ByteWriter().constant(RpcMethod.RENEW).byteArray(Keys.signingRequest(own.keys())),
+                new ByteWriter().constant(RpcMethod.AGREE).int32(0),
                 watch())) {
             assertThatThrownBy(() -> call(own, request))
                     .as(own.subject() + " calls " + new ByteReader(request.toBytes()).constant(RpcMethod.class))
@@ -168,7 +169,7 @@ class FormerManagerTest {
 
         try (Link early = connect(underOldRoot(offline.node(), Role.MANAGER))) {
             var _ = early.call(new ByteWriter().constant(RpcMethod.PING).toBytes(), TIMEOUT);
-            first.requireManager().replaceRoot();
+            first.requireManager().rotateRootCa();
             assertThatThrownBy(() -> early.call(watch().toBytes(), TIMEOUT))
                     .hasMessageContaining("does not match the key that the swarm has recorded");
         }
@@ -186,8 +187,8 @@ class FormerManagerTest {
         assertThat(storedRoot(3).toPem()).isEqualTo(storedRoot(1).toPem());
         assertLockedOut(kept);
         assertOldRootIsWorthless(second, offline, worker);
-        await(() -> worker.news().orElseThrow().view().roots().equals(List.of(newRoot)));
-        assertThat(worker.news().orElseThrow().gossipKeys())
+        await(() -> worker.assignments().orElseThrow().view().roots().equals(List.of(newRoot)));
+        assertThat(worker.assignments().orElseThrow().gossipKeys())
                 .containsExactlyElementsOf(storedRoot(1).gossipKeys(1));
     }
 
@@ -200,8 +201,8 @@ class FormerManagerTest {
         Command.SealSecretsKey logged =
                 read(first, state -> state.secrets().key()).orElseThrow();
         var keptKey = new Seal(
-                oldRoot.secretsSeal().open(logged.id(), logged.byRoot().getOrDefault(oldRoot.certificatePem(), "")));
-        assertThat(keptKey.open("before", before)).containsExactly(1);
+                oldRoot.secretsSeal().decrypt(logged.id(), logged.byRoot().getOrDefault(oldRoot.certificatePem(), "")));
+        assertThat(keptKey.decrypt("before", before)).containsExactly(1);
         assertThat(first.change(new Command.SetRole(demoted.node(), Role.WORKER)))
                 .isEqualTo(Outcome.DONE);
         awaitVoters(1);
@@ -209,17 +210,17 @@ class FormerManagerTest {
         Membership offline = join(3, Role.WORKER);
         offline.close();
 
-        first.requireManager().replaceRoot();
+        first.requireManager().rotateRootCa();
         awaitOnly(offline);
         String newRoot = read(first, ClusterState::nextRoot);
         assertThatThrownBy(() ->
-                        call(kept, new ByteWriter().constant(RpcMethod.ROOT_KEY).text(newRoot)))
+                        call(kept, new ByteWriter().constant(RpcMethod.ROOT_KEY).string(newRoot)))
                 .isInstanceOf(IOException.class);
-        assertThat(Joining.renew(kept, first.requireManager().address(), random, Clock.systemUTC())
+        assertThat(JoinClient.renew(kept, first.requireManager().address(), random, Clock.systemUTC())
                         .isManager())
                 .isFalse();
         String after = first.requireManager().seal("after", new byte[] {2});
-        assertThatThrownBy(() -> keptKey.open("after", after)).isInstanceOf(GeneralSecurityException.class);
+        assertThatThrownBy(() -> keptKey.decrypt("after", after)).isInstanceOf(GeneralSecurityException.class);
         assertThat(read(first, state -> state.secrets().key()).orElseThrow().byRoot())
                 .containsOnlyKeys(newRoot);
 
@@ -233,11 +234,11 @@ class FormerManagerTest {
     @Test
     void aRemovedNodeDoesNotGetTheGossipKeyThatReplacesItsOwn() throws Exception {
         Membership worker = join(2, Role.WORKER);
-        await(() -> worker.news().isPresent());
-        var _ = first.requireManager().heard(Set.of(worker.node())); // it now waits for news
+        await(() -> worker.assignments().isPresent());
+        var _ = first.requireManager().probe(Set.of(worker.node())); // it now waits for news
         assertThat(first.change(new Command.RemoveNode(worker.node(), false))).isEqualTo(Outcome.DONE);
         await(worker::isRemoved);
-        assertThat(worker.news().orElseThrow().gossipKeys())
+        assertThat(worker.assignments().orElseThrow().gossipKeys())
                 .doesNotContain(oldRoot.gossipKeys(1).getFirst());
     }
 
@@ -247,7 +248,7 @@ class FormerManagerTest {
         Membership offline = join(4, Role.WORKER);
         offline.close();
         awaitVoters(2);
-        first.requireManager().replaceRoot();
+        first.requireManager().rotateRootCa();
         Membership third = join(3, Role.MANAGER);
         awaitVoters(3);
         awaitOnly(offline);
@@ -263,22 +264,22 @@ class FormerManagerTest {
 
     @Test
     void theKeyOfAnAbandonedProposalIsDroppedAndDoesNotBlockTheNextRotation() throws Exception {
-        assertThat(first.change(new Command.RaiseLevel(ClusterState.OF_NODE_KEYS)))
+        assertThat(first.change(new Command.RaiseLevel(ClusterState.NODE_KEYS_LEVEL)))
                 .isEqualTo(Outcome.DONE);
         String swarm = read(first, ClusterState::swarm);
-        RootAuthority lost = RootAuthority.create(swarm, Instant.now(), random);
+        RootCa lost = RootCa.create(swarm, Instant.now(), random);
         assertThat(first.change(new Command.ProposeRoot(lost.certificatePem()))).isEqualTo(Outcome.DONE);
         first.close();
         Path file = directory.resolve("host1/manager/root.pem");
         Files.writeString(
                 file,
-                oldRoot.withSuccessor(RootAuthority.create(swarm, Instant.now(), random))
+                oldRoot.withSuccessor(RootCa.create(swarm, Instant.now(), random))
                         .toPem());
 
         first = hosts.resume("host1", 1);
         long withoutSuccessor = oldRoot.toPem().length();
         await(() -> file.toFile().length() == withoutSuccessor);
-        first.requireManager().replaceRoot();
+        first.requireManager().rotateRootCa();
         awaitNewRoot(first);
     }
 
@@ -286,7 +287,7 @@ class FormerManagerTest {
     void aBackupTakenDuringARotationHasBothRootKeys() throws Exception {
         Membership offline = join(2, Role.WORKER);
         offline.close();
-        first.requireManager().replaceRoot();
+        first.requireManager().rotateRootCa();
         awaitOnly(offline);
         byte[] backup = first.requireManager().backup().toBytes();
         first.close();
@@ -304,13 +305,13 @@ class FormerManagerTest {
         worker.close();
         Credentials legacy = underOldRoot(worker.node(), Role.WORKER);
         var _ = call(legacy, watch());
-        assertThat(read(first, ClusterState::level)).isEqualTo(ClusterState.OF_NODE_KEYS);
+        assertThat(read(first, ClusterState::level)).isEqualTo(ClusterState.NODE_KEYS_LEVEL);
 
-        first.requireManager().replaceRoot();
+        first.requireManager().rotateRootCa();
         assertLockedOut(underOldRoot(worker.node(), Role.WORKER));
-        KeyPair keys = Keys.make(random);
+        KeyPair keys = Keys.generate(random);
         Admission admission = Admission.read(
-                call(legacy, new ByteWriter().constant(RpcMethod.RENEW).raw(Keys.request(keys))));
+                call(legacy, new ByteWriter().constant(RpcMethod.RENEW).byteArray(Keys.signingRequest(keys))));
         var _ = call(Credentials.of(keys, admission.certificate, admission.roots), watch());
         awaitNewRoot(first);
     }
@@ -319,7 +320,7 @@ class FormerManagerTest {
     void aRotationThatAnEarlierVersionBeganCompletes() throws Exception {
         Membership second = join(2, Role.MANAGER);
         awaitVoters(2);
-        RootAuthority next = RootAuthority.create(read(first, ClusterState::swarm), Instant.now(), random);
+        RootCa next = RootCa.create(read(first, ClusterState::swarm), Instant.now(), random);
         assertThat(first.change(new Command.RaiseLevel(2))).isEqualTo(Outcome.DONE);
         assertThat(first.change(new Command.ReplaceRoot(next.certificatePem(), oldRoot.seal(next, random))))
                 .isEqualTo(Outcome.DONE);

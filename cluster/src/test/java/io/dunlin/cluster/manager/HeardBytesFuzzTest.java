@@ -22,7 +22,7 @@ class HeardBytesFuzzTest {
 
     private static byte[] again(byte[] book) {
         var read = new AddressBook();
-        read.learn(new ByteReader(book));
+        read.merge(new ByteReader(book));
         return read.toBytes();
     }
 

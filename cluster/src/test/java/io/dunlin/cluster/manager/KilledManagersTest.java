@@ -82,13 +82,13 @@ class KilledManagersTest {
             processes.add(start(address, token, ADDRESSES.getFirst()));
         }
         // A manager by its certificate, so it may ask for everything; it never votes
-        Joining.Member member = Joining.join(
+        JoinClient.Member member = JoinClient.join(
                 JoinToken.parse(token),
                 new InetSocketAddress(InetAddress.ofLiteral(ADDRESSES.getLast()), ManagerProgram.PORT),
                 "client",
-                Keys.make(new SecureRandom()),
+                Keys.generate(new SecureRandom()),
                 Clock.systemUTC());
-        try (Worker client = Worker.begin(
+        try (Worker client = Worker.start(
                 new Worker.Setup(
                         shared.resolve("client"),
                         new AddressBook(),

@@ -2,7 +2,7 @@ package io.dunlin.cluster.manager;
 
 import io.dunlin.cluster.identity.JoinToken;
 import io.dunlin.cluster.identity.Keys;
-import io.dunlin.cluster.manager.Joining.Member;
+import io.dunlin.cluster.manager.JoinClient.Member;
 import io.dunlin.ipam.IpamConfig;
 import java.io.Closeable;
 import java.io.IOException;
@@ -43,7 +43,7 @@ final class LiveSwarm implements Closeable {
 
     LiveSwarm(Path directory) throws IOException {
         this.directory = directory;
-        put(Manager.found(setup("m0"), IpamConfig.defaults(), 4789));
+        put(Manager.init(setup("m0"), IpamConfig.defaults(), 4789));
     }
 
     private Manager.Setup setup(String name) {
@@ -67,11 +67,11 @@ final class LiveSwarm implements Closeable {
     }
 
     Member join(JoinToken token, String name) throws IOException, GeneralSecurityException {
-        return Joining.join(token, managers.getFirst().address(), name, Keys.make(host.random()), clock);
+        return JoinClient.join(token, managers.getFirst().address(), name, Keys.generate(host.random()), clock);
     }
 
     Manager manage(Member member, String name) throws IOException {
-        return put(member.manage(setup(name)));
+        return put(member.startManager(setup(name)));
     }
 
     /** Its host has gone, and its files stay. */
@@ -86,7 +86,7 @@ final class LiveSwarm implements Closeable {
 
     /** The node of one that joined, as its files are below the directory with that name. */
     Worker worker(Member member, String name) throws IOException {
-        return put(Worker.begin(worker(name), member));
+        return put(Worker.start(worker(name), member));
     }
 
     Worker resumeWorker(String name) throws IOException {

@@ -47,7 +47,7 @@ final class LocalHosts implements AutoCloseable {
     }
 
     Membership found(String name, int place) throws IOException {
-        return put(Memberships.found(setup(name, place), at(place), IpamConfig.defaults(), 4789));
+        return put(Memberships.init(setup(name, place), at(place), IpamConfig.defaults(), 4789));
     }
 
     Membership join(String name, int place, JoinToken token, Membership other) throws IOException {

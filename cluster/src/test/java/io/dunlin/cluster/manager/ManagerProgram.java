@@ -47,11 +47,11 @@ final class ManagerProgram {
     }
 
     private static Membership start(Membership.Setup setup, String[] args) throws IOException {
-        if (Files.exists(setup.directory()) && Memberships.isThere(setup.directory())) {
+        if (Files.exists(setup.directory()) && Memberships.exists(setup.directory())) {
             return Memberships.resume(setup, args[1]);
         }
         if (args.length == 2) {
-            return Memberships.found(setup, args[1], IpamConfig.defaults(), 4789);
+            return Memberships.init(setup, args[1], IpamConfig.defaults(), 4789);
         }
         var other = new InetSocketAddress(InetAddress.ofLiteral(args[3]), PORT);
         return Memberships.join(setup, args[1], JoinToken.parse(args[2]), List.of(other));

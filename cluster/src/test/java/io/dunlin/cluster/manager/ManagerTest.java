@@ -8,7 +8,7 @@ import io.dunlin.cluster.identity.JoinToken;
 import io.dunlin.cluster.identity.Keys;
 import io.dunlin.cluster.identity.Tls;
 import io.dunlin.cluster.identity.Untrusted;
-import io.dunlin.cluster.manager.Joining.Member;
+import io.dunlin.cluster.manager.JoinClient.Member;
 import io.dunlin.cluster.rpc.Refused;
 import io.dunlin.cluster.rpc.RpcServer;
 import io.dunlin.cluster.state.ClusterState;
@@ -114,7 +114,7 @@ class ManagerTest {
 
         assertThat(manager.change(new Command.SetRole(worker.node(), Role.MANAGER)))
                 .isEqualTo(Outcome.DONE);
-        await(() -> worker.view().filter(view -> view.seat() > 0).isPresent());
+        await(() -> worker.view().filter(view -> view.raftId() > 0).isPresent());
         swarm.manage(worker.renew(), "w1");
         await(() -> voting(manager) == 2);
 
@@ -133,16 +133,16 @@ class ManagerTest {
         Worker worker = swarm.worker(swarm.join(first.token(Role.WORKER), "w1"), "w1");
         await(() -> worker.view().isPresent());
         for (Manager manager : List.of(first, second)) {
-            assertThat(manager.heard(Set.of(worker.node(), "nobody"))).containsExactly(worker.node());
+            assertThat(manager.probe(Set.of(worker.node(), "nobody"))).containsExactly(worker.node());
         }
         worker.answer(question -> new byte[] {(byte) (question[0] + 1)});
         for (Manager manager : List.of(first, second)) {
-            assertThat(manager.ask(worker.node(), new byte[] {6}, Duration.ofSeconds(20)))
+            assertThat(manager.queryNode(worker.node(), new byte[] {6}, Duration.ofSeconds(20)))
                     .containsExactly(7);
         }
         worker.close();
-        var _ = first.heard(Set.of(worker.node())); // it may have asked a moment ago
-        assertThat(first.heard(Set.of(worker.node()))).isEmpty();
+        var _ = first.probe(Set.of(worker.node())); // it may have asked a moment ago
+        assertThat(first.probe(Set.of(worker.node()))).isEmpty();
     }
 
     /** A port that anybody reaches: scanners, and those who want to keep others out. */
@@ -182,7 +182,7 @@ class ManagerTest {
     @Test
     void aWorkersClockIsNotTheSwarms() throws Exception {
         Manager manager = swarm.managers.getFirst();
-        try (Worker worker = Worker.begin(
+        try (Worker worker = Worker.start(
                 new Worker.Setup(
                         directory.resolve("ahead"),
                         new AddressBook(),
@@ -209,8 +209,8 @@ class ManagerTest {
                 RpcServer.open(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), () -> tls, () -> {
                     throw new AssertionError("somebody trusts it");
                 })) {
-            assertThatThrownBy(() ->
-                            Joining.join(token, gate.address(), "w2", Keys.make(new SecureRandom()), Clock.systemUTC()))
+            assertThatThrownBy(() -> JoinClient.join(
+                            token, gate.address(), "w2", Keys.generate(new SecureRandom()), Clock.systemUTC()))
                     .isInstanceOf(Untrusted.class)
                     .hasMessageContaining("is not a manager of this swarm");
         }
@@ -227,7 +227,7 @@ class ManagerTest {
 
         JoinToken old = manager.token(Role.WORKER);
         assertThatThrownBy(() -> swarm.join(old, "w\n2")).hasMessageContaining("no control characters");
-        assertThat(manager.change(new Command.TurnToken(Role.WORKER))).isEqualTo(Outcome.DONE);
+        assertThat(manager.change(new Command.RotateToken(Role.WORKER))).isEqualTo(Outcome.DONE);
         assertThatThrownBy(() -> swarm.join(old, "w2"))
                 .isInstanceOf(Refused.class)
                 .hasMessageContaining("a valid join token is necessary");
@@ -238,7 +238,7 @@ class ManagerTest {
             assertThatThrownBy(() -> swarm.join(foreign, "w3"))
                     .isInstanceOf(Untrusted.class)
                     .hasMessageContaining("was not issued by this swarm");
-            assertThatThrownBy(() -> Joining.renew(
+            assertThatThrownBy(() -> JoinClient.renew(
                             worker.credentials(), another.address(), new SecureRandom(), Clock.systemUTC()))
                     .isInstanceOf(Untrusted.class);
         }

@@ -109,7 +109,7 @@ class MembershipTest {
         Membership second = join("second", 3, Role.MANAGER);
         await(() -> voting(first) == 2);
         worker.leave(false);
-        assertThat(Memberships.isThere(directory.resolve("w"))).isFalse();
+        assertThat(Memberships.exists(directory.resolve("w"))).isFalse();
         assertThatThrownBy(() -> second.leave(false)).hasMessageContaining("demote it first");
         second.leave(true);
         List<NodeEntry> left = first.requireManager().read(state -> List.copyOf(state.nodes()));
@@ -129,7 +129,7 @@ class MembershipTest {
         change(new Command.CreateNetwork(NetworkEntry.of("a", "backend")));
         await(() -> hasNetwork(second)); // two of three decide, and it may have been the others
         hosts.close();
-        Membership alone = hosts.put(Memberships.resumeAlone(hosts.setup("second", 2), hosts.at(2)));
+        Membership alone = hosts.put(Memberships.forceNewCluster(hosts.setup("second", 2), hosts.at(2)));
         assertThat(alone.change(new Command.CreateNetwork(NetworkEntry.of("b", "other"))))
                 .isEqualTo(Outcome.DONE);
         assertThat(alone.network("BACKEND").id()).isEqualTo("a");
@@ -163,7 +163,7 @@ class MembershipTest {
                 .isEqualTo(Outcome.DONE);
         assertThat(worker.change(new Command.Attach("b", worker.node(), "web", List.of())))
                 .isEqualTo(Outcome.DONE);
-        await(() -> worker.news()
+        await(() -> worker.assignments()
                 .filter(news -> news.view().endpoints().size() == 2)
                 .isPresent());
         assertThatThrownBy(() -> Backup.read(Arrays.copyOf(kept, 100))).hasMessageContaining("damaged");
@@ -186,7 +186,8 @@ class MembershipTest {
         Membership again = resume("second", 2);
         await(() -> again.trouble().contains("Demote it and promote it again"));
         change(new Command.SetRole(again.node(), Role.WORKER));
-        await(() -> again.news().filter(news -> news.view().seat() == 0).isPresent());
+        await(() ->
+                again.assignments().filter(news -> news.view().raftId() == 0).isPresent());
         change(new Command.SetRole(again.node(), Role.MANAGER));
         await(() -> voting(again) == 3);
         List<NetworkEntry> networks = again.requireManager().read(state -> List.copyOf(state.networks()));
@@ -196,7 +197,7 @@ class MembershipTest {
     @Test
     void aCopyOfANodesDiskIsFoundOut() throws Exception {
         Membership worker = join("w", 2, Role.WORKER);
-        await(() -> worker.news().isPresent());
+        await(() -> worker.assignments().isPresent());
         Path copy = Files.createDirectories(directory.resolve("copy").resolve("node"));
         try (var files = Files.newDirectoryStream(directory.resolve("w").resolve("node"))) {
             for (Path file : files) {
@@ -211,11 +212,11 @@ class MembershipTest {
     @Test
     void nodesOfOneNameAreToldApart() throws Exception {
         var setup = hosts.setup("other", 2);
-        var same = new Membership.Setup("host", setup.directory(), setup.listen(), setup.host(), setup.patience());
+        var same = new Membership.Setup("host", setup.directory(), setup.listen(), setup.host(), setup.commitTimeout());
         Membership second = hosts.put(
                 Memberships.join(same, hosts.at(2), first.requireManager().token(Role.WORKER), first.managers()));
-        await(() -> second.news().isPresent());
-        assertThat(second.news().orElseThrow().view().name())
+        await(() -> second.assignments().isPresent());
+        assertThat(second.assignments().orElseThrow().view().name())
                 .isEqualTo("host-" + second.node().substring(0, 6));
         assertThat(Files.exists(directory.resolve("other").resolve("node"))).isTrue();
     }

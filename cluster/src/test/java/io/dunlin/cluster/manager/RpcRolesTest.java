@@ -9,7 +9,7 @@ import io.dunlin.cluster.identity.Credentials;
 import io.dunlin.cluster.identity.JoinToken;
 import io.dunlin.cluster.identity.Keys;
 import io.dunlin.cluster.identity.Tls;
-import io.dunlin.cluster.manager.Joining.Member;
+import io.dunlin.cluster.manager.JoinClient.Member;
 import io.dunlin.cluster.rpc.Link;
 import io.dunlin.cluster.rpc.Refused;
 import io.dunlin.cluster.rpc.RpcMethod;
@@ -103,30 +103,30 @@ class RpcRolesTest {
     private byte[] joinRequest(JoinToken token, KeyPair keys) throws GeneralSecurityException {
         return new ByteWriter()
                 .constant(RpcMethod.JOIN)
-                .text(token.text())
-                .raw(Keys.request(keys))
-                .text("new")
-                .small(ClusterState.NEWEST_LEVEL)
+                .string(token.text())
+                .byteArray(Keys.signingRequest(keys))
+                .string("new")
+                .int32(ClusterState.NEWEST_LEVEL)
                 .toBytes();
     }
 
     /** Returns a well-formed request, so that only authorization can stop it. */
     private byte[] request(RpcMethod call, Optional<Credentials> caller) throws IOException, GeneralSecurityException {
         String node = caller.map(own -> own.subject().node()).orElse("nobody");
-        KeyPair keys = caller.isPresent() ? caller.get().keys() : Keys.make(random);
+        KeyPair keys = caller.isPresent() ? caller.get().keys() : Keys.generate(random);
         var out = new ByteWriter().constant(call);
         ByteWriter request = switch (call) {
-            case JOIN -> new ByteWriter().bytes(joinRequest(manager.token(Role.WORKER), Keys.make(random)));
-            case RENEW -> out.raw(Keys.request(keys));
+            case JOIN -> new ByteWriter().bytes(joinRequest(manager.token(Role.WORKER), Keys.generate(random)));
+            case RENEW -> out.byteArray(Keys.signingRequest(keys));
             case DECIDE ->
-                out.raw(new Request(node, Long.MAX_VALUE, 0, 0, new Command.Detach("a", node, "web")).toBytes());
-            case AGREE, MEET, HEAR, NEED -> out.small(0);
-            case WATCH -> out.number(0).raw(new byte[0]).number(1);
-            case FIND, ROOT_KEY -> out.text("backend");
+                out.byteArray(new Request(node, Long.MAX_VALUE, 0, 0, new Command.Detach("a", node, "web")).toBytes());
+            case AGREE, MEET, HEAR, NEED -> out.int32(0);
+            case WATCH -> out.int64(0).byteArray(new byte[0]).int64(1);
+            case FIND, ROOT_KEY -> out.string("backend");
             case PING -> out;
-            case CARRY -> out.text(node).raw(new byte[0]);
-            case RETURN -> out.number(0).raw(new byte[0]);
-            case SECRET -> out.number(0).text("password");
+            case CARRY -> out.string(node).byteArray(new byte[0]);
+            case RETURN -> out.int64(0).byteArray(new byte[0]);
+            case SECRET -> out.int64(0).string("password");
         };
         return request.toBytes();
     }
@@ -191,7 +191,7 @@ class RpcRolesTest {
         Optional<Credentials> caller = Optional.of(other.credentials());
         try (Link first = connect(caller);
                 Link second = connect(caller)) {
-            first.call(request(RpcMethod.CARRY, caller), TIMEOUT).end();
+            first.call(request(RpcMethod.CARRY, caller), TIMEOUT).requireEnd();
             var _ = second.call(request(RpcMethod.NEED, caller), TIMEOUT);
 
             commit(new Command.SetRole(id(other), Role.WORKER));
@@ -210,7 +210,7 @@ class RpcRolesTest {
         try (Link link = connect(Optional.of(worker.credentials()))) {
             byte[] request = new ByteWriter()
                     .constant(RpcMethod.DECIDE)
-                    .raw(forged.toBytes())
+                    .byteArray(forged.toBytes())
                     .toBytes();
             assertThatThrownBy(() -> link.call(request, TIMEOUT)).isInstanceOf(IOException.class);
         }
@@ -233,7 +233,7 @@ class RpcRolesTest {
     void aDemotedManagerRenewsAsAWorker() throws Exception {
         Member other = join(Role.MANAGER, "other");
         commit(new Command.SetRole(id(other), Role.WORKER));
-        Member renewed = Joining.renew(other.credentials(), manager.address(), random, Clock.systemUTC());
+        Member renewed = JoinClient.renew(other.credentials(), manager.address(), random, Clock.systemUTC());
         assertThat(renewed.isManager()).isFalse();
         assertThat(renewed.credentials().subject().role()).isEqualTo(Role.WORKER);
     }
@@ -295,7 +295,7 @@ class RpcRolesTest {
         assertThat(manager.backup().index()).isEqualTo(before);
 
         // The state would accept this one, as it does in old logs.
-        commit(new Command.RaiseLevel(ClusterState.OF_TASKS));
+        commit(new Command.RaiseLevel(ClusterState.TASKS_LEVEL));
         commit(new Command.CreateNetwork(NetworkEntry.of("b", "private").ingress()));
         assertThat(worker.change(new Command.Attach("b", node, "ingress-other", List.of())))
                 .asString()

@@ -31,7 +31,7 @@ class WatchesTest {
 
     private void ask(Command command) {
         number++;
-        Predicate<String> concerned = Views.concerned(state, command);
+        Predicate<String> concerned = Views.affected(state, command);
         assertThat(state.apply(new Request("m", number, number, 1, command))).isEqualTo(Outcome.DONE);
         watches.changed(state, concerned);
     }
@@ -53,7 +53,8 @@ class WatchesTest {
     /** It would be told a view of a swarm that it has no name in. */
     @Test
     void aNodeThatAnotherManagerHasJustLetInIsToldNothingYet() {
-        ask(new Command.Found("s", NodeEntry.of("m", "m", Role.MANAGER, 1, 1), "root", IpamConfig.defaults(), 4789));
+        ask(new Command.InitSwarm(
+                "s", NodeEntry.of("m", "m", Role.MANAGER, 1, 1), "root", IpamConfig.defaults(), 4789));
         assertThat(watches.next(state, "w1", new byte[0])).isCompletedExceptionally();
         ask(new Command.AddNode(NodeEntry.of("w1", "w", Role.WORKER, 1, 1), ""));
         assertThat(watches.next(state, "w1", new byte[0]))
@@ -62,7 +63,8 @@ class WatchesTest {
 
     @Test
     void whatConcernsTenNodesIsToldToTen() {
-        ask(new Command.Found("s", NodeEntry.of("m", "m", Role.MANAGER, 1, 1), "root", IpamConfig.defaults(), 4789));
+        ask(new Command.InitSwarm(
+                "s", NodeEntry.of("m", "m", Role.MANAGER, 1, 1), "root", IpamConfig.defaults(), 4789));
         for (int i = 0; i < NODES; i++) {
             ask(new Command.AddNode(NodeEntry.of("w" + i, "w", Role.WORKER, 1, 1), ""));
             watch("w" + i);
@@ -79,7 +81,7 @@ class WatchesTest {
             watch(node);
         }
         assertThat(bytes).as("100 endpoints on 10 nodes").isLessThan(100_000);
-        ask(new Command.TurnToken(Role.WORKER));
+        ask(new Command.RotateToken(Role.WORKER));
         assertThat(told()).isEmpty();
         ask(new Command.ScheduleKeys(7));
         assertThat(told()).as("keys concern all").hasSize(NODES);

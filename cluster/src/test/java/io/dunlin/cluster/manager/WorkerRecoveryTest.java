@@ -46,7 +46,7 @@ class WorkerRecoveryTest {
 
     private Membership join(String name, int place, Role role) throws IOException {
         Membership node = hosts.join(name, place, first.requireManager().token(role), first);
-        await(() -> node.news().isPresent());
+        await(() -> node.assignments().isPresent());
         return node;
     }
 
@@ -55,7 +55,7 @@ class WorkerRecoveryTest {
     }
 
     private static int endpoints(Membership node) {
-        return node.news().orElseThrow().view().endpoints().size();
+        return node.assignments().orElseThrow().view().endpoints().size();
     }
 
     private static void attach(Membership node, String endpoint) throws IOException {
@@ -104,14 +104,16 @@ class WorkerRecoveryTest {
     void aCaRotationWaitsForANodeThatCannotStoreItsNewCertificate() throws IOException {
         Membership worker = join("w", 2, Role.WORKER);
         fillDisk();
-        first.requireManager().replaceRoot();
+        first.requireManager().rotateRootCa();
 
         await(worker::trouble, () -> worker.trouble().contains("cannot renew this node's certificate"));
         attach(worker, "meanwhile");
         assertThat(first.requireManager().uncertified()).contains("w");
 
         makeRoom();
-        await(worker::trouble, () -> worker.news().orElseThrow().view().roots().size() == 1);
+        await(
+                worker::trouble,
+                () -> worker.assignments().orElseThrow().view().roots().size() == 1);
     }
 
     @Test

@@ -16,7 +16,7 @@ class ManagerStoreFuzzTest {
 
     private static SimulatedDisk ofOneManager() throws IOException {
         var files = new SimulatedDisk(new Random(1));
-        new ManagerStore(files, "s1", 0).begin(new Peer("m1", 1), 3, 7, new byte[] {1, 2, 3});
+        new ManagerStore(files, "s1", 0).bootstrap(new Peer("m1", 1), 3, 7, new byte[] {1, 2, 3});
         return files;
     }
 

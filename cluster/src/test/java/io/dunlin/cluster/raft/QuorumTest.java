@@ -45,8 +45,8 @@ class QuorumTest {
         managers.run(UNTIL_MISSED);
         String leader = managers.leader();
         Quorum left = managers.consensus(leader).quorum();
-        assertThat(nodes(left.silent())).containsExactlyInAnyOrderElementsOf(lost);
-        assertThat(left.isThere()).isTrue();
+        assertThat(nodes(left.unreachable())).containsExactlyInAnyOrderElementsOf(lost);
+        assertThat(left.isMet()).isTrue();
         if (size == 1) {
             return;
         }
@@ -59,9 +59,9 @@ class QuorumTest {
         managers.run(Duration.ofSeconds(30));
         Quorum none = managers.survivor().quorum();
         assertThat(outcomes).as("%s", managers).hasSize(1);
-        assertThat(none.isThere()).isFalse();
+        assertThat(none.isMet()).isFalse();
         assertThat(none.needed()).isEqualTo(size / 2 + 1);
-        assertThat(nodes(none.silent())).containsExactlyInAnyOrderElementsOf(lost);
+        assertThat(nodes(none.unreachable())).containsExactlyInAnyOrderElementsOf(lost);
 
         last.start();
         managers.until(() -> outcomes.size() == 2);

@@ -70,7 +70,7 @@ final class SimulatedManagers {
             hosts.put("m" + i, new Host("m" + i));
         }
         var founder = new Peer("m0", 1);
-        host("m0").sit(new Seat(SWARM, founder, founder));
+        host("m0").sit(new RaftIdentity(SWARM, founder, founder));
         tell();
     }
 
@@ -123,7 +123,7 @@ final class SimulatedManagers {
     /** Begins the swarm, with all hosts as managers, and as many workers c0, c1 and so on. */
     void found(int workers) {
         var first = NodeEntry.of("m0", "host", Role.MANAGER, 1, nowMillis());
-        operator.ask(new Command.Found(SWARM, first, "root", IpamConfig.defaults(), 4789), this::mustBeDone);
+        operator.ask(new Command.InitSwarm(SWARM, first, "root", IpamConfig.defaults(), 4789), this::mustBeDone);
         for (String id : hosts.keySet()) {
             if (!id.equals("m0")) {
                 add(id, Role.MANAGER);
@@ -151,8 +151,8 @@ final class SimulatedManagers {
         return hosts.values().stream()
                 .map(host -> host.id + " "
                         + host.consensus()
-                                .map(each -> each.seat().self() + " of " + each.quorum() + ", leader " + each.leader()
-                                        + ", applied " + each.applied())
+                                .map(each -> each.identity().self() + " of " + each.quorum() + ", leader "
+                                        + each.leader() + ", applied " + each.applied())
                                 .orElse("is none"))
                 .collect(Collectors.joining("; "));
     }
@@ -177,7 +177,7 @@ final class SimulatedManagers {
         final SimulatedDisk disk = new SimulatedDisk(random);
         Consumer<ClusterState> listener = _ -> {};
         private int life;
-        private @Nullable Seat seat;
+        private @Nullable RaftIdentity seat;
         private @Nullable Consensus consensus;
 
         /** The log's index up to which it has heard what it is: what is older counts no more. */
@@ -197,7 +197,8 @@ final class SimulatedManagers {
                     .filter(node -> node.id().equals(id))
                     .findFirst();
             boolean isManager = self.isPresent() && self.get().role() == Role.MANAGER;
-            Seat wanted = isManager ? new Seat(SWARM, manager.seat().founder(), Peer.of(self.get())) : null;
+            RaftIdentity wanted =
+                    isManager ? new RaftIdentity(SWARM, manager.identity().founder(), Peer.of(self.get())) : null;
             if (!Objects.equals(wanted, seat)) {
                 changes++;
                 life++;
@@ -206,7 +207,7 @@ final class SimulatedManagers {
             }
         }
 
-        private void sit(@Nullable Seat other) {
+        private void sit(@Nullable RaftIdentity other) {
             seat = other;
             start();
         }
@@ -222,7 +223,7 @@ final class SimulatedManagers {
             try {
                 consensus = Consensus.start(
                         seat,
-                        new Consensus.Surroundings(
+                        new Consensus.Environment(
                                 clock,
                                 new Random(random.nextLong()),
                                 this,
@@ -341,7 +342,7 @@ final class SimulatedManagers {
 
     private void ask(Host host, Request request, Consumer<Outcome> answered) {
         host.consensus().ifPresent(each -> {
-            var _ = each.ask(request).whenComplete((outcome, failure) -> {
+            var _ = each.propose(request).whenComplete((outcome, failure) -> {
                 if (failure == null) {
                     time.after(0, () -> answered.accept(outcome)); // a future would keep what it throws to itself
                 }

@@ -38,7 +38,7 @@ class QuotasTest {
         }
         assertThatThrownBy(() -> call("w", LARGEST)).hasMessageContaining("no memory");
         call("w", Quotas.SMALL_FRAME);
-        call("m1", Link.MOST_BYTES);
+        call("m1", Link.MAX_FRAME_BYTES);
         assertThatThrownBy(() -> call("m2", LARGEST)).hasMessageContaining("no memory");
     }
 

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Command;
+import io.dunlin.cluster.state.EncodedTaskSpec;
 import io.dunlin.cluster.state.Outcome;
 import io.dunlin.cluster.state.SecretEntry;
 import io.dunlin.cluster.state.TaskEntry;
-import io.dunlin.cluster.state.TaskText;
 import java.util.List;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -18,7 +18,7 @@ class SecretsOfTasksTest {
     private final TaskSwarm swarm = new TaskSwarm();
 
     private static ServiceTasks with(String... secrets) {
-        return ServiceTasks.of(TaskSwarm.PROGRAM, new TaskText(List.of(secrets), "run").text(), 2);
+        return ServiceTasks.of(TaskSwarm.PROGRAM, new EncodedTaskSpec(List.of(secrets), "run").text(), 2);
     }
 
     private Outcome create(String name, String sealed) {
@@ -46,7 +46,8 @@ class SecretsOfTasksTest {
         assertThat(swarm.ask(remove)).asString().contains("in use by service web");
         swarm.settle();
         assertThat(swarm.ask(remove)).isEqualTo(Outcome.DONE);
-        assertThat(ServiceTasks.before(swarm.state.service("web").orElseThrow().settings(), 0))
+        assertThat(ServiceTasks.rollBack(
+                        swarm.state.service("web").orElseThrow().settings(), 0))
                 .as("the way back")
                 .isEmpty();
     }
@@ -55,7 +56,7 @@ class SecretsOfTasksTest {
     void nodesOfAnEarlierVersionGetNoTasksWithSecrets() {
         swarm.add("old", "a");
         swarm.add("new", "a");
-        swarm.ask(new Command.SetLevel("old", ClusterState.OF_TASKS));
+        swarm.ask(new Command.SetLevel("old", ClusterState.TASKS_LEVEL));
         create("key", "sealed");
         swarm.create("web", with("key"));
         swarm.settle();

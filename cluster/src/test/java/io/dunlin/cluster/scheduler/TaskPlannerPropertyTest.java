@@ -51,11 +51,11 @@ class TaskPlannerPropertyTest {
 
     private void change(String service, Random random) {
         ServiceTasks before = services.get(service);
-        boolean isOnEveryNode = before == null ? random.nextInt(4) == 0 : before.isOnEveryNode();
+        boolean isOnEveryNode = before == null ? random.nextInt(4) == 0 : before.isGlobal();
         var tasks = new ServiceTasks(
                 "v" + random.nextInt(3),
                 TaskSwarm.PROGRAM,
-                isOnEveryNode ? ServiceTasks.ON_EVERY_NODE : random.nextInt(10),
+                isOnEveryNode ? ServiceTasks.GLOBAL : random.nextInt(10),
                 List.of(),
                 List.of(),
                 Resources.NONE,
@@ -71,7 +71,7 @@ class TaskPlannerPropertyTest {
 
     private List<String> open() {
         return swarm.state.nodes().stream()
-                .filter(node -> swarm.state.taskMeans().containsKey(node.id()))
+                .filter(node -> swarm.state.capacities().containsKey(node.id()))
                 .filter(node -> !swarm.lost.contains(node.id()) && node.availability() == Availability.ACTIVE)
                 .map(NodeEntry::id)
                 .toList();
@@ -94,7 +94,7 @@ class TaskPlannerPropertyTest {
             if (random.nextBoolean()) {
                 swarm.settle();
                 services.forEach(this::check);
-                assertThat(swarm.step().isNothing())
+                assertThat(swarm.step().isEmpty())
                         .as("a stable swarm moves nothing")
                         .isTrue();
             }
@@ -104,7 +104,7 @@ class TaskPlannerPropertyTest {
     private void check(String service, ServiceTasks wanted) {
         List<TaskEntry> running = swarm.running(service);
         List<String> open = open();
-        if (wanted.isOnEveryNode()) {
+        if (wanted.isGlobal()) {
             assertThat(running.stream().map(TaskEntry::node))
                     .doesNotHaveDuplicates()
                     .containsAll(open);
@@ -115,7 +115,7 @@ class TaskPlannerPropertyTest {
         if (!open.isEmpty()) {
             assertThat(running)
                     .allMatch(task ->
-                            task.run().equals(wanted.run()) || wanted.isOnEveryNode() && !open.contains(task.node()));
+                            task.run().equals(wanted.run()) || wanted.isGlobal() && !open.contains(task.node()));
         }
     }
 

@@ -86,7 +86,7 @@ class TaskPlannerTest {
 
     @Test
     void oneTaskRunsOnEveryNodeThatFits() {
-        swarm.create("agent", tasks(ServiceTasks.ON_EVERY_NODE));
+        swarm.create("agent", tasks(ServiceTasks.GLOBAL));
         swarm.settle();
         assertThat(nodes("agent")).containsExactly("a", "b", "c");
         swarm.add("d", "west");
@@ -158,20 +158,20 @@ class TaskPlannerTest {
         swarm.settle();
         swarm.update("web", renewed("v2", new UpdateConfig(2, Duration.ofSeconds(10), true, false)));
         for (int exchanged : new int[] {2, 3}) {
-            assertThat(swarm.step().command().begun()).hasSize(exchanged == 2 ? 2 : 1);
+            assertThat(swarm.step().command().started()).hasSize(exchanged == 2 ? 2 : 1);
             assertThat(swarm.running("web"))
                     .as("those that make way still run")
                     .hasSize(3)
                     .allMatch(TaskEntry::isWanted);
             swarm.work();
             TaskPlanner.Step step = swarm.step();
-            assertThat(step.command().begun()).as("before the pause is over").isEmpty();
+            assertThat(step.command().started()).as("before the pause is over").isEmpty();
             swarm.work();
             assertThat(swarm.running("web"))
                     .hasSize(3)
                     .filteredOn(task -> task.run().equals("v2"))
                     .hasSize(exchanged);
-            assertThat(step.again()).isEqualTo(exchanged == 2 ? Duration.ofSeconds(10) : TaskPlanner.Step.NEVER);
+            assertThat(step.nextStepIn()).isEqualTo(exchanged == 2 ? Duration.ofSeconds(10) : TaskPlanner.Step.NEVER);
             swarm.nowMillis += 10_000;
         }
     }
@@ -182,17 +182,17 @@ class TaskPlannerTest {
         swarm.settle();
         swarm.update("web", renewed("v2", UpdateConfig.DEFAULT));
         for (int i = 1; i <= 3; i++) {
-            assertThat(swarm.step().command().ended()).hasSize(1);
-            assertThat(swarm.step().isNothing()).as("it has not ended yet").isTrue();
+            assertThat(swarm.step().command().stopped()).hasSize(1);
+            assertThat(swarm.step().isEmpty()).as("it has not ended yet").isTrue();
             swarm.work();
-            assertThat(swarm.step().command().begun()).hasSize(1);
+            assertThat(swarm.step().command().started()).hasSize(1);
             swarm.work();
             assertThat(swarm.running("web"))
                     .hasSize(3)
                     .filteredOn(task -> task.run().equals("v2"))
                     .hasSize(i);
         }
-        assertThat(swarm.step().isNothing()).isTrue();
+        assertThat(swarm.step().isEmpty()).isTrue();
     }
 
     @Test
@@ -236,7 +236,7 @@ class TaskPlannerTest {
         assertThat(swarm.ask(new Command.ReportTasks(job.node(), List.of(done))))
                 .isEqualTo(Outcome.DONE);
         swarm.lost.add(job.node());
-        assertThat(swarm.step().isNothing()).isTrue();
+        assertThat(swarm.step().isEmpty()).isTrue();
     }
 
     @Test
@@ -244,7 +244,7 @@ class TaskPlannerTest {
         swarm.create("web", tasks(1));
         swarm.update("web", renewed("v2", UpdateConfig.DEFAULT));
         var before =
-                ServiceTasks.before(swarm.state.service("web").orElseThrow().settings(), 0);
+                ServiceTasks.rollBack(swarm.state.service("web").orElseThrow().settings(), 0);
         assertThat(before).containsEntry("run", "v1").containsEntry("tasks.replicas", "3");
     }
 
@@ -294,10 +294,10 @@ class TaskPlannerTest {
         assertThat(swarm.state.tasks()).hasSize(10_000);
         swarm.lost.add("n007");
         TaskPlanner.Step step = swarm.step();
-        assertThat(step.command().begun())
+        assertThat(step.command().started())
                 .hasSize(10)
                 .noneMatch(task -> task.node().equals("n007"));
-        assertThat(step.command().ended()).isEmpty();
+        assertThat(step.command().stopped()).isEmpty();
     }
 
     @Test

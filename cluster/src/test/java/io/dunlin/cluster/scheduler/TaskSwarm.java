@@ -4,6 +4,7 @@ import io.dunlin.cluster.state.Availability;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.NetworkEntry;
+import io.dunlin.cluster.state.NodeCapacity;
 import io.dunlin.cluster.state.NodeEntry;
 import io.dunlin.cluster.state.Outcome;
 import io.dunlin.cluster.state.Request;
@@ -11,7 +12,6 @@ import io.dunlin.cluster.state.Resources;
 import io.dunlin.cluster.state.Role;
 import io.dunlin.cluster.state.ServiceEntry;
 import io.dunlin.cluster.state.TaskEntry;
-import io.dunlin.cluster.state.TaskMeans;
 import io.dunlin.cluster.state.TaskPhase;
 import io.dunlin.cluster.state.TaskReport;
 import io.dunlin.ipam.IpamConfig;
@@ -38,7 +38,7 @@ final class TaskSwarm {
 
     TaskSwarm() {
         NodeEntry manager = NodeEntry.of(MANAGER, MANAGER, Role.MANAGER, ClusterState.NEWEST_LEVEL, 0);
-        done(new Command.Found("s1", manager, "root", IpamConfig.defaults(), 4789));
+        done(new Command.InitSwarm("s1", manager, "root", IpamConfig.defaults(), 4789));
         done(new Command.RaiseLevel(ClusterState.NEWEST_LEVEL));
         done(new Command.CreateNetwork(NetworkEntry.of("backend", "backend")));
     }
@@ -58,7 +58,7 @@ final class TaskSwarm {
     void add(String id, String zone) {
         done(new Command.AddNode(NodeEntry.of(id, id, Role.WORKER, ClusterState.NEWEST_LEVEL, 0), ""));
         set(id, Availability.ACTIVE, zone);
-        done(new Command.OfferTasks(id, new TaskMeans(List.of(PROGRAM), new Resources(1000, 1 << 20))));
+        done(new Command.ReportCapacity(id, new NodeCapacity(List.of(PROGRAM), new Resources(1000, 1 << 20))));
     }
 
     void set(String id, Availability availability, String zone) {
@@ -79,12 +79,12 @@ final class TaskSwarm {
                 false,
                 List.of(),
                 List.of(),
-                tasks.in(entry.settings(), nowMillis))));
+                tasks.applyTo(entry.settings(), nowMillis))));
     }
 
     void update(String service, ServiceTasks tasks) {
         ServiceEntry entry = state.service(service).orElseThrow();
-        done(new Command.UpdateService(service, List.of(), tasks.in(entry.settings(), nowMillis)));
+        done(new Command.UpdateService(service, List.of(), tasks.applyTo(entry.settings(), nowMillis)));
     }
 
     TaskPlanner.Step step() {
@@ -98,7 +98,9 @@ final class TaskSwarm {
             String service = failing.getKey();
             ServiceEntry entry = state.service(service).orElseThrow();
             done(new Command.UpdateService(
-                    service, List.of(), ServiceTasks.takenBack(entry.settings(), failing.getValue(), nowMillis)));
+                    service,
+                    List.of(),
+                    ServiceTasks.rollBackAutomatically(entry.settings(), failing.getValue(), nowMillis)));
         }
         return step;
     }
@@ -127,7 +129,7 @@ final class TaskSwarm {
                     .allMatch(task -> task.isWanted() && task.isRunning()
                             || lost.contains(task.node())
                             || deaf.contains(task.node()));
-            if (step().isNothing() && isSettled) {
+            if (step().isEmpty() && isSettled) {
                 return;
             }
             work();

@@ -9,18 +9,18 @@ import io.dunlin.cluster.state.Command.Certified;
 import io.dunlin.cluster.state.Command.CreateNetwork;
 import io.dunlin.cluster.state.Command.CreateService;
 import io.dunlin.cluster.state.Command.Detach;
-import io.dunlin.cluster.state.Command.Found;
+import io.dunlin.cluster.state.Command.InitSwarm;
 import io.dunlin.cluster.state.Command.RaiseLevel;
 import io.dunlin.cluster.state.Command.RemoveNetwork;
 import io.dunlin.cluster.state.Command.RemoveNode;
 import io.dunlin.cluster.state.Command.RemoveRoot;
 import io.dunlin.cluster.state.Command.RemoveService;
 import io.dunlin.cluster.state.Command.ReplaceRoot;
+import io.dunlin.cluster.state.Command.RotateToken;
 import io.dunlin.cluster.state.Command.ScheduleKeys;
-import io.dunlin.cluster.state.Command.SetCertificateLife;
+import io.dunlin.cluster.state.Command.SetCertificateValidity;
 import io.dunlin.cluster.state.Command.SetLevel;
 import io.dunlin.cluster.state.Command.SetRole;
-import io.dunlin.cluster.state.Command.TurnToken;
 import io.dunlin.cluster.state.Command.UpdateService;
 import io.dunlin.cluster.state.Outcome.Reason;
 import io.dunlin.cluster.state.PublishedPort.Protocol;
@@ -74,13 +74,13 @@ class ClusterStateTest {
 
     @Test
     void onlyNodesOfTheSwarmAreHeard() {
-        var stranger = new Request("x", 1, 1, 1, new TurnToken(Role.WORKER));
+        var stranger = new Request("x", 1, 1, 1, new RotateToken(Role.WORKER));
         assertThat(swarm.state.apply(stranger))
                 .isEqualTo(Outcome.refused(Reason.NOT_ALLOWED, "node x is no part of this swarm"));
         assertThat(ClusterState.empty().apply(stranger))
                 .isEqualTo(Outcome.refused(Reason.NOT_ALLOWED, "the swarm is not initialized yet"));
         refused(
-                new Found("s2", Swarm.node("m2", Role.MANAGER), "other root", IpamConfig.defaults(), 4789),
+                new InitSwarm("s2", Swarm.node("m2", Role.MANAGER), "other root", IpamConfig.defaults(), 4789),
                 Reason.NOT_ALLOWED,
                 "this swarm (s1) is already initialized");
     }
@@ -129,7 +129,7 @@ class ClusterStateTest {
         done(new AddNode(Swarm.node("m2", Role.MANAGER), ""));
         done(new SetLevel("m2", 1));
         refused(new RaiseLevel(2), Reason.TOO_NEW, "upgrade \"host-of-m2\" (m2)");
-        refused(new SetCertificateLife(3600), Reason.TOO_NEW, "needs format level 2");
+        refused(new SetCertificateValidity(3600), Reason.TOO_NEW, "needs format level 2");
         done(new SetLevel("m2", 2));
         done(new RaiseLevel(2));
         assertThat(swarm.state.level()).isEqualTo(2);
@@ -162,9 +162,9 @@ class ClusterStateTest {
         done(new AddRoot("new root"));
         done(new RemoveRoot(Swarm.ROOT));
         assertThat(swarm.state.roots()).containsExactly("new root");
-        done(new TurnToken(Role.WORKER));
-        assertThat(swarm.state.tokenTurns(Role.WORKER)).isEqualTo(1);
-        assertThat(swarm.state.tokenTurns(Role.MANAGER)).isZero();
+        done(new RotateToken(Role.WORKER));
+        assertThat(swarm.state.tokenRotations(Role.WORKER)).isEqualTo(1);
+        assertThat(swarm.state.tokenRotations(Role.MANAGER)).isZero();
     }
 
     // ------------------------------------------------------------------ networks
@@ -180,7 +180,7 @@ class ClusterStateTest {
     @Test
     void whatAnotherNetworkHasIsRefusedAndNothingIsHalfTaken() {
         NetworkEntry one = swarm.network("one");
-        var sameSubnet = NetworkEntry.of("x", "two").numbers(0, one.subnets());
+        var sameSubnet = NetworkEntry.of("x", "two").withAllocation(0, one.subnets());
         refused(new CreateNetwork(sameSubnet), Reason.EXISTS, "10.0.0.0/24");
         done(new CreateNetwork(NetworkEntry.of("in", "ingress").ingress()));
         refused(
@@ -300,11 +300,11 @@ class ClusterStateTest {
         done(new CreateService(ServiceEntry.of("a", backend.id(), "web")));
         assertThat(Views.of(swarm.state, "w1").services()).isEmpty();
         var publish = new UpdateService("a", List.of(tcp(8080, 80)), new TreeMap<>());
-        assertThat(Views.concerned(swarm.state, publish).test("w1")).isTrue();
+        assertThat(Views.affected(swarm.state, publish).test("w1")).isTrue();
         done(publish);
         assertThat(Views.of(swarm.state, "w1").services()).hasSize(1);
         assertThat(Views.of(swarm.state, "w1").networks()).hasSize(1);
-        assertThat(Views.concerned(swarm.state, new RemoveService("a")).test("w1"))
+        assertThat(Views.affected(swarm.state, new RemoveService("a")).test("w1"))
                 .isTrue();
         assertThat(Views.of(swarm.state, "a stranger").networks()).isEmpty();
     }

@@ -8,13 +8,13 @@ import io.dunlin.cluster.state.Command.Certified;
 import io.dunlin.cluster.state.Command.CreateNetwork;
 import io.dunlin.cluster.state.Command.CreateService;
 import io.dunlin.cluster.state.Command.Detach;
-import io.dunlin.cluster.state.Command.OfferTasks;
 import io.dunlin.cluster.state.Command.PlanTasks;
 import io.dunlin.cluster.state.Command.RaiseLevel;
 import io.dunlin.cluster.state.Command.RemoveNetwork;
 import io.dunlin.cluster.state.Command.RemoveNode;
 import io.dunlin.cluster.state.Command.RemoveService;
 import io.dunlin.cluster.state.Command.ReplaceRoot;
+import io.dunlin.cluster.state.Command.ReportCapacity;
 import io.dunlin.cluster.state.Command.ReportTasks;
 import io.dunlin.cluster.state.Command.SetRole;
 import io.dunlin.cluster.state.Command.UpdateService;
@@ -98,7 +98,8 @@ class RandomRequestsTest {
                 random.nextInt(4) == 0
                         ? new RaiseLevel(2 + random.nextInt(4))
                         : new ReplaceRoot("root " + random.nextInt(), "sealed");
-            case 16 -> new OfferTasks(node, new TaskMeans(List.of("program"), new Resources(random.nextInt(9), 1)));
+            case 16 ->
+                new ReportCapacity(node, new NodeCapacity(List.of("program"), new Resources(random.nextInt(9), 1)));
             case 17, 18 ->
                 new PlanTasks(
                         plans,

@@ -33,7 +33,7 @@ class RequestFuzzTest {
         }
         assertThat(request.toBytes()).isEqualTo(bytes);
         ClusterState state =
-                request.command() instanceof Command.Found ? ClusterState.empty() : ClusterState.read(RUNNING);
+                request.command() instanceof Command.InitSwarm ? ClusterState.empty() : ClusterState.read(RUNNING);
         assertThat(state.apply(request)).isNotNull();
         assertThat(state.apply(new Request(Swarm.MANAGER, 1000, 1000, request.nowMillis(), request.command())))
                 .isNotNull();

@@ -25,9 +25,9 @@ class RootRotationStateTest {
     void threeManagers() {
         commit(new Command.AddNode(Swarm.node("m2", Role.MANAGER), ""));
         commit(new Command.AddNode(Swarm.node("m3", Role.MANAGER), ""));
-        commit(new Command.RaiseLevel(ClusterState.OF_SECRETS));
+        commit(new Command.RaiseLevel(ClusterState.SECRETS_LEVEL));
         refused(new ProposeRoot("next"), "needs format level 6");
-        commit(new Command.RaiseLevel(ClusterState.OF_NODE_KEYS));
+        commit(new Command.RaiseLevel(ClusterState.NODE_KEYS_LEVEL));
     }
 
     private Outcome apply(Command command) {
@@ -114,7 +114,7 @@ class RootRotationStateTest {
 
     @Test
     void aWorkerOfAnEarlierVersionIsTrustedOnFirstUse() {
-        commit(new Command.AddNode(NodeEntry.of("w1", "old", Role.WORKER, ClusterState.OF_SECRETS, 0), ""));
+        commit(new Command.AddNode(NodeEntry.of("w1", "old", Role.WORKER, ClusterState.SECRETS_LEVEL, 0), ""));
         commit(new ProposeRoot("next"));
         commit(new BindKey("w1", "first", "first"));
         refused(new BindKey("w1", "second", "second"), "does not belong to node");

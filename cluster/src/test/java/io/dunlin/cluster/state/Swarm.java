@@ -14,7 +14,7 @@ final class Swarm {
     private long nowMillis = 1_800_000_000_000L;
 
     Swarm(IpamConfig pools) {
-        Outcome begun = ask(new Command.Found("s1", node(MANAGER, Role.MANAGER), ROOT, pools, 4789));
+        Outcome begun = ask(new Command.InitSwarm("s1", node(MANAGER, Role.MANAGER), ROOT, pools, 4789));
         if (!(begun instanceof Outcome.Done)) {
             throw new IllegalStateException(begun.toString());
         }

@@ -20,7 +20,7 @@ class WorkerRequestsTest {
 
     @BeforeEach
     void aServiceInANetworkThatIsNotAttachable() {
-        commit(new Command.RaiseLevel(ClusterState.OF_TASKS));
+        commit(new Command.RaiseLevel(ClusterState.TASKS_LEVEL));
         commit(new Command.AddNode(Swarm.node(WORKER, Role.WORKER), ""));
         commit(new Command.CreateNetwork(NetworkEntry.of("n", "private").ingress()));
         commit(new Command.CreateService(ServiceEntry.of("s", "n", "db")));
@@ -83,11 +83,11 @@ class WorkerRequestsTest {
         assertThat(List.of(
                         new Attach("n", WORKER, "a\nb", List.of()),
                         new Attach("n", WORKER, "web", Collections.nCopies(17, Address.parse("10.0.0.9"))),
-                        new Command.OfferTasks(WORKER, new TaskMeans(Collections.nCopies(33, "program"), room)),
-                        new Command.OfferTasks(WORKER, new TaskMeans(List.of("x".repeat(256)), room))))
+                        new Command.ReportCapacity(WORKER, new NodeCapacity(Collections.nCopies(33, "program"), room)),
+                        new Command.ReportCapacity(WORKER, new NodeCapacity(List.of("x".repeat(256)), room))))
                 .allMatch(command -> WorkerRequests.checkForm(request(command)).isPresent());
-        assertThat(WorkerRequests.checkForm(
-                        request(new Command.OfferTasks(WORKER, new TaskMeans(List.of("program", "image"), room)))))
+        assertThat(WorkerRequests.checkForm(request(
+                        new Command.ReportCapacity(WORKER, new NodeCapacity(List.of("program", "image"), room)))))
                 .isEmpty();
     }
 

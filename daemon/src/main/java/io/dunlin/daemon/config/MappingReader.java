@@ -98,12 +98,12 @@ final class MappingReader {
 
     private int integer(String key, YamlNode value, int example) {
         if (value instanceof YamlNode.Scalar scalar
-                && scalar.whole()
+                && scalar.isInteger()
                 && scalar.text().matches("[+-]?\\d{1,9}")) {
             return Integer.parseInt(scalar.text());
         }
         throw new BadInput(location(value.line(), path + key) + value.kind()
-                + (value instanceof YamlNode.Scalar scalar && scalar.text().matches("\\d+") && !scalar.whole()
+                + (value instanceof YamlNode.Scalar scalar && scalar.text().matches("\\d+") && !scalar.isInteger()
                         ? " is a string because it is quoted"
                         : " is not an integer")
                 + " (e.g. " + key + ": " + example + ")");

@@ -64,9 +64,9 @@ sealed interface YamlNode {
     /**
      * A scalar value as written in the file.
      *
-     * @param whole whether the value is an unquoted integer
+     * @param isInteger whether the value is an unquoted integer
      */
-    record Scalar(int line, String text, boolean whole) implements YamlNode {
+    record Scalar(int line, String text, boolean isInteger) implements YamlNode {
         @Override
         public String kind() {
             return "\"" + text + "\"";

@@ -1,8 +1,8 @@
 package io.dunlin.daemon.swarm;
 
 import io.dunlin.cluster.manager.Host;
+import io.dunlin.cluster.manager.MemoryClusterMember;
 import io.dunlin.cluster.manager.MemoryManagers;
-import io.dunlin.cluster.manager.MemoryPart;
 import io.dunlin.cluster.state.Resources;
 import io.dunlin.cluster.state.Role;
 import io.dunlin.gossip.Profile;
@@ -35,7 +35,7 @@ import java.util.stream.Stream;
 
 /** A node of an in-memory swarm, with the parts that {@link io.dunlin.swarm.MemorySwarm} hides. Its tasks are endpoints without a process. */
 final class MemoryMember implements Closeable {
-    final MemoryPart part;
+    final MemoryClusterMember part;
     final OverlayNode node;
     final NetworkAgent services;
 

@@ -41,7 +41,7 @@ final class AddressRequests {
 
     private enum State {
         /** Waiting for an allocation. */
-        ASKING,
+        REQUESTING,
         /** Using addresses that the owner has not confirmed. */
         CLAIMING,
         HELD,
@@ -72,7 +72,7 @@ final class AddressRequests {
             this.addresses = addresses;
             this.done = done;
             this.isStatic = !addresses.isEmpty();
-            this.state = addresses.isEmpty() ? State.ASKING : State.CLAIMING;
+            this.state = addresses.isEmpty() ? State.REQUESTING : State.CLAIMING;
         }
 
         Attempt attempt() {
@@ -189,7 +189,7 @@ final class AddressRequests {
                     owner,
                     attachment.attempt(),
                     switch (attachment.state) {
-                        case ASKING -> new Content.Request(List.of());
+                        case REQUESTING -> new Content.Request(List.of());
                         case CLAIMING, HELD -> new Content.Request(attachment.addresses);
                         case RELEASING -> new Content.Release();
                     });
@@ -250,7 +250,7 @@ final class AddressRequests {
             return; // the request is repeated to the current owner
         }
         switch (attachment.state) {
-            case ASKING -> {
+            case REQUESTING -> {
                 attachment.addresses = addresses;
                 attachment.confirmedBy = from;
                 attachment.moveTo(State.HELD, now);
@@ -269,7 +269,7 @@ final class AddressRequests {
         if (!from.equals(definitions.ownerOf(attachment.network))) {
             return; // only the current owner can refuse
         }
-        if (attachment.state == State.ASKING) {
+        if (attachment.state == State.REQUESTING) {
             attachments.remove(key);
             attachment.done.accept(new Outcome.Refused(reason));
             return;

@@ -23,7 +23,10 @@ public final class Credentials {
 
     /** Invalidates the join token of the given role and returns its replacement. */
     public String rotateJoinToken(SwarmRole role) throws IOException {
-        return membership.requireManager().turnToken(Role.valueOf(role.name())).text();
+        return membership
+                .requireManager()
+                .rotateToken(Role.valueOf(role.name()))
+                .text();
     }
 
     /** Returns the root certificates in PEM format: one, or two during a rotation. */
@@ -33,7 +36,7 @@ public final class Credentials {
 
     /** Starts a rotation of the root certificate. */
     public void rotateRoot() throws IOException {
-        membership.requireManager().replaceRoot();
+        membership.requireManager().rotateRootCa();
     }
 
     /** Returns the names of the nodes that do not have a certificate from the new root yet. */
@@ -43,11 +46,11 @@ public final class Credentials {
 
     /** Returns the validity period of newly issued node certificates. */
     public Duration certificateLifetime() throws IOException {
-        return membership.requireManager().read(ClusterState::certificateLife);
+        return membership.requireManager().read(ClusterState::certificateValidity);
     }
 
     /** Sets the validity period of newly issued node certificates. */
     public void certificateLifetime(Duration lifetime) throws IOException {
-        membership.requireManager().certificateLife(lifetime);
+        membership.requireManager().setCertificateValidity(lifetime);
     }
 }

@@ -1,8 +1,8 @@
 package io.dunlin.swarm.assembly;
 
 import io.dunlin.cluster.identity.Identifiers;
+import io.dunlin.cluster.manager.ClusterMember;
 import io.dunlin.cluster.manager.Host;
-import io.dunlin.cluster.manager.SwarmPart;
 import io.dunlin.cluster.rpc.Refused;
 import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.NetworkEntry;
@@ -24,7 +24,7 @@ import java.util.function.Consumer;
  * Imports a standalone node's state into the swarm that it has joined: its endpoint addresses and, on a manager, its
  * networks.
  */
-record Moving(SwarmPart membership, Host host, Consumer<String> lines) {
+record Moving(ClusterMember membership, Host host, Consumer<String> lines) {
     void bring(OverlayNode node) throws IOException {
         for (OverlayNetwork network : node.networks()) {
             bring(network.spec());

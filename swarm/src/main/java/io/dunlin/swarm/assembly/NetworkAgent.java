@@ -1,6 +1,6 @@
 package io.dunlin.swarm.assembly;
 
-import io.dunlin.cluster.manager.SwarmPart;
+import io.dunlin.cluster.manager.ClusterMember;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.reconcile.DesiredState;
@@ -36,7 +36,8 @@ public final class NetworkAgent implements Participation, TaskNetworks, AutoClos
      *
      * @param publishesPorts whether to open the services' published ports on this host
      */
-    public NetworkAgent(SwarmPart part, NetworkReconciler reconciler, boolean publishesPorts, Consumer<String> log) {
+    public NetworkAgent(
+            ClusterMember part, NetworkReconciler reconciler, boolean publishesPorts, Consumer<String> log) {
         this.reconciler = reconciler;
         this.publishesPorts = publishesPorts;
         this.accepted = new AcceptedServices(all -> {

@@ -1,7 +1,7 @@
 package io.dunlin.swarm.assembly;
 
+import io.dunlin.cluster.manager.ClusterMember;
 import io.dunlin.cluster.manager.Host;
-import io.dunlin.cluster.manager.SwarmPart;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.reconcile.NetworkReconciler;
 import io.dunlin.swarm.Replicas;
@@ -13,7 +13,7 @@ import io.dunlin.swarm.manage.ManagedSwarm;
 import io.dunlin.swarm.manage.TaskRules;
 import io.dunlin.swarm.overlay.TaskSettings;
 import io.dunlin.swarm.overlay.Troubles;
-import io.dunlin.swarm.tasks.HostRoom;
+import io.dunlin.swarm.tasks.HostResources;
 import io.dunlin.swarm.tasks.Orchestrator;
 import io.dunlin.swarm.tasks.TaskAgent;
 import java.io.InterruptedIOException;
@@ -30,7 +30,7 @@ import java.util.function.Consumer;
  * </ul>
  */
 public final class SwarmAgent implements AutoCloseable {
-    private final SwarmPart part;
+    private final ClusterMember part;
     private final Swarm swarm;
     private final NetworkAgent networks;
     private final TaskAgent tasks;
@@ -50,11 +50,12 @@ public final class SwarmAgent implements AutoCloseable {
     }
 
     /** Starts the agent. */
-    public SwarmAgent(SwarmPart part, Host host, OverlayNode node, NetworkReconciler reconciler, Settings settings) {
+    public SwarmAgent(
+            ClusterMember part, Host host, OverlayNode node, NetworkReconciler reconciler, Settings settings) {
         this.part = part;
         this.swarm = new ManagedSwarm(part, host, node);
         this.networks = new NetworkAgent(part, reconciler, settings.publishesPorts(), settings.log());
-        this.tasks = new TaskAgent(part, host, settings.runners(), HostRoom.get(), networks, settings.log());
+        this.tasks = new TaskAgent(part, host, settings.runners(), HostResources.get(), networks, settings.log());
         this.orchestrator = new Orchestrator(part, host, node, settings.log());
         node.health().include(new SwarmProblems(part, host, node));
         node.health().include(() -> Troubles.asProblems(networks.troubles()));
@@ -87,7 +88,7 @@ public final class SwarmAgent implements AutoCloseable {
      */
     public void stopTasks() throws InterruptedIOException {
         try {
-            tasks.end();
+            tasks.shutDown();
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("interrupted while stopping this node's tasks: some may still be running");

@@ -95,13 +95,13 @@ public final class SwarmMembership implements Closeable {
 
     /** Returns whether the directory holds a membership that can be resumed. */
     public static boolean exists(Path directory) throws IOException {
-        return Files.exists(directory) && Memberships.isThere(directory);
+        return Files.exists(directory) && Memberships.exists(directory);
     }
 
     /** Creates a swarm with this node as its only manager. The caller then calls {@link #createIngressNetwork}. */
     public static SwarmMembership init(Settings settings, IpamConfig pools, int dataPathPort) throws IOException {
         return new SwarmMembership(
-                settings, (setup, advertise) -> Memberships.found(setup, advertise, pools, dataPathPort));
+                settings, (setup, advertise) -> Memberships.init(setup, advertise, pools, dataPathPort));
     }
 
     /** Throws {@link IllegalArgumentException} if the text is not a join token. */
@@ -124,7 +124,7 @@ public final class SwarmMembership implements Closeable {
 
     /** Resumes the stored membership as the only manager, after the swarm has lost its quorum for good. */
     public static SwarmMembership forceNewCluster(Settings settings) throws IOException {
-        return new SwarmMembership(settings, Memberships::resumeAlone);
+        return new SwarmMembership(settings, Memberships::forceNewCluster);
     }
 
     /** Recreates a swarm from a backup, with this node as its only manager. */
@@ -142,19 +142,19 @@ public final class SwarmMembership implements Closeable {
 
     /** Creates the ingress network of a new swarm. Call it after {@link #importNetworks}, so that it does not take an imported network's subnet or VNI. */
     public void createIngressNetwork() throws IOException {
-        Ingress.make(membership.requireManager(), host);
+        Ingress.create(membership.requireManager(), host);
     }
 
     /** Waits without a timeout for the managers to send the assignments again, if the stored copy has been lost. */
     public void awaitLostAssignments() throws IOException {
-        if (membership.news().isEmpty()) {
+        if (membership.assignments().isEmpty()) {
             settings.log()
                     .accept("node " + settings.name()
                             + " is waiting for its assignments from the swarm's managers: "
                             + settings.directory().resolve("node/news")
                             + " is missing or damaged, so they must resend it");
         }
-        while (membership.news().isEmpty()) {
+        while (membership.assignments().isEmpty()) {
             host.pause(POLL_INTERVAL);
         }
     }
@@ -183,7 +183,7 @@ public final class SwarmMembership implements Closeable {
      * @param advertise the IP address at which other nodes reach this host now; the managers are told if it has changed
      */
     public OverlayNode startNode(NodeConfig config, NodeOptions options, String advertise) throws IOException {
-        membership.moved(advertise);
+        membership.updateAddress(advertise);
         NodeConfig complete = SwarmSettings.complete(config, membership, gossipConfig(config, advertise));
         if (complete.keys().ringFile() == null) {
             complete = complete.keys(
@@ -207,7 +207,7 @@ public final class SwarmMembership implements Closeable {
                 .map(at -> new HostPort(at.getHostString(), at.getPort()))
                 .toList();
         return new MemberStatus(
-                view.swarm(), membership.node(), view.name(), view.seat() > 0, managers, membership.trouble());
+                view.swarm(), membership.node(), view.name(), view.raftId() > 0, managers, membership.trouble());
     }
 
     /** Returns the UDP port that the swarm's nodes use for the data path. */
@@ -227,7 +227,7 @@ public final class SwarmMembership implements Closeable {
     }
 
     private NodeView view() {
-        return membership.news().orElseThrow().view();
+        return membership.assignments().orElseThrow().view();
     }
 
     /** Returns the swarm's join tokens and certificate authority. */

@@ -73,7 +73,7 @@ final class ServiceProblems {
                 .filter(task -> task.isRunning() && !down.contains(task.node()))
                 .toList());
         // A global service that no node accepts is not running anywhere.
-        long replicas = desired.isOnEveryNode() ? Math.max(1, slots(tasks)) : desired.replicas();
+        long replicas = desired.isGlobal() ? Math.max(1, slots(tasks)) : desired.replicas();
         return running < replicas
                 ? Optional.of(running + " of " + replicas + " replicas are running")
                 : Optional.empty();

@@ -1,8 +1,8 @@
 package io.dunlin.swarm.health;
 
-import io.dunlin.cluster.manager.Agreement;
+import io.dunlin.cluster.manager.ClusterMember;
+import io.dunlin.cluster.manager.ClusterStore;
 import io.dunlin.cluster.manager.Host;
-import io.dunlin.cluster.manager.SwarmPart;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.NodeEntry;
 import io.dunlin.cluster.state.NodeView;
@@ -23,13 +23,13 @@ import java.util.stream.Collectors;
  * Lists the problems of a swarm as one of its nodes sees them. A worker knows only whether it is in contact with the
  * others; a manager also checks the quorum, all nodes and all services.
  */
-public record SwarmProblems(SwarmPart part, Host host, OverlayNode node) implements Supplier<List<Problem>> {
+public record SwarmProblems(ClusterMember member, Host host, OverlayNode node) implements Supplier<List<Problem>> {
     private static final String SELF = "this node";
 
     @Override
     public List<Problem> get() {
         var problems = new ArrayList<Problem>();
-        String trouble = part.trouble();
+        String trouble = member.trouble();
         if (!trouble.isEmpty()) {
             problems.add(new Problem(Problem.MANAGER, SELF, trouble));
         }
@@ -37,22 +37,22 @@ public record SwarmProblems(SwarmPart part, Host host, OverlayNode node) impleme
                 .filter(peer -> peer.state() != PeerStatus.State.FAILED)
                 .map(PeerStatus::name)
                 .collect(Collectors.toSet());
-        Optional<? extends Agreement> manager = part.manager();
+        Optional<? extends ClusterStore> manager = member.manager();
         if (manager.isPresent()) {
-            problems.addAll(ofManager(manager.get(), peers));
+            problems.addAll(managerProblems(manager.get(), peers));
         } else {
-            part.news().ifPresent(news -> problems.addAll(ofWorker(news.view(), peers)));
+            member.assignments().ifPresent(news -> problems.addAll(workerProblems(news.view(), peers)));
         }
         return problems;
     }
 
-    private List<Problem> ofWorker(NodeView view, Set<String> peers) {
+    private List<Problem> workerProblems(NodeView view, Set<String> peers) {
         var problems = new ArrayList<Problem>();
-        if (view.seat() > 0) {
+        if (view.raftId() > 0) {
             problems.add(
                     new Problem(Problem.MANAGER, SELF, "it has the manager role, but its Raft manager is not running"));
         }
-        if (peers.isEmpty() && view.managers().stream().anyMatch(id -> !id.equals(part.node()))) {
+        if (peers.isEmpty() && view.managers().stream().anyMatch(id -> !id.equals(member.node()))) {
             problems.add(
                     new Problem(
                             Problem.NODE,
@@ -62,16 +62,16 @@ public record SwarmProblems(SwarmPart part, Host host, OverlayNode node) impleme
         return problems;
     }
 
-    private List<Problem> ofManager(Agreement manager, Set<String> peers) {
+    private List<Problem> managerProblems(ClusterStore manager, Set<String> peers) {
         if (manager.isStopped()) { // Its copy of the state is out of date, and the cause has already been listed.
             return List.of(new Problem(Problem.MANAGER, SELF, "its manager is stopped"));
         }
-        Collection<String> silent = manager.silent();
+        Collection<String> unreachable = manager.unreachableManagers();
         boolean hasLeader = manager.leader().isPresent();
         try {
             return manager.read(state -> {
-                var problems = new ArrayList<>(ofQuorum(state, silent, hasLeader));
-                problems.addAll(ofNodes(state, peers));
+                var problems = new ArrayList<>(quorumProblems(state, unreachable, hasLeader));
+                problems.addAll(nodeProblems(state, peers));
                 Set<String> down =
                         down(state, peers).stream().map(NodeEntry::id).collect(Collectors.toSet());
                 problems.addAll(ServiceProblems.of(state, down, host.clock().millis()));
@@ -85,14 +85,15 @@ public record SwarmProblems(SwarmPart part, Host host, OverlayNode node) impleme
     /**
      * Returns the problems of the quorum.
      *
-     * @param silent the ids of the managers that this manager cannot reach
+     * @param unreachable the ids of the managers that this manager cannot reach
      */
-    private static List<Problem> ofQuorum(ClusterState state, Collection<String> silent, boolean hasLeader) {
+    private static List<Problem> quorumProblems(ClusterState state, Collection<String> unreachable, boolean hasLeader) {
         List<NodeEntry> managers = state.nodes().stream()
                 .filter(each -> each.role() == Role.MANAGER)
                 .toList();
-        List<NodeEntry> missing =
-                managers.stream().filter(each -> silent.contains(each.id())).toList();
+        List<NodeEntry> missing = managers.stream()
+                .filter(each -> unreachable.contains(each.id()))
+                .toList();
         int needed = managers.size() / 2 + 1;
         int reachable = managers.size() - missing.size();
         var problems = new ArrayList<Problem>();
@@ -111,7 +112,7 @@ public record SwarmProblems(SwarmPart part, Host host, OverlayNode node) impleme
         return problems;
     }
 
-    private List<Problem> ofNodes(ClusterState state, Set<String> peers) {
+    private List<Problem> nodeProblems(ClusterState state, Set<String> peers) {
         var problems = new ArrayList<Problem>();
         down(state, peers)
                 .forEach(each -> problems.add(new Problem(
@@ -133,7 +134,7 @@ public record SwarmProblems(SwarmPart part, Host host, OverlayNode node) impleme
 
     private List<NodeEntry> down(ClusterState state, Set<String> peers) {
         return state.nodes().stream()
-                .filter(each -> !each.id().equals(part.node()) && !peers.contains(each.name()))
+                .filter(each -> !each.id().equals(member.node()) && !peers.contains(each.name()))
                 .toList();
     }
 }

@@ -1,7 +1,7 @@
 package io.dunlin.swarm.manage;
 
 import io.dunlin.cluster.identity.Identifiers;
-import io.dunlin.cluster.manager.Agreement;
+import io.dunlin.cluster.manager.ClusterStore;
 import io.dunlin.cluster.manager.Host;
 import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.NetworkEntry;
@@ -17,9 +17,9 @@ public final class Ingress {
     private Ingress() {}
 
     /** Creates the ingress network unless the swarm already has one. */
-    public static void make(Agreement manager, Host host) throws IOException {
+    public static void create(ClusterStore manager, Host host) throws IOException {
         if (!manager.read(state -> state.networks().stream().anyMatch(NetworkEntry::isIngress))) {
-            Decisions.require(manager.change(new Command.CreateNetwork(
+            Commits.requireAccepted(manager.change(new Command.CreateNetwork(
                     NetworkEntry.of(Identifiers.next(host.random()), NAME).ingress())));
         }
     }

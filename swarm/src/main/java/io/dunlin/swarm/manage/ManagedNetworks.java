@@ -1,9 +1,9 @@
 package io.dunlin.swarm.manage;
 
 import io.dunlin.cluster.identity.Identifiers;
-import io.dunlin.cluster.manager.Agreement;
+import io.dunlin.cluster.manager.ClusterMember;
+import io.dunlin.cluster.manager.ClusterStore;
 import io.dunlin.cluster.manager.Host;
-import io.dunlin.cluster.manager.SwarmPart;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.NetworkEntry;
@@ -27,14 +27,14 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /** Lists, creates and removes the networks of a swarm. */
-record ManagedNetworks(SwarmPart part, Host host, OverlayNode node) {
+record ManagedNetworks(ClusterMember member, Host host, OverlayNode node) {
     /** The minimum link MTU of IPv6 (RFC 8200 section 5). */
     private static final int MIN_IPV6_MTU = 1280;
 
     private static final int MAX_MTU = 65_535;
 
     /** An immutable snapshot of a network. */
-    private record Described(
+    private record NetworkSnapshot(
             String id,
             String name,
             int vni,
@@ -48,11 +48,11 @@ record ManagedNetworks(SwarmPart part, Host host, OverlayNode node) {
             List<SwarmNetwork.Attached> attached)
             implements SwarmNetwork {}
 
-    private record DescribedEndpoint(String node, String endpoint, List<IpAddress> addresses)
+    private record EndpointSnapshot(String node, String endpoint, List<IpAddress> addresses)
             implements SwarmNetwork.Attached {}
 
     List<SwarmNetwork> all() throws IOException {
-        Optional<? extends Agreement> manager = part.manager();
+        Optional<? extends ClusterStore> manager = member.manager();
         if (manager.isPresent()) {
             manager.get().catchUp();
             return manager.get()
@@ -60,7 +60,7 @@ record ManagedNetworks(SwarmPart part, Host host, OverlayNode node) {
                             .map(each -> describe(state, each))
                             .toList());
         }
-        return part.news().orElseThrow().view().networks().stream()
+        return member.assignments().orElseThrow().view().networks().stream()
                 .map(each -> describe(each, List.of()))
                 .toList();
     }
@@ -74,7 +74,7 @@ record ManagedNetworks(SwarmPart part, Host host, OverlayNode node) {
     }
 
     private static SwarmNetwork.Attached describe(ClusterState state, ClusterState.Attached each) {
-        return new DescribedEndpoint(
+        return new EndpointSnapshot(
                 state.node(each.node()).map(NodeEntry::name).orElse(each.node()),
                 each.endpoint(),
                 each.addresses().stream().map(ManagedNetworks::ip).toList());
@@ -85,7 +85,7 @@ record ManagedNetworks(SwarmPart part, Host host, OverlayNode node) {
     }
 
     private static SwarmNetwork describe(NetworkEntry network, List<SwarmNetwork.Attached> attached) {
-        return new Described(
+        return new NetworkSnapshot(
                 network.id(),
                 network.name(),
                 network.vni(),
@@ -102,10 +102,10 @@ record ManagedNetworks(SwarmPart part, Host host, OverlayNode node) {
     }
 
     SwarmNetwork create(SwarmNetworkSpec spec) throws IOException {
-        Agreement manager = part.requireManager();
+        ClusterStore manager = member.requireManager();
         NetworkEntry entry = entry(spec);
         checkMtu(entry, manager.read(state -> hasIpv6(state, entry)));
-        Decisions.make(manager, new Command.CreateNetwork(entry));
+        Commits.commit(manager, new Command.CreateNetwork(entry));
         return manager.find(state -> state.network(entry.id()).map(each -> describe(state, each)));
     }
 
@@ -169,11 +169,11 @@ record ManagedNetworks(SwarmPart part, Host host, OverlayNode node) {
     }
 
     SwarmNetwork remove(String name, boolean isForced) throws IOException {
-        Agreement manager = part.requireManager();
+        ClusterStore manager = member.requireManager();
         SwarmNetwork before = manager.read(state -> state.network(name).map(each -> describe(state, each)))
                 .orElseThrow(() -> new IllegalStateException(
                         "network " + name + " not found: run \"overlay-node network ls\" to list the networks"));
-        Decisions.require(manager.change(new Command.RemoveNetwork(before.id(), isForced)));
+        Commits.requireAccepted(manager.change(new Command.RemoveNetwork(before.id(), isForced)));
         return before;
     }
 }

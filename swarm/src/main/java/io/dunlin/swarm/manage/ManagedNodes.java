@@ -1,7 +1,7 @@
 package io.dunlin.swarm.manage;
 
-import io.dunlin.cluster.manager.Agreement;
-import io.dunlin.cluster.manager.SwarmPart;
+import io.dunlin.cluster.manager.ClusterMember;
+import io.dunlin.cluster.manager.ClusterStore;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.NodeEntry;
@@ -25,9 +25,9 @@ import java.util.stream.Collectors;
  * Lists, updates and removes the nodes of a swarm. The cluster state says which nodes exist, and gossip says which are
  * up.
  */
-record ManagedNodes(SwarmPart part, OverlayNode node) {
+record ManagedNodes(ClusterMember member, OverlayNode node) {
     /** An immutable snapshot of a node. */
-    private record Described(
+    private record NodeSnapshot(
             String id,
             String name,
             SwarmRole role,
@@ -42,12 +42,12 @@ record ManagedNodes(SwarmPart part, OverlayNode node) {
             implements SwarmMember {}
 
     List<SwarmMember> all() throws IOException {
-        Agreement manager = part.requireManager();
+        ClusterStore manager = member.requireManager();
         return describeAll(manager, manager.read(state -> List.copyOf(state.nodes())));
     }
 
     SwarmMember one(String name) throws IOException {
-        Agreement manager = part.requireManager();
+        ClusterStore manager = member.requireManager();
         return describe(manager, find(manager, name));
     }
 
@@ -56,8 +56,8 @@ record ManagedNodes(SwarmPart part, OverlayNode node) {
      *
      * @param text the node's name, its id or a prefix of its id; {@code self} for the local node
      */
-    private NodeEntry find(Agreement manager, String text) throws IOException {
-        return manager.read(state -> find(state, text, part.node()));
+    private NodeEntry find(ClusterStore manager, String text) throws IOException {
+        return manager.read(state -> find(state, text, member.node()));
     }
 
     private static NodeEntry find(ClusterState state, String text, String self) {
@@ -80,41 +80,41 @@ record ManagedNodes(SwarmPart part, OverlayNode node) {
         return state.nodes().stream().filter(isWanted).toList();
     }
 
-    private SwarmMember describe(Agreement manager, NodeEntry entry) {
+    private SwarmMember describe(ClusterStore manager, NodeEntry entry) {
         return describeAll(manager, List.of(entry)).getFirst();
     }
 
-    private List<SwarmMember> describeAll(Agreement manager, List<NodeEntry> entries) {
+    private List<SwarmMember> describeAll(ClusterStore manager, List<NodeEntry> entries) {
         Set<String> up = node.peers().all().stream()
                 .filter(peer -> peer.state() != PeerStatus.State.FAILED)
                 .map(PeerStatus::name)
                 .collect(Collectors.toSet());
         up.add(node.name());
-        Set<String> silent = Set.copyOf(manager.silent());
+        Set<String> unreachable = Set.copyOf(manager.unreachableManagers());
         return entries.stream()
-                .map(each -> describe(each, up.contains(each.name()), silent, manager.leader()))
+                .map(each -> describe(each, up.contains(each.name()), unreachable, manager.leader()))
                 .toList();
     }
 
-    private SwarmMember describe(NodeEntry entry, boolean isUp, Set<String> silent, Optional<String> leader) {
+    private SwarmMember describe(NodeEntry entry, boolean isUp, Set<String> unreachable, Optional<String> leader) {
         boolean isManager = entry.role() == Role.MANAGER;
         boolean isLeader = leader.equals(Optional.of(entry.id()));
-        return new Described(
+        return new NodeSnapshot(
                 entry.id(),
                 entry.name(),
                 SwarmRole.valueOf(entry.role().name()),
                 Availability.valueOf(entry.availability().name()),
                 entry.labels(),
-                entry.id().equals(part.node()),
+                entry.id().equals(member.node()),
                 isUp,
                 isManager && isLeader,
-                isManager && (isLeader || isUp && !silent.contains(entry.id())),
-                part.find(entry.id()).filter(_ -> isManager).map(at -> at.getHostString() + ":" + at.getPort()),
+                isManager && (isLeader || isUp && !unreachable.contains(entry.id())),
+                member.find(entry.id()).filter(_ -> isManager).map(at -> at.getHostString() + ":" + at.getPort()),
                 Instant.ofEpochMilli(entry.sinceMillis()));
     }
 
     SwarmMember setRole(String name, SwarmRole wanted, boolean isForced) throws IOException {
-        Agreement manager = part.requireManager();
+        ClusterStore manager = member.requireManager();
         Role role = Role.valueOf(wanted.name());
         NodeEntry entry = find(manager, name);
         if (!isForced) {
@@ -123,8 +123,8 @@ record ManagedNodes(SwarmPart part, OverlayNode node) {
         return change(manager, entry, before -> new Command.SetRole(before.id(), role), after -> after.role() == role);
     }
 
-    private void requireQuorum(Agreement manager, NodeEntry entry, Role role, String verb) throws IOException {
-        Optional<String> objection = QuorumGuard.objection(manager, part.node(), entry, role);
+    private void requireQuorum(ClusterStore manager, NodeEntry entry, Role role, String verb) throws IOException {
+        Optional<String> objection = QuorumGuard.objection(manager, member.node(), entry, role);
         if (objection.isPresent()) {
             throw new IllegalStateException("cannot " + verb + " node " + entry.name() + ": " + objection.get()
                     + ". Bring those nodes back or demote them first, or use --force");
@@ -132,7 +132,7 @@ record ManagedNodes(SwarmPart part, OverlayNode node) {
     }
 
     SwarmMember setAvailability(String name, Availability availability) throws IOException {
-        Agreement manager = part.requireManager();
+        ClusterStore manager = member.requireManager();
         var wanted = io.dunlin.cluster.state.Availability.valueOf(availability.name());
         return change(
                 manager,
@@ -142,7 +142,7 @@ record ManagedNodes(SwarmPart part, OverlayNode node) {
     }
 
     SwarmMember setLabels(String name, Map<String, String> labels) throws IOException {
-        Agreement manager = part.requireManager();
+        ClusterStore manager = member.requireManager();
         return change(
                 manager,
                 find(manager, name),
@@ -155,14 +155,14 @@ record ManagedNodes(SwarmPart part, OverlayNode node) {
         Command of(NodeEntry before);
     }
 
-    private SwarmMember change(Agreement manager, NodeEntry before, Change change, Predicate<NodeEntry> isDone)
+    private SwarmMember change(ClusterStore manager, NodeEntry before, Change change, Predicate<NodeEntry> isDone)
             throws IOException {
-        Decisions.make(manager, change.of(before));
+        Commits.commit(manager, change.of(before));
         return describe(manager, manager.find(state -> state.node(before.id()).filter(isDone)));
     }
 
     SwarmMember remove(String name, boolean isForced) throws IOException {
-        Agreement manager = part.requireManager();
+        ClusterStore manager = member.requireManager();
         NodeEntry entry = find(manager, name);
         SwarmMember before = describe(manager, entry);
         if (!isForced) {
@@ -172,7 +172,7 @@ record ManagedNodes(SwarmPart part, OverlayNode node) {
             throw new IllegalStateException("node " + before.name() + " (" + before.id()
                     + ") is up: run \"overlay-node swarm leave\" on that node, or remove it with --force");
         }
-        Decisions.require(manager.change(new Command.RemoveNode(entry.id(), isForced)));
+        Commits.requireAccepted(manager.change(new Command.RemoveNode(entry.id(), isForced)));
         return before;
     }
 }

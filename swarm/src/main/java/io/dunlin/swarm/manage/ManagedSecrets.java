@@ -1,9 +1,9 @@
 package io.dunlin.swarm.manage;
 
 import io.dunlin.cluster.identity.Identifiers;
-import io.dunlin.cluster.manager.Agreement;
+import io.dunlin.cluster.manager.ClusterMember;
+import io.dunlin.cluster.manager.ClusterStore;
 import io.dunlin.cluster.manager.Host;
-import io.dunlin.cluster.manager.SwarmPart;
 import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.SecretEntry;
 import io.dunlin.swarm.SwarmSecret;
@@ -13,15 +13,15 @@ import java.time.Instant;
 import java.util.List;
 
 /** Lists, creates and removes the secrets of a swarm. */
-record ManagedSecrets(SwarmPart part, Host host) {
-    private record Described(String id, String name, Instant created) implements SwarmSecret {}
+record ManagedSecrets(ClusterMember member, Host host) {
+    private record SecretSnapshot(String id, String name, Instant created) implements SwarmSecret {}
 
     private static SwarmSecret describe(SecretEntry secret) {
-        return new Described(secret.id(), secret.name(), Instant.ofEpochMilli(secret.sinceMillis()));
+        return new SecretSnapshot(secret.id(), secret.name(), Instant.ofEpochMilli(secret.sinceMillis()));
     }
 
     List<SwarmSecret> all() throws IOException {
-        return part.requireManager().read(state -> state.secrets().all()).stream()
+        return member.requireManager().read(state -> state.secrets().all()).stream()
                 .map(ManagedSecrets::describe)
                 .toList();
     }
@@ -40,19 +40,19 @@ record ManagedSecrets(SwarmPart part, Host host) {
             throw new IllegalArgumentException(
                     "secret " + name + " has " + content.length + " bytes: expected 1 to " + SwarmSecret.MOST_BYTES);
         }
-        Agreement manager = part.requireManager();
+        ClusterStore manager = member.requireManager();
         var entry = new SecretEntry(
                 Identifiers.next(host.random()),
                 name,
                 manager.seal(name, content),
                 host.clock().millis());
-        Decisions.make(manager, new Command.CreateSecret(entry));
+        Commits.commit(manager, new Command.CreateSecret(entry));
         return describe(manager.find(state -> state.secrets().named(name)));
     }
 
     SwarmSecret remove(String secret) throws IOException {
         SwarmSecret before = find(secret);
-        Decisions.make(part.requireManager(), new Command.RemoveSecret(before.name()));
+        Commits.commit(member.requireManager(), new Command.RemoveSecret(before.name()));
         return before;
     }
 }

@@ -1,9 +1,9 @@
 package io.dunlin.swarm.manage;
 
 import io.dunlin.cluster.identity.Identifiers;
-import io.dunlin.cluster.manager.Agreement;
+import io.dunlin.cluster.manager.ClusterMember;
+import io.dunlin.cluster.manager.ClusterStore;
 import io.dunlin.cluster.manager.Host;
-import io.dunlin.cluster.manager.SwarmPart;
 import io.dunlin.cluster.scheduler.ServiceTasks;
 import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.NetworkEntry;
@@ -30,9 +30,9 @@ import org.jspecify.annotations.Nullable;
  * Lists, creates, updates and removes the services of a swarm. Their specifications come from the cluster state. Their
  * backends come from the local node, which knows them only for the networks that it has joined.
  */
-record ManagedServices(SwarmPart part, Host host, OverlayNode node, ManagedTasks running) {
+record ManagedServices(ClusterMember member, Host host, OverlayNode node, ManagedTasks running) {
     /** An immutable snapshot of a service. */
-    private record Described(
+    private record ServiceSnapshot(
             String id,
             String network,
             ServiceSpec spec,
@@ -47,8 +47,8 @@ record ManagedServices(SwarmPart part, Host host, OverlayNode node, ManagedTasks
             implements SwarmService {}
 
     List<SwarmService> all() throws IOException {
-        Optional<? extends Agreement> manager = part.manager();
-        List<ServiceEntry> entries = part.news().orElseThrow().view().services();
+        Optional<? extends ClusterStore> manager = member.manager();
+        List<ServiceEntry> entries = member.assignments().orElseThrow().view().services();
         if (manager.isPresent()) {
             manager.get().catchUp();
             entries = manager.get().read(state -> List.copyOf(state.services()));
@@ -76,7 +76,7 @@ record ManagedServices(SwarmPart part, Host host, OverlayNode node, ManagedTasks
         StoredService stored = StoredService.read(service);
         ManagedTasks.Summary summary = summaries.getOrDefault(service.id(), ManagedTasks.Summary.NONE);
         String error = stored.error().isEmpty() ? "" : ServiceTasks.unreadable(stored.error());
-        return new Described(
+        return new ServiceSnapshot(
                 service.id(),
                 network,
                 stored.spec(),
@@ -91,10 +91,10 @@ record ManagedServices(SwarmPart part, Host host, OverlayNode node, ManagedTasks
     }
 
     private String networkOf(ServiceEntry service) throws IOException {
-        Optional<? extends Agreement> manager = part.manager();
+        Optional<? extends ClusterStore> manager = member.manager();
         Optional<NetworkEntry> network = manager.isPresent()
                 ? manager.get().read(state -> state.network(service.network()))
-                : part.news().orElseThrow().view().networks().stream()
+                : member.assignments().orElseThrow().view().networks().stream()
                         .filter(each -> each.id().equals(service.network()))
                         .findFirst();
         return network.map(NetworkEntry::name).orElse(service.network());
@@ -113,10 +113,10 @@ record ManagedServices(SwarmPart part, Host host, OverlayNode node, ManagedTasks
     SwarmService create(@Nullable String network, ServiceSpec spec, List<PublishedPort> published, ServiceTasks tasks)
             throws IOException {
         TaskRules.check(tasks);
-        return create(networks -> ofTasks(networks, network), spec, published, Optional.of(tasks));
+        return create(networks -> networkForTasks(networks, network), spec, published, Optional.of(tasks));
     }
 
-    private static NetworkEntry ofTasks(List<NetworkEntry> networks, @Nullable String name) {
+    private static NetworkEntry networkForTasks(List<NetworkEntry> networks, @Nullable String name) {
         boolean isOnlyIngress = networks.stream().allMatch(NetworkEntry::isIngress);
         return name == null && isOnlyIngress
                 ? networks.stream().findFirst().orElseGet(() -> network(networks, null))
@@ -127,31 +127,31 @@ record ManagedServices(SwarmPart part, Host host, OverlayNode node, ManagedTasks
      * Selects the network of a new service. It runs on the caller's thread, so that an exception reaches the caller
      * unchanged.
      */
-    private interface Choice {
+    private interface NetworkSelector {
         NetworkEntry network(List<NetworkEntry> networks);
     }
 
     private SwarmService create(
-            Choice choice, ServiceSpec spec, List<PublishedPort> published, Optional<ServiceTasks> tasks)
+            NetworkSelector selector, ServiceSpec spec, List<PublishedPort> published, Optional<ServiceTasks> tasks)
             throws IOException {
         PublishedPort.check(spec, published);
-        Agreement manager = part.requireManager();
-        NetworkEntry in = choice.network(manager.read(state -> List.copyOf(state.networks())));
+        ClusterStore manager = member.requireManager();
+        NetworkEntry in = selector.network(manager.read(state -> List.copyOf(state.networks())));
         ServiceEntry plain =
                 PublishedPorts.set(ServiceSettings.entry(Identifiers.next(host.random()), in.id(), spec), published);
-        ServiceEntry entry = tasks.map(all ->
-                        plain.settings(all.in(plain.settings(), host.clock().millis())))
+        ServiceEntry entry = tasks.map(all -> plain.settings(
+                        all.applyTo(plain.settings(), host.clock().millis())))
                 .orElse(plain);
-        Decisions.make(manager, new Command.CreateService(entry));
+        Commits.commit(manager, new Command.CreateService(entry));
         return describe(manager.find(state -> state.service(entry.id())));
     }
 
     SwarmService publish(@Nullable String network, String name, List<PublishedPort> published) throws IOException {
-        Agreement manager = part.requireManager();
+        ClusterStore manager = member.requireManager();
         SwarmService before = findReadable(network, name);
         PublishedPort.check(before.spec(), published);
         ServiceEntry entry = PublishedPorts.set(manager.find(state -> state.service(before.id())), published);
-        Decisions.make(manager, new Command.UpdateService(entry.id(), entry.ports(), entry.settings()));
+        Commits.commit(manager, new Command.UpdateService(entry.id(), entry.ports(), entry.settings()));
         return describe(
                 manager.find(state -> state.service(entry.id()).filter(each -> PublishedPorts.has(each, published))));
     }
@@ -208,9 +208,9 @@ record ManagedServices(SwarmPart part, Host host, OverlayNode node, ManagedTasks
     }
 
     SwarmService remove(@Nullable String network, String name) throws IOException {
-        Agreement manager = part.requireManager();
+        ClusterStore manager = member.requireManager();
         SwarmService before = find(network, name);
-        Decisions.require(manager.change(new Command.RemoveService(before.id())));
+        Commits.requireAccepted(manager.change(new Command.RemoveService(before.id())));
         return before;
     }
 }

@@ -1,7 +1,7 @@
 package io.dunlin.swarm.manage;
 
+import io.dunlin.cluster.manager.ClusterMember;
 import io.dunlin.cluster.manager.Host;
-import io.dunlin.cluster.manager.SwarmPart;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.PublishedPort;
 import io.dunlin.node.ServiceSpec;
@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Implements {@link Swarm} on the cluster state, as seen from one node. */
 public final class ManagedSwarm implements Swarm {
-    private final SwarmPart part;
+    private final ClusterMember member;
     private final ManagedNodes nodes;
     private final ManagedNetworks networks;
     private final ManagedServices services;
@@ -35,25 +35,25 @@ public final class ManagedSwarm implements Swarm {
     /**
      * Creates the view for one node.
      *
-     * @param part the node's membership, which must already have received its assignments
+     * @param member the node's membership, which must already have received its assignments
      */
-    public ManagedSwarm(SwarmPart part, Host host, OverlayNode node) {
-        this.part = part;
-        this.nodes = new ManagedNodes(part, node);
-        this.networks = new ManagedNetworks(part, host, node);
-        this.secrets = new ManagedSecrets(part, host);
-        this.tasks = new ManagedTasks(part, host);
-        this.services = new ManagedServices(part, host, node, tasks);
+    public ManagedSwarm(ClusterMember member, Host host, OverlayNode node) {
+        this.member = member;
+        this.nodes = new ManagedNodes(member, node);
+        this.networks = new ManagedNetworks(member, host, node);
+        this.secrets = new ManagedSecrets(member, host);
+        this.tasks = new ManagedTasks(member, host);
+        this.services = new ManagedServices(member, host, node, tasks);
     }
 
     @Override
     public String id() {
-        return part.news().orElseThrow().view().swarm();
+        return member.assignments().orElseThrow().view().swarm();
     }
 
     @Override
     public String trouble() {
-        return part.trouble();
+        return member.trouble();
     }
 
     @Override
@@ -155,7 +155,7 @@ public final class ManagedSwarm implements Swarm {
 
     @Override
     public List<SwarmTask> tasks(@Nullable String network, String service) throws IOException {
-        return tasks.all(ofTasks(network, service).id());
+        return tasks.all(findWithTasks(network, service).id());
     }
 
     @Override
@@ -163,17 +163,17 @@ public final class ManagedSwarm implements Swarm {
         return tasks.output(task, position, lines, mostBytes);
     }
 
-    private SwarmService ofTasks(@Nullable String network, String name) throws IOException {
-        var _ = part.requireManager(); // A worker knows the services, but not their task specifications.
-        return withTasks(services.find(network, name));
+    private SwarmService findWithTasks(@Nullable String network, String name) throws IOException {
+        var _ = member.requireManager(); // A worker knows the services, but not their task specifications.
+        return requireTasks(services.find(network, name));
     }
 
     private SwarmService updatable(@Nullable String network, String name) throws IOException {
-        var _ = part.requireManager();
-        return withTasks(services.findReadable(network, name));
+        var _ = member.requireManager();
+        return requireTasks(services.findReadable(network, name));
     }
 
-    private static SwarmService withTasks(SwarmService service) {
+    private static SwarmService requireTasks(SwarmService service) {
         if (service.tasks().isEmpty()) {
             throw new IllegalStateException(
                     "service " + service.spec().name() + " has no swarm tasks: its backends were attached manually");

@@ -1,8 +1,8 @@
 package io.dunlin.swarm.manage;
 
-import io.dunlin.cluster.manager.Agreement;
+import io.dunlin.cluster.manager.ClusterMember;
+import io.dunlin.cluster.manager.ClusterStore;
 import io.dunlin.cluster.manager.Host;
-import io.dunlin.cluster.manager.SwarmPart;
 import io.dunlin.cluster.scheduler.Observed;
 import io.dunlin.cluster.scheduler.ServiceTasks;
 import io.dunlin.cluster.scheduler.TaskPlanner;
@@ -16,7 +16,7 @@ import io.dunlin.swarm.SwarmTask;
 import io.dunlin.swarm.TaskOutput;
 import io.dunlin.swarm.TaskSpec;
 import io.dunlin.swarm.overlay.TaskSettings;
-import io.dunlin.swarm.tasks.OutputQuestion;
+import io.dunlin.swarm.tasks.OutputRequest;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -28,11 +28,11 @@ import java.util.SortedMap;
 import java.util.stream.Collectors;
 
 /** Lists, updates and rolls back the tasks of a swarm's services. */
-record ManagedTasks(SwarmPart part, Host host) {
-    private static final Duration PATIENCE = Duration.ofSeconds(5);
+record ManagedTasks(ClusterMember member, Host host) {
+    private static final Duration OUTPUT_TIMEOUT = Duration.ofSeconds(5);
 
     /** An immutable snapshot of a task. */
-    private record Described(
+    private record TaskSnapshot(
             String id, String name, String service, String node, TaskSpec spec, State state, Instant since, String why)
             implements SwarmTask {}
 
@@ -44,18 +44,18 @@ record ManagedTasks(SwarmPart part, Host host) {
 
     /** Changes the task specification or the replicas of a service. */
     void update(String id, TaskSpec spec, Replicas replicas) throws IOException {
-        Agreement manager = part.requireManager();
+        ClusterStore manager = member.requireManager();
         ServiceEntry before = manager.find(state -> state.service(id));
         ServiceTasks tasks = TaskSettings.of(spec, replicas);
         TaskRules.check(ServiceTasks.of(before), tasks);
-        set(manager, before, tasks.in(before.settings(), host.clock().millis()));
+        set(manager, before, tasks.applyTo(before.settings(), host.clock().millis()));
     }
 
     void rollBack(String id) throws IOException {
-        Agreement manager = part.requireManager();
+        ClusterStore manager = member.requireManager();
         ServiceEntry before = manager.find(state -> state.service(id));
         SortedMap<String, String> settings =
-                ServiceTasks.before(before.settings(), host.clock().millis());
+                ServiceTasks.rollBack(before.settings(), host.clock().millis());
         if (settings.isEmpty()) {
             throw new IllegalStateException(
                     "service " + before.name()
@@ -64,9 +64,9 @@ record ManagedTasks(SwarmPart part, Host host) {
         set(manager, before, settings);
     }
 
-    private static void set(Agreement manager, ServiceEntry before, SortedMap<String, String> settings)
+    private static void set(ClusterStore manager, ServiceEntry before, SortedMap<String, String> settings)
             throws IOException {
-        Decisions.make(manager, new Command.UpdateService(before.id(), before.ports(), settings));
+        Commits.commit(manager, new Command.UpdateService(before.id(), before.ports(), settings));
         var _ = manager.find(state ->
                 state.service(before.id()).filter(after -> after.settings().equals(settings)));
     }
@@ -76,7 +76,7 @@ record ManagedTasks(SwarmPart part, Host host) {
      * the same capacity.
      */
     Map<String, Summary> summaries() throws IOException {
-        Optional<? extends Agreement> manager = part.manager();
+        Optional<? extends ClusterStore> manager = member.manager();
         return manager.isEmpty() ? Map.of() : manager.get().read(this::summaries);
     }
 
@@ -96,7 +96,7 @@ record ManagedTasks(SwarmPart part, Host host) {
     }
 
     List<SwarmTask> all(String id) throws IOException {
-        Agreement manager = part.requireManager();
+        ClusterStore manager = member.requireManager();
         return manager.read(state -> {
             String service = state.service(id).map(ServiceEntry::name).orElse(id);
             return state.tasks().stream()
@@ -109,19 +109,19 @@ record ManagedTasks(SwarmPart part, Host host) {
     }
 
     TaskOutput output(String id, String position, int lines, int mostBytes) throws IOException {
-        Agreement manager = part.requireManager();
+        ClusterStore manager = member.requireManager();
         String node = manager.read(state -> state.tasks().stream()
                         .filter(task -> task.id().equals(id))
                         .findFirst())
                 .orElseThrow(() -> new IllegalStateException("task " + id + " no longer exists"))
                 .node();
-        return OutputQuestion.answer(
-                manager.ask(node, new OutputQuestion(id, position, lines, mostBytes).toBytes(), PATIENCE));
+        return OutputRequest.answer(
+                manager.queryNode(node, new OutputRequest(id, position, lines, mostBytes).toBytes(), OUTPUT_TIMEOUT));
     }
 
     private static SwarmTask describe(ClusterState state, String service, TaskEntry task) {
         String node = state.node(task.node()).map(NodeEntry::name).orElse(task.node());
-        return new Described(
+        return new TaskSnapshot(
                 task.id(),
                 service + "." + (task.slot() == 0 ? node : task.slot()),
                 service,

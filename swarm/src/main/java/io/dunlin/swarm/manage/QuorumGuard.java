@@ -1,6 +1,6 @@
 package io.dunlin.swarm.manage;
 
-import io.dunlin.cluster.manager.Agreement;
+import io.dunlin.cluster.manager.ClusterStore;
 import io.dunlin.cluster.state.NodeEntry;
 import io.dunlin.cluster.state.Role;
 import java.io.IOException;
@@ -29,7 +29,7 @@ final class QuorumGuard {
      * @param self the id of the node whose manager is asked
      * @return empty if the change is safe
      */
-    static Optional<String> objection(Agreement manager, String self, NodeEntry node, Role role) throws IOException {
+    static Optional<String> objection(ClusterStore manager, String self, NodeEntry node, Role role) throws IOException {
         List<NodeEntry> after = new ArrayList<>(manager.read(state -> state.nodes().stream()
                 .filter(each -> each.role() == Role.MANAGER && !each.id().equals(node.id()))
                 .toList()));
@@ -45,8 +45,11 @@ final class QuorumGuard {
         int needed = after.size() / 2 + 1;
         List<String> unreachable = List.of();
         for (int probe = 0; probe < PROBES; probe++) {
-            Set<String> heard = new HashSet<>(manager.heard(Set.copyOf(missing)));
-            heard.removeAll(manager.silent()); // These nodes are up, but their managers do not participate in Raft.
+            Set<String> heard = new HashSet<>(manager.probe(Set.copyOf(missing)));
+            heard.removeAll(
+                    manager
+                            .unreachableManagers()); // These nodes are up, but their managers do not participate in
+                                                     // Raft.
             missing.removeAll(heard);
             unreachable = after.stream()
                     .filter(each -> missing.contains(each.id()))

@@ -70,7 +70,7 @@ final class StateSize {
     private static long size(ClusterState state, ServiceEntry service) {
         Map<String, String> settings = service.settings();
         long run = size(settings.getOrDefault(ServiceEntry.RUN, ""));
-        long before = size(settings.getOrDefault(ServiceEntry.BEFORE, ""));
+        long before = size(settings.getOrDefault(ServiceEntry.PREVIOUS_RUN, ""));
         long tasks = ServiceTasks.count(service, state.nodes().size());
         return size(settings) + Math.max(0, run - before) + tasks * (run + TASK_OVERHEAD);
     }

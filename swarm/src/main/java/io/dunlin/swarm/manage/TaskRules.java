@@ -19,7 +19,7 @@ public final class TaskRules {
     private static final int MAX_CPUS = 100_000;
     private static final int MILLI = 1000;
 
-    /** 256 TiB: the reservations of {@link ServiceTasks#MOST} tasks still add up without overflow. */
+    /** 256 TiB: the reservations of {@link ServiceTasks#MAX_REPLICAS} tasks still add up without overflow. */
     private static final long MAX_MEMORY = 1L << 48;
 
     /** Linux refuses a longer argument or variable: MAX_ARG_STRLEN in execve(2), which counts the final NUL. */
@@ -47,9 +47,9 @@ public final class TaskRules {
         memory("memory limit", spec.memory().orElse(0L));
         memory("memory reservation", tasks.reserved().memoryBytes());
         require(
-                tasks.renewal().pause().compareTo(ServiceTasks.MAX_PAUSE) <= 0,
-                "the update delay of " + tasks.renewal().pause().toHours() + "h is too long: the maximum is "
-                        + ServiceTasks.MAX_PAUSE.toHours() + "h");
+                tasks.updateConfig().delay().compareTo(ServiceTasks.MAX_UPDATE_DELAY) <= 0,
+                "the update delay of " + tasks.updateConfig().delay().toHours() + "h is too long: the maximum is "
+                        + ServiceTasks.MAX_UPDATE_DELAY.toHours() + "h");
     }
 
     /**

@@ -1,7 +1,7 @@
 package io.dunlin.swarm.overlay;
 
+import io.dunlin.cluster.manager.ClusterMember;
 import io.dunlin.cluster.manager.Host;
-import io.dunlin.cluster.manager.SwarmPart;
 import io.dunlin.cluster.rpc.Refused;
 import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.Outcome;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class AddressWishes {
     private static final Duration PAUSE = Duration.ofSeconds(1);
 
-    private final SwarmPart membership;
+    private final ClusterMember membership;
     private final Host host;
     private final Refusals refusals;
     private final Thread thread;
@@ -36,7 +36,7 @@ final class AddressWishes {
         void refused(Endpoint endpoint, List<Address> addresses, String reason);
     }
 
-    AddressWishes(String node, SwarmPart membership, Host host, Refusals refusals) {
+    AddressWishes(String node, ClusterMember membership, Host host, Refusals refusals) {
         this.refusals = refusals;
         this.membership = membership;
         this.host = host;

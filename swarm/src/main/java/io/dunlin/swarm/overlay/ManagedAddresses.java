@@ -1,8 +1,8 @@
 package io.dunlin.swarm.overlay;
 
 import io.dunlin.cluster.manager.Assignments;
+import io.dunlin.cluster.manager.ClusterMember;
 import io.dunlin.cluster.manager.Host;
-import io.dunlin.cluster.manager.SwarmPart;
 import io.dunlin.cluster.rpc.Refused;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Command;
@@ -45,7 +45,7 @@ final class ManagedAddresses implements AddressAuthority {
     /** The time that workloads have to return after a node restart before their addresses are released. */
     static final Duration RETURN = Duration.ofHours(1);
 
-    private final SwarmPart membership;
+    private final ClusterMember membership;
     private final boolean isUnderlayIpv4;
     private final BooleanSupplier knowsCluster;
     private final AddressWishes wishes;
@@ -61,12 +61,12 @@ final class ManagedAddresses implements AddressAuthority {
     private final Map<String, NetworkEntry> open = new ConcurrentHashMap<>();
 
     /** @param knowsCluster reports whether the node has, as far as it can tell, discovered all other nodes */
-    ManagedAddresses(SwarmPart membership, Host host, IpAddress dataPath, BooleanSupplier knowsCluster) {
+    ManagedAddresses(ClusterMember membership, Host host, IpAddress dataPath, BooleanSupplier knowsCluster) {
         this.membership = membership;
         this.isUnderlayIpv4 = dataPath.isIpv4();
         this.knowsCluster = knowsCluster;
         this.wishes = new AddressWishes(membership.node(), membership, host, held::refused);
-        membership.listen(listener);
+        membership.addListener(listener);
         this.tidier = Thread.ofVirtual()
                 .name("dunlin-tidier-" + membership.node())
                 .start(() -> {
@@ -102,7 +102,7 @@ final class ManagedAddresses implements AddressAuthority {
     }
 
     private Optional<NodeView> view() {
-        return membership.news().map(Assignments::view);
+        return membership.assignments().map(Assignments::view);
     }
 
     // ------------------------------------------------------------------ networks
@@ -324,7 +324,7 @@ final class ManagedAddresses implements AddressAuthority {
     }
 
     void stop() {
-        membership.ignore(listener);
+        membership.removeListener(listener);
         tidier.interrupt();
         wishes.stop();
     }

@@ -71,7 +71,7 @@ public final class PublishedPorts {
                     at.isEmpty() ? null : IpAddress.parse(at),
                     port.published(),
                     port.target(),
-                    port.isOnHost(),
+                    port.isHostMode(),
                     i < options.length ? PortOptions.parse(options[i]) : PortOptions.DEFAULT));
         }
         return ports;

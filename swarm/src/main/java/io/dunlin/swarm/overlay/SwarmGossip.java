@@ -1,7 +1,7 @@
 package io.dunlin.swarm.overlay;
 
 import io.dunlin.cluster.manager.Assignments;
-import io.dunlin.cluster.manager.SwarmPart;
+import io.dunlin.cluster.manager.ClusterMember;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.gossip.wire.KeyRing;
@@ -18,22 +18,22 @@ import java.util.function.Consumer;
  * rotated whenever a node is removed.
  */
 public final class SwarmGossip implements AutoCloseable {
-    private final SwarmPart membership;
+    private final ClusterMember membership;
     private final KeyRing keys;
     private final Consumer<Assignments> listener = this::heard;
 
-    private SwarmGossip(SwarmPart membership, KeyRing keys) {
+    private SwarmGossip(ClusterMember membership, KeyRing keys) {
         this.membership = membership;
         this.keys = keys;
     }
 
     /** Starts tracking the gossip keys. The node must already have received its assignments. */
-    public static SwarmGossip of(SwarmPart membership) {
-        List<byte[]> now = membership.news().orElseThrow().gossipKeys();
+    public static SwarmGossip of(ClusterMember membership) {
+        List<byte[]> now = membership.assignments().orElseThrow().gossipKeys();
         var gossip = new SwarmGossip(
                 membership,
                 KeyRing.of(now.getFirst(), now.subList(1, now.size()).toArray(byte[][]::new)));
-        membership.listen(gossip.listener);
+        membership.addListener(gossip.listener);
         return gossip;
     }
 
@@ -56,7 +56,7 @@ public final class SwarmGossip implements AutoCloseable {
      * @param advertise the address at which other nodes reach this host
      */
     public GossipConfig config(String dataPath, String advertise) throws IOException {
-        Assignments news = membership.news().orElseThrow();
+        Assignments news = membership.assignments().orElseThrow();
         boolean isLocal = isOfThisHost(advertise);
         GossipConfig config = GossipConfig.named(news.view().name())
                 .label(news.view().swarm())
@@ -78,7 +78,7 @@ public final class SwarmGossip implements AutoCloseable {
 
     @Override
     public void close() {
-        membership.ignore(listener);
+        membership.removeListener(listener);
         keys.close();
     }
 }

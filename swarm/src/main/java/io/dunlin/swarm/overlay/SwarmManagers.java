@@ -1,9 +1,9 @@
 package io.dunlin.swarm.overlay;
 
-import io.dunlin.cluster.manager.Agreement;
 import io.dunlin.cluster.manager.Assignments;
+import io.dunlin.cluster.manager.ClusterMember;
+import io.dunlin.cluster.manager.ClusterStore;
 import io.dunlin.cluster.manager.Host;
-import io.dunlin.cluster.manager.SwarmPart;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Command;
 import io.dunlin.node.addresses.AddressAuthority;
@@ -26,12 +26,12 @@ public final class SwarmManagers implements Managers {
     private static final long NEVER = Long.MAX_VALUE;
     private static final Duration LOOK = Duration.ofSeconds(1);
 
-    private final SwarmPart membership;
+    private final ClusterMember membership;
     private final Host host;
     private volatile @Nullable ManagedAddresses addresses;
     private volatile @Nullable Thread turner;
 
-    public SwarmManagers(SwarmPart membership, Host host) {
+    public SwarmManagers(ClusterMember membership, Host host) {
         this.membership = membership;
         this.host = host;
     }
@@ -47,20 +47,20 @@ public final class SwarmManagers implements Managers {
 
     @Override
     public Allocations allocations() {
-        return SwarmAllocations.of(membership.news());
+        return SwarmAllocations.of(membership.assignments());
     }
 
     @Override
     public Runnable watchAllocations(Runnable listener) {
         Consumer<Assignments> added = _ -> listener.run();
-        membership.listen(added);
-        return () -> membership.ignore(added);
+        membership.addListener(added);
+        return () -> membership.removeListener(added);
     }
 
     @Override
     public boolean isRemoved(String node) {
         return membership
-                .news()
+                .assignments()
                 .filter(news -> news.view().removed().contains(node))
                 .isPresent();
     }
@@ -84,7 +84,7 @@ public final class SwarmManagers implements Managers {
      * survives a change of leader. If the leader fails midway, the keys are rotated twice, which is harmless.
      */
     private void turnIfDue(Runnable turn) {
-        Optional<? extends Agreement> leader =
+        Optional<? extends ClusterStore> leader =
                 membership.manager().filter(manager -> manager.leader().equals(Optional.of(membership.node())));
         try {
             if (leader.isPresent()

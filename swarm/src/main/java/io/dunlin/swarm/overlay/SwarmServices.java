@@ -1,7 +1,7 @@
 package io.dunlin.swarm.overlay;
 
 import io.dunlin.cluster.manager.Assignments;
-import io.dunlin.cluster.manager.SwarmPart;
+import io.dunlin.cluster.manager.ClusterMember;
 import io.dunlin.cluster.scheduler.ServiceTasks;
 import io.dunlin.cluster.state.NetworkEntry;
 import io.dunlin.cluster.state.NodeView;
@@ -28,7 +28,7 @@ public final class SwarmServices implements AutoCloseable {
 
     private static final String OFFERING = "cannot apply the swarm's services on this node";
 
-    private final SwarmPart part;
+    private final ClusterMember part;
     private final Consumer<Map<String, List<OfferedService>>> offer;
     private final Troubles troubles;
     private final Troubles unreadable;
@@ -42,13 +42,14 @@ public final class SwarmServices implements AutoCloseable {
      * @param offer receives all services, keyed by network name; if it throws, it is called again later
      * @param lines receives a log line for each failure
      */
-    public SwarmServices(SwarmPart part, Consumer<Map<String, List<OfferedService>>> offer, Consumer<String> lines) {
+    public SwarmServices(
+            ClusterMember part, Consumer<Map<String, List<OfferedService>>> offer, Consumer<String> lines) {
         this.part = part;
         this.offer = offer;
         this.troubles = new Troubles(lines);
         this.unreadable = new Troubles(lines);
         this.thread = Thread.ofVirtual().name("dunlin-swarm-services").start(this::run);
-        part.listen(listener);
+        part.addListener(listener);
     }
 
     private void heard(Assignments news) {
@@ -61,7 +62,7 @@ public final class SwarmServices implements AutoCloseable {
             while (true) {
                 Assignments news =
                         troubles.all().isEmpty() ? last.take() : last.poll(RETRY.toMillis(), TimeUnit.MILLISECONDS);
-                Optional.ofNullable(news).or(part::news).ifPresent(this::apply);
+                Optional.ofNullable(news).or(part::assignments).ifPresent(this::apply);
             }
         } catch (InterruptedException e) {
             // The node is shutting down.
@@ -89,7 +90,7 @@ public final class SwarmServices implements AutoCloseable {
 
     /** Returns the current services, keyed by network name. */
     public Map<String, List<OfferedService>> now() {
-        return services(part.news().orElseThrow().view(), new HashMap<>());
+        return services(part.assignments().orElseThrow().view(), new HashMap<>());
     }
 
     /** @param skipped receives the reason for each service that cannot be read */
@@ -119,7 +120,7 @@ public final class SwarmServices implements AutoCloseable {
 
     @Override
     public void close() {
-        part.ignore(listener);
+        part.removeListener(listener);
         thread.interrupt();
     }
 }

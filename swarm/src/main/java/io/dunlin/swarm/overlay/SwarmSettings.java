@@ -1,6 +1,6 @@
 package io.dunlin.swarm.overlay;
 
-import io.dunlin.cluster.manager.SwarmPart;
+import io.dunlin.cluster.manager.ClusterMember;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.ipsec.rotation.KeyRing;
 import io.dunlin.ipsec.rotation.KeyRingException;
@@ -48,9 +48,9 @@ public final class SwarmSettings {
      *     already had the configured name
      * @param gossip the swarm's gossip configuration
      */
-    public static NodeConfig complete(NodeConfig config, SwarmPart part, GossipConfig gossip) {
+    public static NodeConfig complete(NodeConfig config, ClusterMember part, GossipConfig gossip) {
         return new NodeConfig(
-                part.news().orElseThrow().view().name(),
+                part.assignments().orElseThrow().view().name(),
                 config.dataPath(),
                 config.port(),
                 config.underlayMtu(),

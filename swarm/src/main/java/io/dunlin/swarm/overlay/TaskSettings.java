@@ -5,8 +5,8 @@ import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.dunlin.cluster.scheduler.Constraint;
 import io.dunlin.cluster.scheduler.ServiceTasks;
+import io.dunlin.cluster.state.EncodedTaskSpec;
 import io.dunlin.cluster.state.Resources;
-import io.dunlin.cluster.state.TaskText;
 import io.dunlin.swarm.Replicas;
 import io.dunlin.swarm.TaskSecret;
 import io.dunlin.swarm.TaskSpec;
@@ -33,7 +33,7 @@ public final class TaskSettings {
         return new ServiceTasks(
                 write(spec),
                 spec.kind(),
-                replicas.isOnEveryNode() ? ServiceTasks.ON_EVERY_NODE : replicas.count(),
+                replicas.isOnEveryNode() ? ServiceTasks.GLOBAL : replicas.count(),
                 replicas.constraints().stream().map(Constraint::parse).toList(),
                 replicas.spread(),
                 new Resources(Math.round(replicas.reservedCpus() * MILLI), replicas.reservedMemory()),
@@ -44,27 +44,27 @@ public final class TaskSettings {
 
     /** Returns the stored scheduling settings. */
     public static Replicas replicas(ServiceTasks tasks) {
-        Replicas replicas = tasks.isOnEveryNode() ? Replicas.onEveryNode() : Replicas.of(tasks.replicas());
+        Replicas replicas = tasks.isGlobal() ? Replicas.onEveryNode() : Replicas.of(tasks.replicas());
         for (Constraint constraint : tasks.constraints()) {
             replicas = replicas.constraint(constraint.toString());
         }
         for (String key : tasks.spread()) {
             replicas = replicas.spread(key);
         }
-        ServiceTasks.UpdateConfig renewal = tasks.renewal();
+        ServiceTasks.UpdateConfig renewal = tasks.updateConfig();
         return replicas.reserve(
                         (double) tasks.reserved().milliCpus() / MILLI,
                         tasks.reserved().memoryBytes())
-                .mostOnNode(tasks.mostOnNode())
+                .mostOnNode(tasks.maxPerNode())
                 .exchange(new Replicas.Exchange(
-                        renewal.atATime(), renewal.pause(), renewal.isStartFirst(), renewal.isTakenBack()));
+                        renewal.parallelism(), renewal.delay(), renewal.isStartFirst(), renewal.isRollbackOnFailure()));
     }
 
     private static String write(TaskSpec spec) {
         try {
             List<String> secrets =
                     spec.secrets().stream().map(TaskSecret::source).distinct().toList();
-            return new TaskText(secrets, JSON.writeValueAsString(spec.toMap())).text();
+            return new EncodedTaskSpec(secrets, JSON.writeValueAsString(spec.toMap())).text();
         } catch (JacksonException e) {
             throw new IllegalStateException("cannot serialize a map of strings as JSON", e);
         }
@@ -77,8 +77,8 @@ public final class TaskSettings {
      */
     public static TaskSpec read(String run) {
         try {
-            TaskSpec spec = TaskSpec.of(
-                    JSON.readValue(TaskText.of(run).forNodes(), new TypeReference<Map<String, List<String>>>() {}));
+            TaskSpec spec = TaskSpec.of(JSON.readValue(
+                    EncodedTaskSpec.of(run).forNodes(), new TypeReference<Map<String, List<String>>>() {}));
             // These accessors parse lazily. Fail here rather than in a listing or in a running task.
             var _ = List.of(spec.secrets(), spec.cpus(), spec.memory(), spec.round(), spec.stopGrace(), spec.restart());
             return spec;

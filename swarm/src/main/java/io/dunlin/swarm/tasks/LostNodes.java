@@ -1,8 +1,8 @@
 package io.dunlin.swarm.tasks;
 
-import io.dunlin.cluster.manager.Agreement;
+import io.dunlin.cluster.manager.ClusterMember;
+import io.dunlin.cluster.manager.ClusterStore;
 import io.dunlin.cluster.manager.Host;
-import io.dunlin.cluster.manager.SwarmPart;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.NodeEntry;
 import io.dunlin.swarm.overlay.Troubles;
@@ -23,29 +23,29 @@ import java.util.stream.Collectors;
  * working. Runs on its own thread, because a probe blocks.
  */
 final class LostNodes implements AutoCloseable {
-    private static final Duration LOOK = Duration.ofMillis(200);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
     /**
      * The interval at which a node that gossip reports down is probed again once it has been found alive or lost, in
      * nanoseconds.
      */
-    private static final long AGAIN = Duration.ofSeconds(2).toNanos();
+    private static final long REPROBE_NANOS = Duration.ofSeconds(2).toNanos();
 
     /** The number of consecutive missed probes after which a node is lost. */
-    private static final int MISSES = 6;
+    private static final int MAX_MISSES = 6;
 
     /**
      * The weight of a missed probe in which all managers took part. While a manager is unreachable, a live node may
      * still be waiting for that manager, so more probes are needed.
      */
-    private static final int OF_ALL = 3;
+    private static final int FULL_PROBE_WEIGHT = 3;
 
     /** The number of consecutive failed rounds before the failure is reported. A leader election causes fewer. */
-    private static final int LASTING = 25;
+    private static final int FAILURES_BEFORE_REPORT = 25;
 
-    private static final String SEARCHING = "cannot determine which nodes are down";
+    private static final String PROBING = "cannot determine which nodes are down";
 
-    private final SwarmPart part;
+    private final ClusterMember member;
     private final Host host;
     private final Supplier<Set<String>> gossipMembers;
     private final Troubles troubles;
@@ -53,20 +53,20 @@ final class LostNodes implements AutoCloseable {
     private volatile Set<String> lost = Set.of();
 
     /** The probe state of each node that gossip reports down, by node id. Confined to the detector's thread. */
-    private final Map<String, Search> searches = new HashMap<>();
+    private final Map<String, Probe> probes = new HashMap<>();
 
     private int failures; // confined to the detector's thread
 
-    private record Search(long at, int misses) {}
+    private record Probe(long at, int misses) {}
 
     /**
      * Creates the detector, which does nothing before {@link #start}.
      *
      * @param gossipMembers supplies the names of the nodes that gossip reports up
      */
-    LostNodes(SwarmPart part, Host host, Supplier<Set<String>> gossipMembers, Troubles troubles) {
+    LostNodes(ClusterMember member, Host host, Supplier<Set<String>> gossipMembers, Troubles troubles) {
         this.troubles = troubles;
-        this.part = part;
+        this.member = member;
         this.host = host;
         this.gossipMembers = gossipMembers;
         this.thread = Thread.ofVirtual().name("dunlin-lost-nodes").unstarted(this::run);
@@ -85,7 +85,7 @@ final class LostNodes implements AutoCloseable {
         try {
             while (true) {
                 runRound();
-                host.pause(LOOK);
+                host.pause(POLL_INTERVAL);
             }
         } catch (InterruptedIOException e) {
             // The detector was closed.
@@ -95,45 +95,45 @@ final class LostNodes implements AutoCloseable {
     /** Probes the nodes that are due, and updates the set of lost nodes. */
     void runRound() {
         try {
-            Optional<? extends Agreement> manager =
-                    part.manager().filter(each -> each.leader().equals(Optional.of(part.node())));
+            Optional<? extends ClusterStore> manager =
+                    member.manager().filter(each -> each.leader().equals(Optional.of(member.node())));
             if (manager.isPresent() && manager.get().read(ClusterState::runsTasks)) {
-                search(manager.get());
+                probe(manager.get());
             } else {
-                searches.clear();
+                probes.clear();
             }
             failures = 0;
-            troubles.clear(SEARCHING);
+            troubles.clear(PROBING);
         } catch (IOException | RuntimeException | Error e) {
             // The previous result stays valid until the next round.
-            if (++failures >= LASTING && !Thread.currentThread().isInterrupted()) {
-                troubles.raise(SEARCHING, e);
+            if (++failures >= FAILURES_BEFORE_REPORT && !Thread.currentThread().isInterrupted()) {
+                troubles.raise(PROBING, e);
             }
         }
-        lost = searches.entrySet().stream()
-                .filter(each -> each.getValue().misses() >= MISSES)
+        lost = probes.entrySet().stream()
+                .filter(each -> each.getValue().misses() >= MAX_MISSES)
                 .map(Map.Entry::getKey)
                 .collect(Collectors.toSet());
     }
 
-    private void search(Agreement manager) throws IOException {
-        Set<String> well = gossipMembers.get();
-        Set<String> missed = manager.read(state -> List.copyOf(state.nodes())).stream()
-                .filter(each -> !each.id().equals(part.node()) && !well.contains(each.name()))
+    private void probe(ClusterStore manager) throws IOException {
+        Set<String> alive = gossipMembers.get();
+        Set<String> down = manager.read(state -> List.copyOf(state.nodes())).stream()
+                .filter(each -> !each.id().equals(member.node()) && !alive.contains(each.name()))
                 .map(NodeEntry::id)
                 .collect(Collectors.toSet());
-        searches.keySet().retainAll(missed);
+        probes.keySet().retainAll(down);
         long now = host.nanoClock().getAsLong();
-        Set<String> asked = missed.stream().filter(id -> isDue(id, now)).collect(Collectors.toSet());
-        if (asked.isEmpty()) {
+        Set<String> due = down.stream().filter(id -> isDue(id, now)).collect(Collectors.toSet());
+        if (due.isEmpty()) {
             return;
         }
-        Set<String> found = manager.heard(asked);
-        int weight = manager.silent().isEmpty() ? OF_ALL : 1;
+        Set<String> found = manager.probe(due);
+        int weight = manager.unreachableManagers().isEmpty() ? FULL_PROBE_WEIGHT : 1;
         long after = host.nanoClock().getAsLong();
-        for (String id : asked) {
-            Search before = searches.getOrDefault(id, new Search(after, 0));
-            searches.put(id, new Search(after, found.contains(id) ? 0 : before.misses() + weight));
+        for (String id : due) {
+            Probe before = probes.getOrDefault(id, new Probe(after, 0));
+            probes.put(id, new Probe(after, found.contains(id) ? 0 : before.misses() + weight));
         }
     }
 
@@ -142,8 +142,8 @@ final class LostNodes implements AutoCloseable {
      * as lost.
      */
     private boolean isDue(String id, long now) {
-        Search search = searches.get(id);
-        return search == null || search.misses() > 0 && search.misses() < MISSES || now - search.at() > AGAIN;
+        Probe probe = probes.get(id);
+        return probe == null || probe.misses() > 0 && probe.misses() < MAX_MISSES || now - probe.at() > REPROBE_NANOS;
     }
 
     @Override

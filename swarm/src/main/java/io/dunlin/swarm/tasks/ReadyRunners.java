@@ -16,12 +16,12 @@ import java.util.function.Consumer;
 final class ReadyRunners {
     private final List<TaskRunner> waiting;
     private final List<TaskRunner> ready = new CopyOnWriteArrayList<>();
-    private final Set<String> said = new HashSet<>();
-    private final Consumer<String> lines;
+    private final Set<String> logged = new HashSet<>();
+    private final Consumer<String> log;
 
-    ReadyRunners(List<TaskRunner> runners, Consumer<String> lines) {
+    ReadyRunners(List<TaskRunner> runners, Consumer<String> log) {
         this.waiting = new ArrayList<>(runners);
-        this.lines = lines;
+        this.log = log;
     }
 
     List<TaskRunner> all() {
@@ -29,14 +29,14 @@ final class ReadyRunners {
     }
 
     /** Polls the runners that are not ready yet, and returns those that have become ready. */
-    synchronized List<TaskRunner> look() {
+    synchronized List<TaskRunner> poll() {
         var found = new ArrayList<TaskRunner>();
         for (TaskRunner runner : waiting) {
             Optional<String> obstacle = runner.waitsFor();
             if (obstacle.isEmpty()) {
                 found.add(runner);
-            } else if (said.add(runner.kind())) {
-                lines.accept("this node cannot run tasks of kind " + runner.kind() + " yet: " + obstacle.get());
+            } else if (logged.add(runner.kind())) {
+                log.accept("this node cannot run tasks of kind " + runner.kind() + " yet: " + obstacle.get());
             }
         }
         waiting.removeAll(found);

@@ -1,14 +1,14 @@
 package io.dunlin.swarm.tasks;
 
 import io.dunlin.cluster.manager.Assignments;
+import io.dunlin.cluster.manager.ClusterMember;
 import io.dunlin.cluster.manager.Host;
-import io.dunlin.cluster.manager.SwarmPart;
 import io.dunlin.cluster.scheduler.TaskKinds;
 import io.dunlin.cluster.state.NetworkEntry;
+import io.dunlin.cluster.state.NodeCapacity;
 import io.dunlin.cluster.state.NodeView;
 import io.dunlin.cluster.state.Resources;
 import io.dunlin.cluster.state.ServiceEntry;
-import io.dunlin.cluster.state.TaskMeans;
 import io.dunlin.cluster.state.TaskPhase;
 import io.dunlin.lb.ServicePort;
 import io.dunlin.node.PublishedPort;
@@ -44,25 +44,25 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TaskAgent implements AutoCloseable {
     /** The interval at which the agent reconciles without new assignments, to retry whatever has failed. */
-    private static final Duration LOOK = Duration.ofSeconds(5);
+    private static final Duration RETRY_INTERVAL = Duration.ofSeconds(5);
 
     /** How long a shutdown waits for the managers to accept this node's reports. */
-    private static final Duration FAREWELL = Duration.ofSeconds(2);
+    private static final Duration SHUTDOWN_REPORT_TIMEOUT = Duration.ofSeconds(2);
 
     /**
      * The maximum size of task output in one response, in bytes. Managers accept at most 1 MiB from a worker at once.
      */
-    private static final int MOST_OUTPUT = 256 << 10;
+    private static final int MAX_OUTPUT_BYTES = 256 << 10;
 
     private static final String RECONCILING = "cannot reconcile this node's tasks";
 
-    private final SwarmPart part;
+    private final ClusterMember member;
     private final Host host;
     private final Map<String, TaskRunner> runners;
     private final ReadyRunners ready;
-    private final Resources room;
+    private final Resources capacity;
     private final TaskNetworks networks;
-    private final Consumer<String> lines;
+    private final Consumer<String> log;
     private final Troubles troubles;
     private final TaskReports reports;
 
@@ -77,9 +77,9 @@ public final class TaskAgent implements AutoCloseable {
      */
     private final Map<String, String> refused = new HashMap<>();
 
-    private final Map<String, TaskSupervisor> kept = new HashMap<>(); // by task id; guarded by this
-    private final BlockingQueue<Assignments> last = new ArrayBlockingQueue<>(1);
-    private final Consumer<Assignments> listener = this::heard;
+    private final Map<String, TaskSupervisor> supervisors = new HashMap<>(); // by task id; guarded by this
+    private final BlockingQueue<Assignments> latest = new ArrayBlockingQueue<>(1);
+    private final Consumer<Assignments> listener = this::onAssignments;
     private final Thread thread;
     private @Nullable List<String> offered; // confined to the agent's thread
     private boolean isClosed; // guarded by this
@@ -88,28 +88,28 @@ public final class TaskAgent implements AutoCloseable {
      * Starts the agent.
      *
      * @param runners one runner for each kind of task; if empty, the node reports that it runs no tasks
-     * @param room the resources that this node's tasks may reserve
-     * @param lines receives log messages
+     * @param capacity the resources that this node's tasks may reserve
+     * @param log receives log messages
      */
     public TaskAgent(
-            SwarmPart part,
+            ClusterMember member,
             Host host,
             List<TaskRunner> runners,
-            Resources room,
+            Resources capacity,
             TaskNetworks networks,
-            Consumer<String> lines) {
-        this.part = part;
+            Consumer<String> log) {
+        this.member = member;
         this.host = host;
         this.runners = runners.stream().collect(Collectors.toMap(TaskRunner::kind, runner -> runner));
-        this.ready = new ReadyRunners(runners, lines);
-        this.room = room;
+        this.ready = new ReadyRunners(runners, log);
+        this.capacity = capacity;
         this.networks = networks;
-        this.lines = lines;
-        this.troubles = new Troubles(lines);
-        this.reports = new TaskReports(part, host, troubles);
+        this.log = log;
+        this.troubles = new Troubles(log);
+        this.reports = new TaskReports(member, host, troubles);
         this.thread = Thread.ofVirtual().name("dunlin-task-keeper").start(this::run);
-        part.answer(this::answer);
-        part.listen(listener);
+        member.setQueryHandler(this::answer);
+        member.addListener(listener);
     }
 
     /**
@@ -121,49 +121,49 @@ public final class TaskAgent implements AutoCloseable {
     }
 
     /** Serves a manager's request for the output of a task. */
-    private byte[] answer(byte[] asked) {
+    private byte[] answer(byte[] request) {
         try {
-            OutputQuestion question = OutputQuestion.read(asked);
+            OutputRequest question = OutputRequest.read(request);
             for (TaskRunner runner : ready.all()) {
                 TaskOutput output = runner.output(
                         question.task(),
                         question.position(),
                         question.lines(),
-                        Math.min(question.mostBytes(), MOST_OUTPUT));
+                        Math.min(question.mostBytes(), MAX_OUTPUT_BYTES));
                 if (!output.equals(TaskOutput.NOTHING)) {
-                    return OutputQuestion.answer(output);
+                    return OutputRequest.answer(output);
                 }
             }
         } catch (IOException | RuntimeException e) {
-            return OutputQuestion.answer(
+            return OutputRequest.answer(
                     new TaskOutput("(cannot read the task's output: " + e.getMessage() + ")\n", ""));
         }
-        return OutputQuestion.answer(TaskOutput.NOTHING);
+        return OutputRequest.answer(TaskOutput.NOTHING);
     }
 
-    private void heard(Assignments news) {
-        last.clear();
-        var _ = last.offer(news);
+    private void onAssignments(Assignments assignments) {
+        latest.clear();
+        var _ = latest.offer(assignments);
     }
 
     private void run() {
         try {
             while (true) {
-                Assignments news = last.poll(LOOK.toMillis(), TimeUnit.MILLISECONDS);
-                reconcile(Optional.ofNullable(news));
+                Assignments assignments = latest.poll(RETRY_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+                reconcile(Optional.ofNullable(assignments));
             }
         } catch (InterruptedException e) {
             // The agent was closed.
         }
     }
 
-    private void reconcile(Optional<Assignments> news) {
+    private void reconcile(Optional<Assignments> assignments) {
         try {
-            Optional<Assignments> now = news.or(part::news);
-            if (part.isRemoved()) {
-                endAll(); // The tasks have been rescheduled on other nodes.
+            Optional<Assignments> now = assignments.or(member::assignments);
+            if (member.isRemoved()) {
+                stopAll(); // The tasks have been rescheduled on other nodes.
             } else if (now.isPresent() && now.get().view().tasks().isPresent()) {
-                settle(now.get().view(), now.get().view().tasks().get());
+                applyAssignments(now.get().view(), now.get().view().tasks().get());
             }
             troubles.clear(RECONCILING);
         } catch (RuntimeException | Error e) {
@@ -171,39 +171,39 @@ public final class TaskAgent implements AutoCloseable {
         }
     }
 
-    private synchronized void endAll() {
-        kept.values().forEach(TaskSupervisor::end);
+    private synchronized void stopAll() {
+        supervisors.values().forEach(TaskSupervisor::stop);
     }
 
-    private void settle(NodeView view, List<NodeView.Task> tasks) {
+    private void applyAssignments(NodeView view, List<NodeView.Task> tasks) {
         Set<String> wanted = tasks.stream()
                 .filter(NodeView.Task::isWanted)
                 .map(NodeView.Task::id)
                 .collect(Collectors.toSet());
         refused.keySet().retainAll(wanted);
-        unswept.addAll(ready.look());
+        unswept.addAll(ready.poll());
         unswept.removeIf(runner -> sweep(runner, wanted));
         synchronized (this) {
             if (isClosed) {
                 return; // The agent was closed during the sweep.
             }
-            kept.forEach((id, task) -> {
+            supervisors.forEach((id, task) -> {
                 if (!wanted.contains(id)) {
-                    task.end();
+                    task.stop();
                 }
             });
             for (NodeView.Task task : tasks) {
-                if (!kept.containsKey(task.id())) {
+                if (!supervisors.containsKey(task.id())) {
                     if (!task.isWanted()) {
                         ready.all().forEach(runner -> forget(runner, task.id()));
                         // The task belongs to an earlier run of this node.
-                        reports.tell(task.id(), TaskPhase.ENDED, "");
+                        reports.report(task.id(), TaskPhase.ENDED, "");
                     } else if (!task.isComplete()) {
-                        begin(view, task);
+                        startTask(view, task);
                     }
                 }
             }
-            offer();
+            reportCapacity();
         }
     }
 
@@ -211,15 +211,15 @@ public final class TaskAgent implements AutoCloseable {
      * Reports the kinds of tasks that this node can run. The kinds of its current tasks are included, so that a node
      * that starts before its container engine keeps containers that may still be running.
      */
-    private void offer() {
+    private void reportCapacity() {
         List<String> kinds = Stream.concat(
                         ready.all().stream().map(TaskRunner::kind),
-                        kept.values().stream().map(TaskSupervisor::kind))
+                        supervisors.values().stream().map(TaskSupervisor::kind))
                 .distinct()
                 .sorted()
                 .toList();
         if (!kinds.equals(offered)) {
-            reports.offer(new TaskMeans(kinds, room));
+            reports.offer(new NodeCapacity(kinds, capacity));
             offered = kinds;
         }
     }
@@ -232,7 +232,7 @@ public final class TaskAgent implements AutoCloseable {
         String activity = "cannot stop orphaned tasks of kind " + runner.kind();
         var spared = new HashSet<>(wanted);
         synchronized (this) {
-            spared.addAll(kept.keySet());
+            spared.addAll(supervisors.keySet());
         }
         try {
             runner.sweep(spared);
@@ -244,7 +244,7 @@ public final class TaskAgent implements AutoCloseable {
         }
     }
 
-    private void begin(NodeView view, NodeView.Task task) {
+    private void startTask(NodeView view, NodeView.Task task) {
         Optional<ServiceEntry> service = view.services().stream()
                 .filter(each -> each.id().equals(task.service()))
                 .findFirst();
@@ -257,22 +257,27 @@ public final class TaskAgent implements AutoCloseable {
         }
         try {
             TaskSpec spec = TaskSettings.read(task.run());
-            refuseNul(spec);
+            rejectNul(spec);
             TaskRunner runner = Optional.ofNullable(runners.get(spec.kind()))
                     .orElseThrow(() -> new IllegalArgumentException("this node has no runner for tasks of kind "
                             + spec.kind() + ": " + TaskKinds.remedy(spec.kind())));
             String name = service.get().name();
-            var order = new TaskSupervisor.Order(
-                    task.id(), name, task.slot(), spec, ports(service.get()), new FetchedSecrets(part));
-            lines.accept("starting a task of service " + name + ": " + spec);
+            var order = new TaskSupervisor.Assignment(
+                    task.id(), name, task.slot(), spec, ports(service.get()), new SecretCache(member));
+            log.accept("starting a task of service " + name + ": " + spec);
             var added = new TaskSupervisor(
-                    order, new TaskNetwork(networks, network.get()), runner, reports, host, () -> ended(order, runner));
-            kept.put(task.id(), added);
+                    order,
+                    new TaskNetwork(networks, network.get()),
+                    runner,
+                    reports,
+                    host,
+                    () -> onStopped(order, runner));
+            supervisors.put(task.id(), added);
             added.start();
         } catch (RuntimeException e) {
             String reason = Troubles.describe(e);
             if (!reason.equals(refused.put(task.id(), reason))) {
-                reports.tell(task.id(), TaskPhase.FAILED, reason);
+                reports.report(task.id(), TaskPhase.FAILED, reason);
             }
         }
     }
@@ -281,7 +286,7 @@ public final class TaskAgent implements AutoCloseable {
      * Rejects a NUL in an environment variable. Earlier releases accepted one, and the JDK and container engines reject
      * it with a message that reveals the value.
      */
-    private static void refuseNul(TaskSpec spec) {
+    private static void rejectNul(TaskSpec spec) {
         boolean isProcess = spec.kind().equals(TaskSpec.PROGRAM) || spec.kind().equals(TaskSpec.IMAGE);
         for (String variable : spec.environment()) {
             if (isProcess && variable.indexOf(0) >= 0) {
@@ -291,10 +296,10 @@ public final class TaskAgent implements AutoCloseable {
         }
     }
 
-    private void ended(TaskSupervisor.Order task, TaskRunner runner) {
-        lines.accept("a task of service " + task.service() + " has stopped on this node");
+    private void onStopped(TaskSupervisor.Assignment task, TaskRunner runner) {
+        log.accept("a task of service " + task.service() + " has stopped on this node");
         synchronized (this) {
-            kept.remove(task.id());
+            supervisors.remove(task.id());
         }
         forget(runner, task.id());
     }
@@ -303,7 +308,7 @@ public final class TaskAgent implements AutoCloseable {
         try {
             runner.forget(task);
         } catch (IOException | RuntimeException e) {
-            lines.accept("cannot clean up after task " + task + ": " + e.getMessage());
+            log.accept("cannot clean up after task " + task + ": " + e.getMessage());
         }
     }
 
@@ -330,43 +335,43 @@ public final class TaskAgent implements AutoCloseable {
     }
 
     /** Stops all tasks of this node before its host shuts down, so that the managers can reschedule them. */
-    public void end() throws InterruptedException {
-        part.ignore(listener);
+    public void shutDown() throws InterruptedException {
+        member.removeListener(listener);
         thread.interrupt();
         boolean hasTasks;
         synchronized (this) {
             isClosed = true;
-            hasTasks = !kept.isEmpty();
+            hasTasks = !supervisors.isEmpty();
         }
         if (hasTasks) {
-            endTasks();
+            stopTasks();
         }
         close();
     }
 
-    private void endTasks() throws InterruptedException {
+    private void stopTasks() throws InterruptedException {
         // Otherwise the managers would reschedule the tasks on this node.
-        reports.offer(new TaskMeans(List.of(), room));
-        reports.flush(FAREWELL);
+        reports.offer(new NodeCapacity(List.of(), capacity));
+        reports.flush(SHUTDOWN_REPORT_TIMEOUT);
         Set<TaskSupervisor> all;
         synchronized (this) {
-            all = new HashSet<>(kept.values());
+            all = new HashSet<>(supervisors.values());
         }
-        all.forEach(TaskSupervisor::endWithHost);
+        all.forEach(TaskSupervisor::stopForShutdown);
         for (TaskSupervisor task : all) {
             task.join();
         }
-        reports.flush(FAREWELL);
+        reports.flush(SHUTDOWN_REPORT_TIMEOUT);
     }
 
     /** Stops supervising the tasks without stopping them. The next agent on this node adopts them. */
     @Override
     public void close() {
-        part.ignore(listener);
+        member.removeListener(listener);
         thread.interrupt();
         synchronized (this) {
             isClosed = true;
-            kept.values().forEach(TaskSupervisor::letGo);
+            supervisors.values().forEach(TaskSupervisor::release);
         }
         reports.close();
     }

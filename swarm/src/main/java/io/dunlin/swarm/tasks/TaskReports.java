@@ -1,10 +1,10 @@
 package io.dunlin.swarm.tasks;
 
+import io.dunlin.cluster.manager.ClusterMember;
 import io.dunlin.cluster.manager.Host;
-import io.dunlin.cluster.manager.SwarmPart;
 import io.dunlin.cluster.state.Command;
+import io.dunlin.cluster.state.NodeCapacity;
 import io.dunlin.cluster.state.Outcome;
-import io.dunlin.cluster.state.TaskMeans;
 import io.dunlin.cluster.state.TaskPhase;
 import io.dunlin.cluster.state.TaskReport;
 import io.dunlin.swarm.overlay.Troubles;
@@ -21,40 +21,40 @@ import org.jspecify.annotations.Nullable;
  */
 final class TaskReports implements AutoCloseable {
     /** The maximum length of a status message, which is the length that managers store. */
-    private static final int LONGEST_TEXT = 500;
+    private static final int MAX_MESSAGE_LENGTH = 500;
 
-    private static final Duration PAUSE = Duration.ofMillis(500);
+    private static final Duration RETRY_INTERVAL = Duration.ofMillis(500);
 
     /** Keeps one command below the 1 MiB that managers accept from a worker, even if every text has its full length. */
     private static final int MAX_REPORTS = 500;
 
     private static final String REPORTING = "cannot report the state of this node's tasks";
 
-    private final SwarmPart part;
+    private final ClusterMember member;
     private final Host host;
     private final Troubles troubles;
     private final Thread thread;
 
     // The following fields are guarded by this.
-    private final Map<String, TaskReport> open = new LinkedHashMap<>();
-    private @Nullable TaskMeans means;
-    private boolean isTelling;
+    private final Map<String, TaskReport> pending = new LinkedHashMap<>();
+    private @Nullable NodeCapacity capacity;
+    private boolean isSending;
 
-    TaskReports(SwarmPart part, Host host, Troubles troubles) {
+    TaskReports(ClusterMember member, Host host, Troubles troubles) {
         this.troubles = troubles;
-        this.part = part;
+        this.member = member;
         this.host = host;
         this.thread = Thread.ofVirtual().name("dunlin-task-reports").start(this::run);
     }
 
-    synchronized void tell(String task, TaskPhase phase, String why) {
-        String text = why.substring(0, Math.min(why.length(), LONGEST_TEXT));
-        open.put(task, new TaskReport(task, phase, text));
+    synchronized void report(String task, TaskPhase phase, String message) {
+        String text = message.substring(0, Math.min(message.length(), MAX_MESSAGE_LENGTH));
+        pending.put(task, new TaskReport(task, phase, text));
         notifyAll();
     }
 
-    synchronized void offer(TaskMeans offered) {
-        means = offered;
+    synchronized void offer(NodeCapacity offered) {
+        capacity = offered;
         notifyAll();
     }
 
@@ -63,9 +63,9 @@ final class TaskReports implements AutoCloseable {
             while (true) {
                 Command command = next();
                 boolean isHeard = isHeard(command);
-                told(command, isHeard);
+                completeSend(command, isHeard);
                 if (!isHeard) {
-                    host.pause(PAUSE);
+                    host.pause(RETRY_INTERVAL);
                 }
             }
         } catch (InterruptedException | IOException e) {
@@ -74,23 +74,23 @@ final class TaskReports implements AutoCloseable {
     }
 
     private synchronized Command next() throws InterruptedException {
-        while (means == null && open.isEmpty()) {
+        while (capacity == null && pending.isEmpty()) {
             wait();
         }
-        isTelling = true;
-        TaskMeans offered = means;
+        isSending = true;
+        NodeCapacity offered = capacity;
         if (offered != null) {
-            means = null;
-            return new Command.OfferTasks(part.node(), offered);
+            capacity = null;
+            return new Command.ReportCapacity(member.node(), offered);
         }
-        List<TaskReport> all = open.values().stream().limit(MAX_REPORTS).toList();
-        all.forEach(report -> open.remove(report.task()));
-        return new Command.ReportTasks(part.node(), all);
+        List<TaskReport> all = pending.values().stream().limit(MAX_REPORTS).toList();
+        all.forEach(report -> pending.remove(report.task()));
+        return new Command.ReportTasks(member.node(), all);
     }
 
     private boolean isHeard(Command command) {
         try {
-            if (part.change(command) instanceof Outcome.Refused refused) {
+            if (member.change(command) instanceof Outcome.Refused refused) {
                 troubles.raise(REPORTING, refused.text());
                 return false;
             }
@@ -106,25 +106,25 @@ final class TaskReports implements AutoCloseable {
     }
 
     /** Completes a send. A report that was not accepted is queued again, unless a newer one has replaced it. */
-    private synchronized void told(Command command, boolean isHeard) {
-        isTelling = false;
+    private synchronized void completeSend(Command command, boolean isHeard) {
+        isSending = false;
         notifyAll();
         if (isHeard) {
             return;
         }
-        if (command instanceof Command.OfferTasks(String _, TaskMeans offered) && means == null) {
-            means = offered;
+        if (command instanceof Command.ReportCapacity(String _, NodeCapacity offered) && capacity == null) {
+            capacity = offered;
         }
         if (command instanceof Command.ReportTasks(String _, List<TaskReport> reports)) {
-            reports.forEach(report -> open.putIfAbsent(report.task(), report));
+            reports.forEach(report -> pending.putIfAbsent(report.task(), report));
         }
     }
 
     /** Waits until the managers have accepted all reports, or the timeout expires. */
-    synchronized void flush(Duration limit) throws InterruptedException {
-        long end = host.nanoClock().getAsLong() + limit.toNanos();
-        long left = limit.toMillis();
-        while ((isTelling || means != null || !open.isEmpty()) && left > 0) {
+    synchronized void flush(Duration timeout) throws InterruptedException {
+        long end = host.nanoClock().getAsLong() + timeout.toNanos();
+        long left = timeout.toMillis();
+        while ((isSending || capacity != null || !pending.isEmpty()) && left > 0) {
             wait(left);
             left = Duration.ofNanos(end - host.nanoClock().getAsLong()).toMillis();
         }

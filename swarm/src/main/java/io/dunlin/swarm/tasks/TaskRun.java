@@ -32,29 +32,29 @@ import java.util.stream.Stream;
  *
  * @param ports the TCP ports on which the task must listen
  * @param restarts the message about earlier failures to report once the task runs; empty if there is none
- * @param unwanted completes when the task is asked to stop
+ * @param stopRequested completes when the task is asked to stop
  */
 record TaskRun(
-        OrderedTask order,
+        AssignedTask order,
         RunningTask task,
         Set<Integer> ports,
         TaskNetwork network,
         TaskReports reports,
         Host host,
         String restarts,
-        CompletableFuture<Void> unwanted) {
-    private static final Duration LOOK = Duration.ofMillis(20);
-    private static final Duration SELDOM_LOOK = Duration.ofMillis(250);
-    private static final Duration LOOK_AT_NETWORK = Duration.ofSeconds(2);
+        CompletableFuture<Void> stopRequested) {
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
+    private static final Duration SLOW_POLL_INTERVAL = Duration.ofMillis(250);
+    private static final Duration NETWORK_POLL_INTERVAL = Duration.ofSeconds(2);
 
     /** A task that takes longer to start reports what it is waiting for. */
-    private static final Duration USUAL_START = Duration.ofSeconds(5);
+    private static final Duration SLOW_START = Duration.ofSeconds(5);
 
     /** A task that takes longer to start is reported as failed, although it may still become ready. */
-    private static final Duration LONGEST_START = Duration.ofMinutes(1);
+    private static final Duration START_TIMEOUT = Duration.ofMinutes(1);
 
     /** The time that all nodes need to learn that a task is draining. */
-    private static final Duration SPREAD = Duration.ofSeconds(1);
+    private static final Duration PROPAGATION_DELAY = Duration.ofSeconds(1);
 
     /** The longest drain that a network accepts. */
     private static final Duration MAX_DRAIN = Duration.ofHours(24);
@@ -64,32 +64,33 @@ record TaskRun(
     /**
      * The result of one run.
      *
-     * @param isLast whether the task is finished and must not be restarted
+     * @param isFinal whether the task is finished and must not be restarted
      * @param text a human-readable reason
      */
-    record Outcome(boolean isLast, String text) {}
+    record Outcome(boolean isFinal, String text) {}
 
     /** Blocks until the task has exited, or has been drained and must be stopped. */
     Outcome watch() throws InterruptedException, IOException {
         await(this::obstacle);
         if (!isOver()) {
-            serve();
-            long served = host.nanoClock().getAsLong();
-            await(() -> isHealthy(served) ? Optional.empty() : Optional.of("waiting for the health check to pass"));
+            registerBackend();
+            long registeredAt = host.nanoClock().getAsLong();
+            await(() ->
+                    isHealthy(registeredAt) ? Optional.empty() : Optional.of("waiting for the health check to pass"));
         }
         if (!isOver()) {
-            reports.tell(order.id(), TaskPhase.RUNNING, restarts);
+            reports.report(order.id(), TaskPhase.RUNNING, restarts);
         }
-        String trouble = "";
+        String error = "";
         while (!isOver()) {
             try {
-                var _ = CompletableFuture.anyOf(task.ended(), unwanted)
-                        .get(LOOK_AT_NETWORK.toMillis(), TimeUnit.MILLISECONDS);
+                var _ = CompletableFuture.anyOf(task.ended(), stopRequested)
+                        .get(NETWORK_POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
             } catch (TimeoutException e) {
-                String now = stayInNetwork();
-                if (!now.equals(trouble)) {
-                    reports.tell(order.id(), TaskPhase.RUNNING, now);
-                    trouble = now;
+                String now = reattach();
+                if (!now.equals(error)) {
+                    reports.report(order.id(), TaskPhase.RUNNING, now);
+                    error = now;
                 }
             } catch (ExecutionException e) {
                 return new Outcome(false, "cannot monitor the task: " + e.getCause());
@@ -103,7 +104,7 @@ record TaskRun(
     }
 
     private boolean isOver() {
-        return unwanted.isDone() || task.ended().isDone();
+        return stopRequested.isDone() || task.ended().isDone();
     }
 
     private interface Obstacle {
@@ -113,17 +114,17 @@ record TaskRun(
 
     private void await(Obstacle obstacle) throws InterruptedException, IOException {
         long begin = host.nanoClock().getAsLong();
-        TaskPhase told = TaskPhase.ASSIGNED;
+        TaskPhase reported = TaskPhase.ASSIGNED;
         for (Optional<String> now = obstacle.now(); !isOver() && now.isPresent(); now = obstacle.now()) {
-            long passed = host.nanoClock().getAsLong() - begin;
-            TaskPhase phase = passed > LONGEST_START.toNanos()
+            long elapsed = host.nanoClock().getAsLong() - begin;
+            TaskPhase phase = elapsed > START_TIMEOUT.toNanos()
                     ? TaskPhase.FAILED
-                    : passed > USUAL_START.toNanos() ? TaskPhase.STARTING : told;
-            if (phase != told) {
-                reports.tell(order.id(), phase, now.get());
-                told = phase;
+                    : elapsed > SLOW_START.toNanos() ? TaskPhase.STARTING : reported;
+            if (phase != reported) {
+                reports.report(order.id(), phase, now.get());
+                reported = phase;
             }
-            host.pause().sleep(passed > USUAL_START.toNanos() ? SELDOM_LOOK : LOOK);
+            host.pause().sleep(elapsed > SLOW_START.toNanos() ? SLOW_POLL_INTERVAL : POLL_INTERVAL);
         }
     }
 
@@ -148,14 +149,14 @@ record TaskRun(
      * Reattaches the task if the node has left and rejoined its network, which happens when the network's settings
      * change. Returns why that failed; empty on success.
      */
-    private String stayInNetwork() {
+    private String reattach() {
         try {
             OverlayNetwork now = network.get();
             if (!isAttached(now)) {
                 task.returnTo(now);
             }
             if (isAttached(now) && backend().isEmpty()) {
-                serve();
+                registerBackend();
             }
             return "";
         } catch (IOException | RuntimeException e) {
@@ -174,7 +175,7 @@ record TaskRun(
 
     // ------------------------------------------------------------------ service membership
 
-    private void serve() throws IOException {
+    private void registerBackend() throws IOException {
         network.get().services().assign(task.endpoint(), List.of(order.service()));
     }
 
@@ -189,13 +190,13 @@ record TaskRun(
      * Returns whether the task has passed its health check. A backend counts as healthy until its first check fails, so
      * its state is ignored until that check has had time to complete.
      */
-    private boolean isHealthy(long served) throws IOException {
+    private boolean isHealthy(long registeredAt) throws IOException {
         Duration first = network.get().services().status(order.service()).stream()
                 .flatMap(service -> Stream.ofNullable(service.spec().health()))
                 .map(HealthCheck::timeout)
                 .findFirst()
                 .orElse(Duration.ZERO);
-        return host.nanoClock().getAsLong() - served >= first.toNanos()
+        return host.nanoClock().getAsLong() - registeredAt >= first.toNanos()
                 && backend()
                         .filter(backend -> backend.state() == Backend.State.HEALTHY)
                         .isPresent();
@@ -211,14 +212,16 @@ record TaskRun(
             return;
         }
         try {
-            network.get().services().drain(task.endpoint(), Collections.min(List.of(grace.plus(SPREAD), MAX_DRAIN)));
+            network.get()
+                    .services()
+                    .drain(task.endpoint(), Collections.min(List.of(grace.plus(PROPAGATION_DELAY), MAX_DRAIN)));
         } catch (IOException | IllegalStateException | IllegalArgumentException e) {
             return; // The task is not a backend of its service yet.
         }
         long end = host.nanoClock().getAsLong() + grace.toNanos();
-        host.pause().sleep(grace.compareTo(SPREAD) < 0 ? grace : SPREAD);
+        host.pause().sleep(grace.compareTo(PROPAGATION_DELAY) < 0 ? grace : PROPAGATION_DELAY);
         while (!task.isIdle() && !task.ended().isDone() && host.nanoClock().getAsLong() < end) {
-            host.pause().sleep(LOOK);
+            host.pause().sleep(POLL_INTERVAL);
         }
     }
 }

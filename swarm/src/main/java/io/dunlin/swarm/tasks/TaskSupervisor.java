@@ -17,28 +17,28 @@ import org.jspecify.annotations.Nullable;
  * restart, with exponential backoff. Runs on its own thread.
  */
 final class TaskSupervisor {
-    private static final Duration FIRST_PAUSE = Duration.ofMillis(500);
-    private static final Duration LONGEST_PAUSE = Duration.ofSeconds(30);
+    private static final Duration INITIAL_BACKOFF = Duration.ofMillis(500);
+    private static final Duration MAX_BACKOFF = Duration.ofSeconds(30);
 
     /** A run that lasts longer than this resets the backoff. */
-    private static final Duration GOOD_WHILE = Duration.ofSeconds(10);
+    private static final Duration BACKOFF_RESET = Duration.ofSeconds(10);
 
     /** The number of attempts to stop a task while the host shuts down. */
-    private static final int TRIES = 3;
+    private static final int MAX_STOP_ATTEMPTS = 3;
 
-    private final Order order;
+    private final Assignment assignment;
     private final TaskNetwork network;
     private final TaskRunner runner;
     private final TaskReports reports;
     private final Host host;
-    private final CompletableFuture<Void> unwanted = new CompletableFuture<>();
+    private final CompletableFuture<Void> stopRequested = new CompletableFuture<>();
     private final Thread thread;
 
     // The following fields are guarded by this.
     private boolean isInterruptible;
-    private boolean isHostEnding;
+    private boolean isShuttingDown;
     private boolean isComplete;
-    private boolean isLetGo;
+    private boolean isReleased;
 
     /**
      * A task that is assigned to this node.
@@ -46,23 +46,28 @@ final class TaskSupervisor {
      * @param service the name of the task's service
      * @param ports the TCP ports on which the task must listen
      */
-    record Order(String id, String service, int slot, TaskSpec spec, Set<Integer> ports, FetchedSecrets secrets) {}
+    record Assignment(String id, String service, int slot, TaskSpec spec, Set<Integer> ports, SecretCache secrets) {}
 
     /**
      * Creates the supervisor, which does nothing before {@link #start}.
      *
-     * @param after runs once the task has stopped and has been cleaned up
+     * @param onStopped runs once the task has stopped and has been cleaned up
      */
     TaskSupervisor(
-            Order order, TaskNetwork network, TaskRunner runner, TaskReports reports, Host host, Runnable after) {
-        this.order = order;
+            Assignment assignment,
+            TaskNetwork network,
+            TaskRunner runner,
+            TaskReports reports,
+            Host host,
+            Runnable onStopped) {
+        this.assignment = assignment;
         this.network = network;
         this.runner = runner;
         this.reports = reports;
         this.host = host;
-        this.thread = Thread.ofVirtual().name("dunlin-task-" + order.id()).unstarted(() -> {
+        this.thread = Thread.ofVirtual().name("dunlin-task-" + assignment.id()).unstarted(() -> {
             if (run()) {
-                after.run();
+                onStopped.run();
             }
         });
     }
@@ -76,10 +81,10 @@ final class TaskSupervisor {
     }
 
     /** Asks the task to stop, without waiting for it. */
-    void end() {
+    void stop() {
         synchronized (this) {
-            if (unwanted.complete(null) && !(isComplete && isHostEnding)) {
-                reports.tell(order.id(), TaskPhase.ENDING, "");
+            if (stopRequested.complete(null) && !(isComplete && isShuttingDown)) {
+                reports.report(assignment.id(), TaskPhase.ENDING, "");
             }
             if (isInterruptible) {
                 thread.interrupt();
@@ -91,17 +96,17 @@ final class TaskSupervisor {
      * Stops the task because the host shuts down. A completed task stays complete, so that it is not run again on
      * another node.
      */
-    void endWithHost() {
+    void stopForShutdown() {
         synchronized (this) {
-            isHostEnding = true;
+            isShuttingDown = true;
         }
-        end();
+        stop();
     }
 
     /** Stops supervising the task, which keeps running. */
-    void letGo() {
+    void release() {
         synchronized (this) {
-            isLetGo = true;
+            isReleased = true;
             thread.interrupt();
         }
     }
@@ -110,46 +115,48 @@ final class TaskSupervisor {
         thread.join();
     }
 
-    private synchronized boolean isHostEnding() {
-        return isHostEnding;
+    private synchronized boolean isShuttingDown() {
+        return isShuttingDown;
     }
 
-    private synchronized boolean isLetGo() {
-        return isLetGo;
+    private synchronized boolean isReleased() {
+        return isReleased;
     }
 
     // ------------------------------------------------------------------ the supervisor's thread
 
     /** Supervises the task. Returns whether it has stopped permanently and can be forgotten. */
     private boolean run() {
-        Duration pause = FIRST_PAUSE;
+        Duration backoff = INITIAL_BACKOFF;
         var crashes = new CrashLoop();
         try {
-            while (!unwanted.isDone()) {
+            while (!stopRequested.isDone()) {
                 long begin = host.nanoClock().getAsLong();
-                TaskRun.Outcome outcome = liveOnce(crashes.describe());
-                if (unwanted.isDone()) {
+                TaskRun.Outcome outcome = runOnce(crashes.describe());
+                if (stopRequested.isDone()) {
                     break;
                 }
-                if (outcome.isLast()) {
+                if (outcome.isFinal()) {
                     complete(outcome.text());
-                    unwanted.get();
-                    if (isHostEnding()) {
+                    stopRequested.get();
+                    if (isShuttingDown()) {
                         return false;
                     }
                     break;
                 }
                 crashes.failed(Duration.ofNanos(host.nanoClock().getAsLong() - begin), outcome.text());
-                boolean wasGood = host.nanoClock().getAsLong() - begin > GOOD_WHILE.toNanos();
-                pause = wasGood ? FIRST_PAUSE : pause;
-                reports.tell(
-                        order.id(), TaskPhase.FAILED, outcome.text() + "; restarting in " + pause.toMillis() + " ms");
-                backOff(pause);
-                Duration next = pause.multipliedBy(2);
-                pause = next.compareTo(LONGEST_PAUSE) < 0 ? next : LONGEST_PAUSE;
+                boolean wasStable = host.nanoClock().getAsLong() - begin > BACKOFF_RESET.toNanos();
+                backoff = wasStable ? INITIAL_BACKOFF : backoff;
+                reports.report(
+                        assignment.id(),
+                        TaskPhase.FAILED,
+                        outcome.text() + "; restarting in " + backoff.toMillis() + " ms");
+                backOff(backoff);
+                Duration next = backoff.multipliedBy(2);
+                backoff = next.compareTo(MAX_BACKOFF) < 0 ? next : MAX_BACKOFF;
             }
             network.leave();
-            reports.tell(order.id(), TaskPhase.ENDED, "");
+            reports.report(assignment.id(), TaskPhase.ENDED, "");
             return true;
         } catch (InterruptedException e) {
             return false; // The task was released, or could not be stopped.
@@ -160,7 +167,7 @@ final class TaskSupervisor {
 
     private synchronized void complete(String text) {
         isComplete = true;
-        reports.tell(order.id(), TaskPhase.COMPLETE, text);
+        reports.report(assignment.id(), TaskPhase.COMPLETE, text);
     }
 
     /** Sleeps before a restart. A stop request ends the sleep early. */
@@ -171,7 +178,7 @@ final class TaskSupervisor {
         try {
             host.pause().sleep(delay);
         } catch (InterruptedException e) {
-            if (isLetGo()) {
+            if (isReleased()) {
                 throw e;
             }
         } finally {
@@ -181,46 +188,52 @@ final class TaskSupervisor {
 
     /** Lets a stop request interrupt this thread. Returns false if the request has already arrived. */
     private synchronized boolean beginInterruptible() {
-        isInterruptible = !unwanted.isDone();
+        isInterruptible = !stopRequested.isDone();
         return isInterruptible;
     }
 
     private synchronized void endInterruptible() {
         isInterruptible = false;
-        if (!isLetGo) {
+        if (!isReleased) {
             // Clears the interrupt of a stop request, which has been recorded by now.
             var _ = Thread.interrupted();
         }
     }
 
     /** Runs the task once, and returns after that run has been stopped and cleaned up. */
-    private TaskRun.Outcome liveOnce(String restarts) throws InterruptedException {
-        reports.tell(order.id(), TaskPhase.STARTING, "");
+    private TaskRun.Outcome runOnce(String restarts) throws InterruptedException {
+        reports.report(assignment.id(), TaskPhase.STARTING, "");
         @Nullable RunningTask task = null;
         TaskRun.Outcome outcome;
         try {
-            var ordered = new OrderedTask(
-                    order.id(), order.service(), order.slot(), order.spec(), network.get(), order.secrets());
+            var ordered = new AssignedTask(
+                    assignment.id(),
+                    assignment.service(),
+                    assignment.slot(),
+                    assignment.spec(),
+                    network.get(),
+                    assignment.secrets());
             task = start(ordered);
-            outcome = new TaskRun(ordered, task, order.ports(), network, reports, host, restarts, unwanted).watch();
+            outcome = new TaskRun(ordered, task, assignment.ports(), network, reports, host, restarts, stopRequested)
+                    .watch();
         } catch (IOException | RuntimeException e) {
             outcome = new TaskRun.Outcome(
                     false, e.getMessage() == null ? e.getClass().getSimpleName() : e.getMessage());
         }
         if (task != null) {
-            end(task);
+            stop(task);
         }
         return outcome;
     }
 
-    private RunningTask start(OrderedTask ordered) throws IOException, InterruptedException {
+    private RunningTask start(AssignedTask ordered) throws IOException, InterruptedException {
         if (!beginInterruptible()) {
             throw new IOException("the task was stopped before it started");
         }
         try {
             return runner.start(ordered);
         } catch (InterruptedException e) {
-            if (isLetGo()) {
+            if (isReleased()) {
                 throw e;
             }
             throw new IOException("the task was stopped while it was starting", e);
@@ -233,20 +246,20 @@ final class TaskSupervisor {
      * Stops a task, and retries until that succeeds: once the managers learn that it has stopped, they start it
      * elsewhere.
      */
-    private void end(RunningTask task) throws InterruptedException {
+    private void stop(RunningTask task) throws InterruptedException {
         for (int tries = 1; ; tries++) {
             try {
-                task.end(order.spec().stopGrace());
+                task.end(assignment.spec().stopGrace());
                 return;
             } catch (IOException | RuntimeException e) {
-                if (isLetGo() || isHostEnding() && tries >= TRIES) {
+                if (isReleased() || isShuttingDown() && tries >= MAX_STOP_ATTEMPTS) {
                     throw new InterruptedException("the task is still running");
                 }
-                reports.tell(
-                        order.id(),
-                        unwanted.isDone() ? TaskPhase.ENDING : TaskPhase.FAILED,
+                reports.report(
+                        assignment.id(),
+                        stopRequested.isDone() ? TaskPhase.ENDING : TaskPhase.FAILED,
                         "cannot stop the task: " + e.getMessage());
-                host.pause().sleep(FIRST_PAUSE);
+                host.pause().sleep(INITIAL_BACKOFF);
             }
         }
     }

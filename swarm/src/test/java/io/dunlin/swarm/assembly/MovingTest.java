@@ -3,8 +3,8 @@ package io.dunlin.swarm.assembly;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.cluster.manager.Host;
+import io.dunlin.cluster.manager.MemoryClusterMember;
 import io.dunlin.cluster.manager.MemoryManagers;
-import io.dunlin.cluster.manager.MemoryPart;
 import io.dunlin.cluster.state.NetworkEntry;
 import io.dunlin.cluster.state.Role;
 import io.dunlin.ipam.Address;
@@ -28,7 +28,7 @@ class MovingTest {
     @Test
     void endpointsKeepTheAddressesThatTheyGotFromPools() throws IOException {
         var host = Host.of(Clock.systemUTC(), new SecureRandom());
-        MemoryPart part = new MemoryManagers(host, IpamConfig.defaults(), 4789)
+        MemoryClusterMember part = new MemoryManagers(host, IpamConfig.defaults(), 4789)
                 .join("host1", new InetSocketAddress("198.18.0.1", 2377), Role.MANAGER);
         var config = NodeConfig.named("host1")
                 .dataPath("127.0.92.1")

@@ -4,8 +4,8 @@ import static io.dunlin.testkit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.cluster.manager.Host;
+import io.dunlin.cluster.manager.MemoryClusterMember;
 import io.dunlin.cluster.manager.MemoryManagers;
-import io.dunlin.cluster.manager.MemoryPart;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.NetworkEntry;
@@ -45,8 +45,8 @@ class ManagedAddressesTest {
             },
             real.random());
 
-    private MemoryPart part;
-    private MemoryPart other;
+    private MemoryClusterMember part;
+    private MemoryClusterMember other;
     private ManagedAddresses addresses;
 
     @BeforeEach
@@ -81,7 +81,7 @@ class ManagedAddressesTest {
         List<IpAddress> had = addresses.attach(NETWORK, "attached", List.of());
         part.change(new Command.Detach("n1", part.node(), "attached"));
 
-        await(() -> part.news().orElseThrow().view().endpoints().size() == 3);
+        await(() -> part.assignments().orElseThrow().view().endpoints().size() == 3);
         assertThat(addresses.refusal(NETWORK, "attached")).isEmpty();
         assertThat(addresses.attach(NETWORK, "attached", List.of())).isEqualTo(had);
     }
@@ -109,7 +109,7 @@ class ManagedAddressesTest {
         anHour.release();
         await(
                 () -> "forgotten is still there",
-                () -> part.news().orElseThrow().view().endpoints().stream()
+                () -> part.assignments().orElseThrow().view().endpoints().stream()
                         .noneMatch(endpoint -> endpoint.name().equals("forgotten")));
         assertThat(granted()).containsExactly("attached", "late");
         assertThat(addresses.attach(NETWORK, "attached", List.of())).isEqualTo(had);

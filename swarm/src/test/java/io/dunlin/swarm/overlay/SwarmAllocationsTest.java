@@ -3,8 +3,8 @@ package io.dunlin.swarm.overlay;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.cluster.manager.Host;
+import io.dunlin.cluster.manager.MemoryClusterMember;
 import io.dunlin.cluster.manager.MemoryManagers;
-import io.dunlin.cluster.manager.MemoryPart;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.NetworkEntry;
@@ -33,12 +33,12 @@ class SwarmAllocationsTest {
 
     private final MemoryManagers managers =
             new MemoryManagers(Host.of(Clock.systemUTC(), new SecureRandom()), IpamConfig.defaults(), 4789);
-    private MemoryPart observer;
-    private MemoryPart worker;
+    private MemoryClusterMember observer;
+    private MemoryClusterMember worker;
     private IpAddress workersAddress;
     private ServiceSpec web;
 
-    private MemoryPart join(String name, Role role) throws IOException {
+    private MemoryClusterMember join(String name, Role role) throws IOException {
         return managers.join(name, new InetSocketAddress("198.18.0.1", 2377), role);
     }
 
@@ -47,7 +47,7 @@ class SwarmAllocationsTest {
     }
 
     private Allocations allocations() {
-        return SwarmAllocations.of(observer.news());
+        return SwarmAllocations.of(observer.assignments());
     }
 
     @BeforeEach
@@ -55,14 +55,15 @@ class SwarmAllocationsTest {
         observer = join("observer", Role.MANAGER);
         worker = join("worker", Role.WORKER);
         var _ = join("outsider", Role.WORKER);
-        apply(new Command.RaiseLevel(ClusterState.OF_TASKS));
-        apply(new Command.CreateNetwork(
-                NetworkEntry.of("n", "ingress").numbers(VNI.value(), List.of()).ingress()));
+        apply(new Command.RaiseLevel(ClusterState.TASKS_LEVEL));
+        apply(new Command.CreateNetwork(NetworkEntry.of("n", "ingress")
+                .withAllocation(VNI.value(), List.of())
+                .ingress()));
         apply(new Command.CreateService(
                 ServiceSettings.entry("s", "n", ServiceSpec.named("Web").port(80))));
         apply(new Command.Attach("n", observer.node(), "ingress-observer", List.of()));
         apply(new Command.Attach("n", worker.node(), "ingress-worker", List.of()));
-        workersAddress = IpamAddresses.ip(worker.news()
+        workersAddress = IpamAddresses.ip(worker.assignments()
                 .orElseThrow()
                 .view()
                 .endpoints()
@@ -70,7 +71,7 @@ class SwarmAllocationsTest {
                 .addresses()
                 .getFirst());
         web = ServiceSettings.spec(
-                observer.news().orElseThrow().view().services().getFirst());
+                observer.assignments().orElseThrow().view().services().getFirst());
     }
 
     @Test

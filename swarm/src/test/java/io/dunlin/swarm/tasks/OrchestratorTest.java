@@ -3,13 +3,13 @@ package io.dunlin.swarm.tasks;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.cluster.manager.Host;
-import io.dunlin.cluster.manager.MemoryPart;
+import io.dunlin.cluster.manager.MemoryClusterMember;
 import io.dunlin.cluster.scheduler.ServiceTasks;
 import io.dunlin.cluster.state.Command;
+import io.dunlin.cluster.state.NodeCapacity;
 import io.dunlin.cluster.state.Resources;
 import io.dunlin.cluster.state.Role;
 import io.dunlin.cluster.state.TaskEntry;
-import io.dunlin.cluster.state.TaskMeans;
 import io.dunlin.cluster.state.TaskPhase;
 import io.dunlin.cluster.state.TaskReport;
 import io.dunlin.node.Problem;
@@ -36,9 +36,9 @@ class OrchestratorTest {
     private static final TaskSpec BROKEN = TaskSpec.program("broken");
 
     private final SteppedSwarm swarm = new SteppedSwarm();
-    private final MemoryPart b = swarm.join("b", Role.WORKER);
-    private final MemoryPart c = swarm.join("c", Role.WORKER);
-    private final List<MemoryPart> agents = new ArrayList<>(List.of(swarm.leader, b, c));
+    private final MemoryClusterMember b = swarm.join("b", Role.WORKER);
+    private final MemoryClusterMember c = swarm.join("c", Role.WORKER);
+    private final List<MemoryClusterMember> agents = new ArrayList<>(List.of(swarm.leader, b, c));
     private final Set<String> gossipMembers = new HashSet<>(Set.of("b", "c"));
     private final List<String> log = new ArrayList<>();
     private Orchestrator orchestrator = orchestrator(swarm.leader, swarm.host);
@@ -46,13 +46,13 @@ class OrchestratorTest {
     /** Called by the dependency that a test has made faulty. */
     private Runnable fault = () -> {};
 
-    private Orchestrator orchestrator(MemoryPart member, Host host) {
+    private Orchestrator orchestrator(MemoryClusterMember member, Host host) {
         return new Orchestrator(member, host, () -> gossipMembers, log::add);
     }
 
-    private void reportCapacity(MemoryPart agent) {
-        var capacity = new TaskMeans(List.of(TaskSpec.PROGRAM), Resources.NONE);
-        swarm.commit(agent, new Command.OfferTasks(agent.node(), capacity));
+    private void reportCapacity(MemoryClusterMember agent) {
+        var capacity = new NodeCapacity(List.of(TaskSpec.PROGRAM), Resources.NONE);
+        swarm.commit(agent, new Command.ReportCapacity(agent.node(), capacity));
     }
 
     private void create(Replicas replicas) {
@@ -62,11 +62,11 @@ class OrchestratorTest {
 
     private void round() {
         orchestrator.lostNodes().runRound();
-        var _ = orchestrator.look();
+        var _ = orchestrator.runRound();
     }
 
     private void runAgents() {
-        for (MemoryPart agent : agents) {
+        for (MemoryClusterMember agent : agents) {
             for (TaskEntry task : swarm.tasks()) {
                 TaskPhase started = TaskSettings.read(task.run()).equals(BROKEN) ? TaskPhase.FAILED : TaskPhase.RUNNING;
                 TaskPhase phase = task.isWanted() ? started : TaskPhase.ENDED;

@@ -3,8 +3,8 @@ package io.dunlin.swarm.tasks;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.cluster.manager.Host;
+import io.dunlin.cluster.manager.MemoryClusterMember;
 import io.dunlin.cluster.manager.MemoryManagers;
-import io.dunlin.cluster.manager.MemoryPart;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.NetworkEntry;
@@ -34,7 +34,7 @@ final class SteppedSwarm {
 
     final VirtualTime time = new VirtualTime();
     final Host host = time.host();
-    final MemoryPart leader;
+    final MemoryClusterMember leader;
 
     private final MemoryManagers managers = new MemoryManagers(host, IpamConfig.defaults(), 4789);
 
@@ -44,7 +44,7 @@ final class SteppedSwarm {
         commit(leader, new Command.CreateNetwork(NetworkEntry.of(NETWORK, NETWORK)));
     }
 
-    MemoryPart join(String name, Role role) {
+    MemoryClusterMember join(String name, Role role) {
         try {
             return managers.join(name, new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), role);
         } catch (IOException e) {
@@ -52,7 +52,7 @@ final class SteppedSwarm {
         }
     }
 
-    void commit(MemoryPart sender, Command command) {
+    void commit(MemoryClusterMember sender, Command command) {
         try {
             assertThat(sender.change(command)).isEqualTo(Outcome.DONE);
         } catch (IOException e) {
@@ -78,7 +78,8 @@ final class SteppedSwarm {
     }
 
     private SortedMap<String, String> settings(ServiceEntry entry, TaskSpec spec, Replicas replicas) {
-        return TaskSettings.of(spec, replicas).in(entry.settings(), host.clock().millis());
+        return TaskSettings.of(spec, replicas)
+                .applyTo(entry.settings(), host.clock().millis());
     }
 
     ServiceEntry service() {

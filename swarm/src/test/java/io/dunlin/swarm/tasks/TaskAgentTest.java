@@ -143,7 +143,7 @@ class TaskAgentTest {
         var _ = network.service(ServiceSpec.named(SteppedSwarm.SERVICE).dnsRoundRobin());
         agent = new TaskAgent(
                 swarm.leader, swarm.host, List.of(new Runner()), Resources.NONE, new OneNetwork(), _ -> {});
-        await(() -> swarm.read(state -> !state.taskMeans().isEmpty()));
+        await(() -> swarm.read(state -> !state.capacities().isEmpty()));
     }
 
     @AfterEach
@@ -155,7 +155,7 @@ class TaskAgentTest {
 
     private void schedule(TaskSpec spec) {
         swarm.createService(spec, Replicas.of(1));
-        var _ = orchestrator.look();
+        var _ = orchestrator.runRound();
     }
 
     private void removeService() {

@@ -2,7 +2,7 @@ package io.dunlin.cluster.manager;
 
 import io.dunlin.cluster.identity.Credentials;
 import io.dunlin.cluster.identity.Keys;
-import io.dunlin.cluster.identity.RootAuthority;
+import io.dunlin.cluster.identity.RootCa;
 import io.dunlin.cluster.identity.Tls;
 import io.dunlin.cluster.raft.ManagerFiles;
 import java.io.IOException;
@@ -21,11 +21,11 @@ import org.jspecify.annotations.Nullable;
  * A manager's certificate and the root CAs that it trusts. A manager holds the root CA's key, so it renews its own
  * certificate when that is due or when the root CA changes. Its private key never changes. Thread-safe.
  */
-final class Identity {
+final class ManagerCredentials {
     private static final String FILE = "credentials.pem";
 
     private final ManagerFiles files;
-    private final Roots roots;
+    private final RootCaStore roots;
     private final Clock clock;
     private final SecureRandom random;
     private final String key;
@@ -35,10 +35,10 @@ final class Identity {
     private SSLContext tls;
     private boolean isStored;
     private List<String> lastTrusted = List.of();
-    private @Nullable RootAuthority endorser;
+    private @Nullable RootCa endorser;
     private byte[] endorsement = new byte[0];
 
-    Identity(ManagerFiles files, Credentials own, Roots roots, Clock clock, SecureRandom random)
+    ManagerCredentials(ManagerFiles files, Credentials own, RootCaStore roots, Clock clock, SecureRandom random)
             throws IOException, GeneralSecurityException {
         this.files = files;
         this.roots = roots;
@@ -74,10 +74,10 @@ final class Identity {
      * Switches to these credentials, and renews the certificate if it is due or was not issued by the active root CA.
      */
     private void use(Credentials wanted) {
-        RootAuthority root = roots.inUse();
+        RootCa root = roots.active();
         try {
             boolean needsCertificate =
-                    wanted.trusts(root) && (wanted.isDue(clock.instant()) || !wanted.isSignedBy(root));
+                    wanted.trusts(root) && (wanted.isRenewalDue(clock.instant()) || !wanted.isSignedBy(root));
             Credentials next = needsCertificate ? wanted.renew(sign(root)) : wanted;
             if (needsCertificate || !next.roots().equals(own.roots())) {
                 tls = Tls.of(next, clock);
@@ -98,9 +98,13 @@ final class Identity {
         }
     }
 
-    private X509Certificate sign(RootAuthority root) throws IOException, GeneralSecurityException {
+    private X509Certificate sign(RootCa root) throws IOException, GeneralSecurityException {
         return root.sign(
-                Keys.request(own.keys(), random), own.subject(), clock.instant(), roots.certificateLife(), random);
+                Keys.signingRequest(own.keys(), random),
+                own.subject(),
+                clock.instant(),
+                roots.certificateValidity(),
+                random);
     }
 
     /** Returns the TLS context for a new connection, after renewing the certificate if necessary. */
@@ -114,7 +118,7 @@ final class Identity {
      * replay are ignored.
      */
     synchronized void trust(List<String> now) {
-        if (now.isEmpty() || now.equals(lastTrusted) || !roots.inUse().isOf(now.getFirst())) {
+        if (now.isEmpty() || now.equals(lastTrusted) || !roots.active().hasCertificate(now.getFirst())) {
             return;
         }
         lastTrusted = now;
@@ -134,7 +138,7 @@ final class Identity {
      * that root CA's key.
      */
     synchronized Optional<byte[]> endorsement() {
-        Optional<RootAuthority> next = roots.inUse().successor();
+        Optional<RootCa> next = roots.active().successor();
         if (next.isPresent() && !next.get().equals(endorser)) {
             try {
                 endorsement = sign(next.get()).getEncoded();

@@ -12,7 +12,7 @@ import java.util.List;
  * @param founder the manager that bootstrapped the group as its only member; the others were added one by one.
  *     {@linkplain ForceNewCluster Forcing a new cluster} creates a group with a new founder
  */
-public record Seat(String swarm, Peer founder, Peer self) {
+public record RaftIdentity(String swarm, Peer founder, Peer self) {
     /**
      * Returns the group id, which distinguishes this group's messages from those of other groups with the same members.
      */
@@ -21,14 +21,14 @@ public record Seat(String swarm, Peer founder, Peer self) {
     }
 
     public void write(ByteWriter out) {
-        out.text(swarm);
+        out.string(swarm);
         Peer.write(out, founder);
         Peer.write(out, self);
     }
 
     /** Parses the output of {@link #write}. */
-    public static Seat read(ByteReader in) {
-        return new Seat(in.text(), (Peer) Peer.read(in), (Peer) Peer.read(in));
+    public static RaftIdentity read(ByteReader in) {
+        return new RaftIdentity(in.string(), (Peer) Peer.read(in), (Peer) Peer.read(in));
     }
 
     List<RaftEndpoint> initial() {

@@ -37,20 +37,20 @@ import org.bouncycastle.pkcs.jcajce.JcaPKCS10CertificationRequest;
  * The swarm's root CA. It issues node certificates, and the join tokens are derived from its private key. Only managers
  * hold that key, and it never enters the Raft log.
  */
-public final class RootAuthority {
+public final class RootCa {
     /** How far certificates are backdated, so that a new certificate is valid on a host whose clock is behind. */
     static final Duration BACKDATED = Duration.ofHours(1);
 
-    private static final Duration OF_ROOT = Duration.ofDays(20 * 365);
+    private static final Duration ROOT_VALIDITY = Duration.ofDays(20 * 365);
 
     /** The default validity period of a node certificate. */
-    public static final Duration OF_NODE = Duration.ofDays(90);
+    public static final Duration DEFAULT_NODE_VALIDITY = Duration.ofDays(90);
 
     private static final int SERIAL_BITS = 127; // RFC 5280 section 4.1.2.2: positive, and at most 20 bytes
     private static final int SECRET_BYTES = 16;
 
     /** The derivation label of the key that encrypts the successor's private key. */
-    private static final String NEXT = "key of the next root";
+    private static final String NEXT_KEY_LABEL = "key of the next root";
 
     /** The number of gossip keys in use: nodes keep using the previous key until they receive the new one. */
     private static final int GOSSIP_KEYS = 2;
@@ -58,13 +58,13 @@ public final class RootAuthority {
     private final PrivateKey key;
     private final X509Certificate certificate;
     private final String certificatePem;
-    private final Optional<RootAuthority> successor;
+    private final Optional<RootCa> successor;
 
-    private RootAuthority(PrivateKey key, X509Certificate certificate) {
+    private RootCa(PrivateKey key, X509Certificate certificate) {
         this(key, certificate, Optional.empty());
     }
 
-    private RootAuthority(PrivateKey key, X509Certificate certificate, Optional<RootAuthority> successor) {
+    private RootCa(PrivateKey key, X509Certificate certificate, Optional<RootCa> successor) {
         this.certificatePem = Pem.of(certificate);
         this.successor = successor;
         this.key = key;
@@ -72,15 +72,15 @@ public final class RootAuthority {
     }
 
     /** Creates a root CA with a new key and a self-signed certificate. */
-    public static RootAuthority create(String swarm, Instant now, SecureRandom random) throws GeneralSecurityException {
-        KeyPair keys = Keys.make(random);
+    public static RootCa create(String swarm, Instant now, SecureRandom random) throws GeneralSecurityException {
+        KeyPair keys = Keys.generate(random);
         var name = new X500Name("O=" + swarm + ",CN=swarm-ca");
-        var signed = sign(name, keys.getPrivate(), name, keys.getPublic(), true, now, OF_ROOT, random);
-        return new RootAuthority(keys.getPrivate(), signed);
+        var signed = sign(name, keys.getPrivate(), name, keys.getPublic(), true, now, ROOT_VALIDITY, random);
+        return new RootCa(keys.getPrivate(), signed);
     }
 
     /** Parses the output of {@link #toPem}. */
-    public static RootAuthority read(String pem) throws IOException {
+    public static RootCa read(String pem) throws IOException {
         Pem.Content content = Pem.read(pem);
         List<PrivateKey> keys = content.keys();
         List<X509Certificate> certificates = content.certificates();
@@ -93,8 +93,8 @@ public final class RootAuthority {
                 throw new IOException("the root CA certificate has an invalid signature");
             }
         }
-        var root = new RootAuthority(keys.getFirst(), certificates.getFirst());
-        return keys.size() == 1 ? root : root.withSuccessor(new RootAuthority(keys.getLast(), certificates.getLast()));
+        var root = new RootCa(keys.getFirst(), certificates.getFirst());
+        return keys.size() == 1 ? root : root.withSuccessor(new RootCa(keys.getLast(), certificates.getLast()));
     }
 
     /**
@@ -117,35 +117,35 @@ public final class RootAuthority {
     }
 
     /** Returns whether the PEM text equals this root CA's {@link #certificatePem}. */
-    public boolean isOf(String pem) {
+    public boolean hasCertificate(String pem) {
         return certificatePem.equals(pem);
     }
 
-    public boolean hasSigned(X509Certificate shown) {
-        return Certificates.isSignedBy(shown, certificate);
+    public boolean hasSigned(X509Certificate presented) {
+        return Certificates.isSignedBy(presented, certificate);
     }
 
     // ------------------------------------------------------------------ rotation
 
     /** Returns the root CA that replaces this one, during a rotation. */
-    public Optional<RootAuthority> successor() {
+    public Optional<RootCa> successor() {
         return successor;
     }
 
-    public RootAuthority withSuccessor(RootAuthority next) {
-        return new RootAuthority(key, certificate, Optional.of(next.withoutSuccessor()));
+    public RootCa withSuccessor(RootCa next) {
+        return new RootCa(key, certificate, Optional.of(next.withoutSuccessor()));
     }
 
-    public RootAuthority withoutSuccessor() {
-        return new RootAuthority(key, certificate);
+    public RootCa withoutSuccessor() {
+        return new RootCa(key, certificate);
     }
 
     /**
      * Encrypts the next root CA's key as versions before format level 6 do. Anyone with this root CA's key can decrypt
      * it.
      */
-    public String seal(RootAuthority next, SecureRandom random) throws GeneralSecurityException {
-        return new Seal(derived(NEXT)).close("", next.key.getEncoded(), random);
+    public String seal(RootCa next, SecureRandom random) throws GeneralSecurityException {
+        return new Seal(deriveKey(NEXT_KEY_LABEL)).encrypt("", next.key.getEncoded(), random);
     }
 
     /**
@@ -154,10 +154,10 @@ public final class RootAuthority {
      * @param pem the certificate of the next root CA
      * @throws GeneralSecurityException if a different root CA encrypted the key
      */
-    public RootAuthority open(String pem, String sealedKey) throws IOException, GeneralSecurityException {
-        var encoded = new PKCS8EncodedKeySpec(new Seal(derived(NEXT)).open("", sealedKey));
+    public RootCa open(String pem, String sealedKey) throws IOException, GeneralSecurityException {
+        var encoded = new PKCS8EncodedKeySpec(new Seal(deriveKey(NEXT_KEY_LABEL)).decrypt("", sealedKey));
         PrivateKey opened = KeyFactory.getInstance("EC").generatePrivate(encoded);
-        return new RootAuthority(opened, Pem.read(pem).certificates().getFirst());
+        return new RootCa(opened, Pem.read(pem).certificates().getFirst());
     }
 
     // ------------------------------------------------------------------ certificates
@@ -166,10 +166,10 @@ public final class RootAuthority {
      * Issues a node certificate.
      *
      * @param request a certificate signing request (PKCS #10, RFC 2986), of which only the public key is used
-     * @param life the validity period
+     * @param validity the validity period
      * @throws IOException if the request is malformed or its signature is invalid
      */
-    public X509Certificate sign(byte[] request, Subject subject, Instant now, Duration life, SecureRandom random)
+    public X509Certificate sign(byte[] request, Subject subject, Instant now, Duration validity, SecureRandom random)
             throws IOException, GeneralSecurityException {
         return sign(
                 X500Name.getInstance(certificate.getSubjectX500Principal().getEncoded()),
@@ -178,7 +178,7 @@ public final class RootAuthority {
                 keyOf(request),
                 false,
                 now,
-                life,
+                validity,
                 random);
     }
 
@@ -192,15 +192,15 @@ public final class RootAuthority {
 
     static String node(PublicKey key) throws GeneralSecurityException {
         byte[] digest = MessageDigest.getInstance("SHA-256").digest(key.getEncoded());
-        return Identifiers.text(Arrays.copyOf(digest, SECRET_BYTES), JoinToken.SECRET_DIGITS);
+        return Identifiers.toBase36(Arrays.copyOf(digest, SECRET_BYTES), JoinToken.SECRET_DIGITS);
     }
 
     private static PublicKey keyOf(byte[] request) throws IOException, GeneralSecurityException {
         try {
             var read = new JcaPKCS10CertificationRequest(request);
-            PublicKey asked = read.getPublicKey();
-            if (read.isSignatureValid(new JcaContentVerifierProviderBuilder().build(asked))) {
-                return asked;
+            PublicKey publicKey = read.getPublicKey();
+            if (read.isSignatureValid(new JcaContentVerifierProviderBuilder().build(publicKey))) {
+                return publicKey;
             }
         } catch (OperatorCreationException | PKCSException | IOException | RuntimeException e) {
             throw new IOException("malformed certificate signing request", e);
@@ -210,7 +210,7 @@ public final class RootAuthority {
 
     private static X509Certificate sign(
             X500Name issuer,
-            PrivateKey by,
+            PrivateKey issuerKey,
             X500Name subject,
             PublicKey key,
             boolean isRoot,
@@ -231,7 +231,7 @@ public final class RootAuthority {
                             Extension.keyUsage,
                             true,
                             new KeyUsage(isRoot ? KeyUsage.keyCertSign : KeyUsage.digitalSignature));
-            return Pem.certificate(builder.build(new JcaContentSignerBuilder(Keys.SIGNATURE).build(by))
+            return Pem.certificate(builder.build(new JcaContentSignerBuilder(Keys.SIGNATURE).build(issuerKey))
                     .getEncoded());
         } catch (IOException | OperatorCreationException e) {
             throw new GeneralSecurityException("cannot sign the certificate", e);
@@ -242,7 +242,7 @@ public final class RootAuthority {
 
     /** Returns the digest of a root CA certificate, in the form used in join tokens. */
     static String digest(X509Certificate root) throws GeneralSecurityException {
-        return Identifiers.text(
+        return Identifiers.toBase36(
                 MessageDigest.getInstance("SHA-256").digest(root.getEncoded()), JoinToken.DIGEST_DIGITS);
     }
 
@@ -250,23 +250,24 @@ public final class RootAuthority {
      * Derives the join token of a role. All managers hold the same key, so each derives the same token and none stores
      * it.
      *
-     * @param turns the number of times that this role's token has been rotated
+     * @param rotations the number of times that this role's token has been rotated
      */
-    public JoinToken token(Role role, int turns) throws GeneralSecurityException {
-        return token(certificate, "join token " + Subject.word(role) + " " + turns);
+    public JoinToken token(Role role, int rotations) throws GeneralSecurityException {
+        return token(certificate, "join token " + Subject.organizationalUnit(role) + " " + rotations);
     }
 
     /**
      * Derives the join token that is valid while this root CA replaces another, whose certificate the managers still
      * present.
      */
-    public JoinToken interimToken(RootAuthority replaced, Role role, int turns) throws GeneralSecurityException {
-        return token(replaced.certificate, "interim join token " + Subject.word(role) + " " + turns);
+    public JoinToken interimToken(RootCa replaced, Role role, int rotations) throws GeneralSecurityException {
+        return token(replaced.certificate, "interim join token " + Subject.organizationalUnit(role) + " " + rotations);
     }
 
-    private JoinToken token(X509Certificate shown, String label) throws GeneralSecurityException {
+    private JoinToken token(X509Certificate presented, String label) throws GeneralSecurityException {
         return new JoinToken(
-                digest(shown), Identifiers.text(Arrays.copyOf(derived(label), SECRET_BYTES), JoinToken.SECRET_DIGITS));
+                digest(presented),
+                Identifiers.toBase36(Arrays.copyOf(deriveKey(label), SECRET_BYTES), JoinToken.SECRET_DIGITS));
     }
 
     /**
@@ -277,18 +278,18 @@ public final class RootAuthority {
      */
     public List<byte[]> gossipKeys(int removals) throws GeneralSecurityException {
         var keys = new ArrayList<byte[]>();
-        for (int turn = removals; turn >= 0 && turn > removals - GOSSIP_KEYS; turn--) {
-            keys.add(derived("gossip key " + turn));
+        for (int generation = removals; generation >= 0 && generation > removals - GOSSIP_KEYS; generation--) {
+            keys.add(deriveKey("gossip key " + generation));
         }
         return keys;
     }
 
     /** Returns the cipher that encrypts the key of the swarm's secrets. */
     public Seal secretsSeal() throws GeneralSecurityException {
-        return new Seal(derived("key of secrets"));
+        return new Seal(deriveKey("key of secrets"));
     }
 
-    private byte[] derived(String what) throws GeneralSecurityException {
+    private byte[] deriveKey(String what) throws GeneralSecurityException {
         var mac = Mac.getInstance("HmacSHA256");
         mac.init(new SecretKeySpec(key.getEncoded(), "HmacSHA256"));
         return mac.doFinal(what.getBytes(StandardCharsets.US_ASCII));

@@ -10,26 +10,27 @@ import java.util.List;
  * @param secrets the names of the secrets, which contain no white space
  * @param forNodes the rest of the specification, which only nodes parse
  */
-public record TaskText(List<String> secrets, String forNodes) {
-    private static final String HEAD = "secrets ";
+public record EncodedTaskSpec(List<String> secrets, String forNodes) {
+    private static final String SECRETS_PREFIX = "secrets ";
 
-    public TaskText {
+    public EncodedTaskSpec {
         secrets = List.copyOf(secrets);
     }
 
     /** Parses the output of {@link #text}. */
-    public static TaskText of(String text) {
+    public static EncodedTaskSpec of(String text) {
         int end = hasSecrets(text) ? text.indexOf('\n') : -1;
         return end < 0
-                ? new TaskText(List.of(), text)
-                : new TaskText(List.of(text.substring(HEAD.length(), end).split(" ")), text.substring(end + 1));
+                ? new EncodedTaskSpec(List.of(), text)
+                : new EncodedTaskSpec(
+                        List.of(text.substring(SECRETS_PREFIX.length(), end).split(" ")), text.substring(end + 1));
     }
 
     public static boolean hasSecrets(String text) {
-        return text.startsWith(HEAD);
+        return text.startsWith(SECRETS_PREFIX);
     }
 
     public String text() {
-        return secrets.isEmpty() ? forNodes : HEAD + String.join(" ", secrets) + "\n" + forNodes;
+        return secrets.isEmpty() ? forNodes : SECRETS_PREFIX + String.join(" ", secrets) + "\n" + forNodes;
     }
 }

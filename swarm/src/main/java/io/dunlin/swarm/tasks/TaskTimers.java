@@ -11,9 +11,9 @@ import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
 /** Measures how long each task has been in its current state, on the leader's monotonic clock. Not thread-safe. */
-final class TaskWatch {
+final class TaskTimers {
     /** The time within which a live node must acknowledge an assignment or a stop request, in nanoseconds. */
-    private static final long HEARD = Duration.ofSeconds(30).toNanos();
+    private static final long ACK_TIMEOUT_NANOS = Duration.ofSeconds(30).toNanos();
 
     private final LongSupplier nanoClock;
     private final Map<String, Seen> tasks = new HashMap<>();
@@ -24,16 +24,16 @@ final class TaskWatch {
         }
 
         /** Returns whether the node has yet to acknowledge the assignment or the stop request. */
-        boolean isOpen() {
+        boolean isUnacknowledged() {
             return phase == TaskPhase.ASSIGNED || !isWanted && phase != TaskPhase.ENDING;
         }
     }
 
-    TaskWatch(LongSupplier nanoClock) {
+    TaskTimers(LongSupplier nanoClock) {
         this.nanoClock = nanoClock;
     }
 
-    void look(Collection<TaskEntry> now) {
+    void update(Collection<TaskEntry> now) {
         long time = nanoClock.getAsLong();
         tasks.keySet().retainAll(now.stream().map(TaskEntry::id).collect(Collectors.toSet()));
         for (TaskEntry task : now) {
@@ -45,10 +45,10 @@ final class TaskWatch {
     }
 
     /** Returns the ids of the nodes that have not acknowledged an assignment or a stop request in time. */
-    Set<String> deafNodes() {
+    Set<String> unresponsiveNodes() {
         long time = nanoClock.getAsLong();
         return tasks.values().stream()
-                .filter(task -> task.isOpen() && time - task.since() > HEARD)
+                .filter(task -> task.isUnacknowledged() && time - task.since() > ACK_TIMEOUT_NANOS)
                 .map(Seen::node)
                 .collect(Collectors.toSet());
     }

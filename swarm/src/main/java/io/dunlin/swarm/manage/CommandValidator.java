@@ -17,8 +17,8 @@ import java.util.stream.Collectors;
  * Validates a command before it is proposed to the Raft log: every manager and worker must be able to parse it and to
  * act on it. Rejecting it during replay instead would change the meaning of logs that earlier releases wrote.
  */
-final class Proposals {
-    private Proposals() {}
+final class CommandValidator {
+    private CommandValidator() {}
 
     /** Returns why a command does not survive being written to the log and read again. */
     static Optional<String> unreadable(Command command) {
@@ -80,7 +80,7 @@ final class Proposals {
                 return Optional.of("published port " + port.published()
                         + "/udp is the data-path port of the swarm: choose another one");
             }
-            if (port.isOnHost() && port.published() == 0 && !unnumbered.add(port)) {
+            if (port.isHostMode() && port.published() == 0 && !unnumbered.add(port)) {
                 return Optional.of("target port " + port.target() + " of a service named " + service.name()
                         + " is published twice in host mode without a number: give one with published=PORT");
             }

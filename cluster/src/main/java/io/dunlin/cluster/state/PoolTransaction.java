@@ -25,16 +25,16 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes several allocations from the pools atomically: after one is refused no more are made, and {@link #undo}
+ * Makes several allocations from the pools atomically: after one is refused no more are made, and {@link #rollBack}
  * releases the earlier ones.
  */
-final class Taking {
+final class PoolTransaction {
     private final IpamState pools;
     private final long nowMillis;
-    private final Deque<io.dunlin.ipam.Command<?>> taken = new ArrayDeque<>();
+    private final Deque<io.dunlin.ipam.Command<?>> undoLog = new ArrayDeque<>();
     private @Nullable Refusal refusal;
 
-    Taking(IpamState pools, long nowMillis) {
+    PoolTransaction(IpamState pools, long nowMillis) {
         this.pools = pools;
         this.nowMillis = nowMillis;
     }
@@ -44,12 +44,12 @@ final class Taking {
         return Optional.ofNullable(refusal);
     }
 
-    void undo() {
-        taken.forEach(pools::apply);
-        taken.clear();
+    void rollBack() {
+        undoLog.forEach(pools::apply);
+        undoLog.clear();
     }
 
-    private <T> Optional<T> take(io.dunlin.ipam.Command<T> command) {
+    private <T> Optional<T> allocate(io.dunlin.ipam.Command<T> command) {
         if (refusal != null) {
             return Optional.empty();
         }
@@ -65,41 +65,41 @@ final class Taking {
     /**
      * Allocates a number, such as a VNI.
      *
-     * @param wanted the requested number; 0 for any free one
+     * @param requested the requested number; 0 for any free one
      */
-    int number(Requester requester, NumberSpace space, int wanted) {
-        Optional<Integer> number = take(
-                wanted == 0
+    int number(Requester requester, NumberSpace space, int requested) {
+        Optional<Integer> number = allocate(
+                requested == 0
                         ? new RequestNumber(requester, space, nowMillis)
-                        : new ClaimNumber(requester, space, wanted, nowMillis));
-        number.ifPresent(each -> taken.push(new ReleaseNumber(requester, space, each, nowMillis)));
-        return number.orElse(wanted);
+                        : new ClaimNumber(requester, space, requested, nowMillis));
+        number.ifPresent(each -> undoLog.push(new ReleaseNumber(requester, space, each, nowMillis)));
+        return number.orElse(requested);
     }
 
     Optional<AddressPlan> subnet(Requester requester, Family family) {
-        return remember(requester, take(new RequestSubnet(requester, family, nowMillis)))
+        return remember(requester, allocate(new RequestSubnet(requester, family, nowMillis)))
                 .map(AddressPlan::of);
     }
 
     void subnet(Requester requester, AddressPlan plan) {
-        var _ = remember(requester, take(new ClaimSubnet(requester, plan, nowMillis)));
+        var _ = remember(requester, allocate(new ClaimSubnet(requester, plan, nowMillis)));
     }
 
     private Optional<Subnet> remember(Requester requester, Optional<Subnet> subnet) {
-        subnet.ifPresent(each -> taken.push(new ReleaseSubnet(requester, each, nowMillis)));
+        subnet.ifPresent(each -> undoLog.push(new ReleaseSubnet(requester, each, nowMillis)));
         return subnet;
     }
 
     Optional<Address> address(Requester requester, Subnet subnet) {
-        return remember(requester, subnet, take(new RequestAddress(requester, subnet, nowMillis)));
+        return remember(requester, subnet, allocate(new RequestAddress(requester, subnet, nowMillis)));
     }
 
-    Optional<Address> address(Requester requester, Subnet subnet, Address wanted) {
-        return remember(requester, subnet, take(new ClaimAddress(requester, subnet, wanted, nowMillis)));
+    Optional<Address> address(Requester requester, Subnet subnet, Address requested) {
+        return remember(requester, subnet, allocate(new ClaimAddress(requester, subnet, requested, nowMillis)));
     }
 
     private Optional<Address> remember(Requester requester, Subnet subnet, Optional<Address> address) {
-        address.ifPresent(each -> taken.push(new ReleaseAddress(requester, subnet, each, nowMillis)));
+        address.ifPresent(each -> undoLog.push(new ReleaseAddress(requester, subnet, each, nowMillis)));
         return address;
     }
 }

@@ -20,17 +20,17 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** A node's membership in a swarm of {@link MemoryManagers}. */
-public final class MemoryPart implements SwarmPart {
+public final class MemoryClusterMember implements ClusterMember {
     private final MemoryManagers managers;
     private final String node;
     private final InetSocketAddress address;
-    private final Requests requests;
+    private final RequestSequence requests;
     private final Listeners listeners = new Listeners();
     private volatile @Nullable Assignments news;
     private volatile boolean isCutOff;
-    private volatile UnaryOperator<byte[]> answers = _ -> new byte[0];
+    private volatile UnaryOperator<byte[]> queryHandler = _ -> new byte[0];
 
-    MemoryPart(MemoryManagers managers, String node, InetSocketAddress address, Requests requests) {
+    MemoryClusterMember(MemoryManagers managers, String node, InetSocketAddress address, RequestSequence requests) {
         this.managers = managers;
         this.node = node;
         this.address = address;
@@ -46,9 +46,9 @@ public final class MemoryPart implements SwarmPart {
     }
 
     /** Partitions the node from the managers, or reconnects it. */
-    public void cutOff(boolean isSo) {
-        isCutOff = isSo;
-        managers.tell(this);
+    public void cutOff(boolean isPartitioned) {
+        isCutOff = isPartitioned;
+        managers.publish(this);
     }
 
     /** Wraps a command in this node's next request. */
@@ -56,7 +56,7 @@ public final class MemoryPart implements SwarmPart {
         return requests.next(command);
     }
 
-    void hear(Assignments latest) {
+    void receive(Assignments latest) {
         if (!isCutOff) {
             news = latest;
             listeners.accept(latest);
@@ -69,29 +69,29 @@ public final class MemoryPart implements SwarmPart {
     }
 
     @Override
-    public Optional<Assignments> news() {
+    public Optional<Assignments> assignments() {
         return Optional.ofNullable(news);
     }
 
     @Override
-    public void listen(Consumer<Assignments> listener) {
+    public void addListener(Consumer<Assignments> listener) {
         listeners.add(listener);
-        news().ifPresent(listener);
+        assignments().ifPresent(listener);
     }
 
     @Override
-    public void ignore(Consumer<Assignments> listener) {
+    public void removeListener(Consumer<Assignments> listener) {
         listeners.remove(listener);
     }
 
     @Override
-    public void answer(UnaryOperator<byte[]> other) {
-        answers = other;
+    public void setQueryHandler(UnaryOperator<byte[]> other) {
+        queryHandler = other;
     }
 
-    byte[] ask(byte[] question) throws IOException {
-        requireReach();
-        return answers.apply(question);
+    byte[] ask(byte[] query) throws IOException {
+        requireConnected();
+        return queryHandler.apply(query);
     }
 
     @Override
@@ -115,24 +115,24 @@ public final class MemoryPart implements SwarmPart {
     }
 
     @Override
-    public Optional<Agreement> manager() {
+    public Optional<ClusterStore> manager() {
         boolean isManager = managers.read(state ->
                 state.node(node).filter(entry -> entry.role() == Role.MANAGER).isPresent());
-        return isManager ? Optional.of(new Here()) : Optional.empty();
+        return isManager ? Optional.of(new LocalStore()) : Optional.empty();
     }
 
     @Override
     public Outcome change(Command command) throws IOException {
-        requireReach();
+        requireConnected();
         Request request = request(command);
         try {
-            return managers.decide(request);
+            return managers.apply(request);
         } finally {
-            requests.end(request);
+            requests.complete(request);
         }
     }
 
-    private void requireReach() throws IOException {
+    private void requireConnected() throws IOException {
         if (isCutOff) {
             throw new IOException(trouble());
         }
@@ -140,15 +140,15 @@ public final class MemoryPart implements SwarmPart {
 
     @Override
     public NetworkEntry network(String name) throws IOException {
-        requireReach();
+        requireConnected();
         return managers.read(state -> state.network(name))
                 .orElseThrow(() -> new Refused("network " + name + " not found in the swarm"));
     }
 
     @Override
     public byte[] secret(String name) throws IOException {
-        requireReach();
-        return managers.vault(new Here()).open(node, name);
+        requireConnected();
+        return managers.vault(new LocalStore()).open(node, name);
     }
 
     /** Removes the member without notifying the swarm, as if its host had crashed. */
@@ -157,10 +157,10 @@ public final class MemoryPart implements SwarmPart {
     }
 
     /** This node's access to the cluster state while it is a manager. */
-    private final class Here implements Agreement {
+    private final class LocalStore implements ClusterStore {
         @Override
-        public <T> T read(Function<ClusterState, T> question) {
-            return managers.read(question);
+        public <T> T read(Function<ClusterState, T> query) {
+            return managers.read(query);
         }
 
         @Override
@@ -169,13 +169,13 @@ public final class MemoryPart implements SwarmPart {
         }
 
         @Override
-        public <T> T find(Function<ClusterState, Optional<T>> question) throws IOException {
-            return read(question).orElseThrow(() -> new IOException("the object no longer exists"));
+        public <T> T find(Function<ClusterState, Optional<T>> query) throws IOException {
+            return read(query).orElseThrow(() -> new IOException("the object no longer exists"));
         }
 
         @Override
         public Outcome change(Command command) throws IOException {
-            return MemoryPart.this.change(command);
+            return MemoryClusterMember.this.change(command);
         }
 
         @Override
@@ -184,17 +184,17 @@ public final class MemoryPart implements SwarmPart {
         }
 
         @Override
-        public Set<String> heard(Set<String> nodes) {
-            return managers.heard(nodes);
+        public Set<String> probe(Set<String> nodes) {
+            return managers.reachable(nodes);
         }
 
         @Override
-        public byte[] ask(String other, byte[] question, Duration limit) throws IOException {
-            return managers.part(other).ask(question);
+        public byte[] queryNode(String other, byte[] query, Duration timeout) throws IOException {
+            return managers.member(other).ask(query);
         }
 
         @Override
-        public Collection<String> silent() {
+        public Collection<String> unreachableManagers() {
             return managers.cutOff();
         }
 

@@ -22,8 +22,8 @@ import java.util.TreeSet;
  * <p>During a root CA rotation, nodes trust both the active and the next root CA. Each node gets a certificate from the
  * next one, and after the last node the old root CA is no longer trusted.
  */
-final class Trust {
-    private static final long LIFE_SECONDS = Duration.ofDays(90).toSeconds();
+final class TrustState {
+    private static final long DEFAULT_VALIDITY_SECONDS = Duration.ofDays(90).toSeconds();
 
     /** The certificate of the active root CA, followed by that of the next one during a rotation. */
     private final List<String> roots = new ArrayList<>();
@@ -44,12 +44,12 @@ final class Trust {
     private final SortedSet<String> holders = new TreeSet<>();
 
     private NodeKeys nodeKeys = NodeKeys.NONE;
-    private final Map<Role, Integer> turns = new EnumMap<>(Role.class);
-    private long lifeSeconds = LIFE_SECONDS;
+    private final Map<Role, Integer> tokenRotations = new EnumMap<>(Role.class);
+    private long validitySeconds = DEFAULT_VALIDITY_SECONDS;
 
-    Trust() {
+    TrustState() {
         for (Role role : Role.values()) {
-            turns.put(role, 0);
+            tokenRotations.put(role, 0);
         }
     }
 
@@ -66,21 +66,21 @@ final class Trust {
     }
 
     /** Returns the validity period of node certificates, in seconds. */
-    long lifeSeconds() {
-        return lifeSeconds;
+    long validitySeconds() {
+        return validitySeconds;
     }
 
-    void live(long seconds) {
-        lifeSeconds = seconds;
+    void setValidity(long seconds) {
+        validitySeconds = seconds;
     }
 
     /** Returns the number of times that the join token of a role has been rotated. */
-    int turns(Role role) {
-        return turns.getOrDefault(role, 0);
+    int tokenRotations(Role role) {
+        return tokenRotations.getOrDefault(role, 0);
     }
 
-    void turn(Role role) {
-        turns.merge(role, 1, Integer::sum);
+    void rotateToken(Role role) {
+        tokenRotations.merge(role, 1, Integer::sum);
     }
 
     Outcome add(String root) {
@@ -188,7 +188,7 @@ final class Trust {
             return inProgress();
         }
         if (root.isEmpty() || !root.equals(next)) {
-            return Secrets.changedMeanwhile();
+            return Secrets.concurrentChange();
         }
         if (!hasMajority(managers)) {
             return Outcome.refused(
@@ -223,8 +223,8 @@ final class Trust {
      * state.
      */
     Outcome bind(NodeEntry node, Command.BindKey bind) {
-        if (!nodeKeys.accepts(node, bind.shown())) {
-            return Outcome.refused(Reason.NOT_ALLOWED, "the key does not belong to node " + node.text());
+        if (!nodeKeys.accepts(node, bind.presented())) {
+            return Outcome.refused(Reason.NOT_ALLOWED, "the key does not belong to node " + node.describe());
         }
         nodeKeys = nodeKeys.with(bind);
         return Outcome.DONE;
@@ -238,32 +238,32 @@ final class Trust {
     }
 
     void write(ByteWriter out, int level) {
-        out.all(roots, ByteWriter::text);
+        out.all(roots, ByteWriter::string);
         for (Role role : Role.values()) {
-            out.small(turns(role));
+            out.int32(tokenRotations(role));
         }
         if (level > 1) {
-            out.texts(sealedKeys).all(uncertified, ByteWriter::text).number(lifeSeconds);
+            out.stringMap(sealedKeys).all(uncertified, ByteWriter::string).int64(validitySeconds);
         }
-        if (level >= ClusterState.OF_NODE_KEYS) {
-            nodeKeys.write(out.text(next).all(holders, ByteWriter::text));
+        if (level >= ClusterState.NODE_KEYS_LEVEL) {
+            nodeKeys.write(out.string(next).all(holders, ByteWriter::string));
         }
     }
 
-    static Trust read(ByteReader in, int level) {
-        var trust = new Trust();
-        trust.roots.addAll(in.all(ByteReader::text));
+    static TrustState read(ByteReader in, int level) {
+        var trust = new TrustState();
+        trust.roots.addAll(in.all(ByteReader::string));
         for (Role role : Role.values()) {
-            trust.turns.put(role, in.small());
+            trust.tokenRotations.put(role, in.int32());
         }
         if (level > 1) {
-            trust.sealedKeys.putAll(in.texts());
-            trust.uncertified.addAll(in.all(ByteReader::text));
-            trust.lifeSeconds = in.number();
+            trust.sealedKeys.putAll(in.stringMap());
+            trust.uncertified.addAll(in.all(ByteReader::string));
+            trust.validitySeconds = in.int64();
         }
-        if (level >= ClusterState.OF_NODE_KEYS) {
-            trust.next = in.text();
-            trust.holders.addAll(in.all(ByteReader::text));
+        if (level >= ClusterState.NODE_KEYS_LEVEL) {
+            trust.next = in.string();
+            trust.holders.addAll(in.all(ByteReader::string));
             trust.nodeKeys = NodeKeys.read(in);
         }
         return trust;

@@ -7,14 +7,14 @@ import io.dunlin.swarm.TaskSpec;
 import java.io.IOException;
 
 /** The description of a task that is passed to its runner. */
-record OrderedTask(String id, String service, int slot, TaskSpec spec, OverlayNetwork network, FetchedSecrets secrets)
+record AssignedTask(String id, String service, int slot, TaskSpec spec, OverlayNetwork network, SecretCache secrets)
         implements TaskOrder {
-    private static final int LONGEST_NAME = 63;
+    private static final int MAX_NAME_LENGTH = 63;
 
     @Override
     public String name() {
-        String ending = (slot == 0 ? "." : "." + slot + ".") + TaskEntry.shortId(id);
-        return service.substring(0, Math.min(service.length(), LONGEST_NAME - ending.length())) + ending;
+        String suffix = (slot == 0 ? "." : "." + slot + ".") + TaskEntry.shortId(id);
+        return service.substring(0, Math.min(service.length(), MAX_NAME_LENGTH - suffix.length())) + suffix;
     }
 
     @Override

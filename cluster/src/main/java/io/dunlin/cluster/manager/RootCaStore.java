@@ -1,7 +1,7 @@
 package io.dunlin.cluster.manager;
 
 import io.dunlin.cluster.identity.JoinToken;
-import io.dunlin.cluster.identity.RootAuthority;
+import io.dunlin.cluster.identity.RootCa;
 import io.dunlin.cluster.identity.Seal;
 import io.dunlin.cluster.raft.ManagerFiles;
 import io.dunlin.cluster.state.ClusterState;
@@ -22,48 +22,48 @@ import java.util.Optional;
  * Both are stored in one file. This class also follows rotations that were started before format level 6, whose next
  * key is stored encrypted in the cluster state. Thread-safe.
  */
-final class Roots {
+final class RootCaStore {
     private static final String FILE = "root.pem";
 
     private final ManagerFiles files;
 
     // All guarded by this.
-    private RootAuthority inUse;
+    private RootCa active;
     private boolean isStored = true;
-    private Optional<RootAuthority> unsealed = Optional.empty();
+    private Optional<RootCa> unsealed = Optional.empty();
     private List<String> trusted = List.of();
     private String nextRoot = "";
     private NodeKeys nodeKeys = NodeKeys.NONE;
-    private Duration certificateLife = RootAuthority.OF_NODE;
+    private Duration certificateValidity = RootCa.DEFAULT_NODE_VALIDITY;
 
-    private Roots(ManagerFiles files, RootAuthority inUse) {
+    private RootCaStore(ManagerFiles files, RootCa active) {
         this.files = files;
-        this.inUse = inUse;
+        this.active = active;
     }
 
     /** Stores the root CA of a new manager. */
-    static Roots keep(ManagerFiles files, RootAuthority first) throws IOException, GeneralSecurityException {
+    static RootCaStore create(ManagerFiles files, RootCa first) throws IOException, GeneralSecurityException {
         files.replace(FILE, first.toPem().getBytes(StandardCharsets.US_ASCII));
-        return new Roots(files, first);
+        return new RootCaStore(files, first);
     }
 
     /** Loads the root CAs from a manager's files. */
-    static Roots read(ManagerFiles files) throws IOException {
+    static RootCaStore read(ManagerFiles files) throws IOException {
         byte[] bytes = files.read(FILE).orElseThrow(() -> new IOException(FILE + " is missing"));
-        return new Roots(files, RootAuthority.read(new String(bytes, StandardCharsets.US_ASCII)));
+        return new RootCaStore(files, RootCa.read(new String(bytes, StandardCharsets.US_ASCII)));
     }
 
     /** Updates the root CAs from the cluster state. Retired root CAs that reappear during log replay are ignored. */
     synchronized void update(ClusterState state) {
-        certificateLife = state.certificateLife();
+        certificateValidity = state.certificateValidity();
         nodeKeys = state.nodeKeys();
         nextRoot = state.nextRoot();
         List<String> now = state.roots();
         if (now.equals(trusted) || now.isEmpty()) {
             return;
         }
-        if (!inUse.isOf(now.getFirst())) {
-            Optional<RootAuthority> next = successor(now.getFirst()).or(() -> unseal(state, now.getFirst()));
+        if (!active.hasCertificate(now.getFirst())) {
+            Optional<RootCa> next = successor(now.getFirst()).or(() -> unseal(state, now.getFirst()));
             if (next.isEmpty()) {
                 return;
             }
@@ -73,9 +73,9 @@ final class Roots {
         unsealed = now.size() > 1 ? unseal(state, now.getLast()) : Optional.empty();
     }
 
-    private Optional<RootAuthority> unseal(ClusterState state, String root) {
+    private Optional<RootCa> unseal(ClusterState state, String root) {
         try {
-            return Optional.of(inUse.open(root, state.sealedKey(root)));
+            return Optional.of(active.open(root, state.sealedKey(root)));
         } catch (IOException | GeneralSecurityException e) {
             // The key is not in the state, or that root CA is not the successor of the active one.
             return Optional.empty();
@@ -83,21 +83,21 @@ final class Roots {
     }
 
     /** Adds the next root CA with its private key. */
-    synchronized void hold(RootAuthority next) {
-        inUse = inUse.withSuccessor(next);
+    synchronized void addSuccessor(RootCa next) {
+        active = active.withSuccessor(next);
         isStored = false;
     }
 
     synchronized void dropUnproposedSuccessor() {
         if (isAheadOfState()) {
-            inUse = inUse.withoutSuccessor();
+            active = active.withoutSuccessor();
             isStored = false;
         }
     }
 
     /** Replaces the active root CA with the next one. */
-    synchronized void complete(RootAuthority next) {
-        inUse = next;
+    synchronized void complete(RootCa next) {
+        active = next;
         trusted = List.of(next.certificatePem());
         unsealed = Optional.empty();
         isStored = false;
@@ -114,19 +114,19 @@ final class Roots {
      */
     synchronized void store() throws IOException, GeneralSecurityException {
         if (!isStored) {
-            files.replace(FILE, inUse.toPem().getBytes(StandardCharsets.US_ASCII));
+            files.replace(FILE, active.toPem().getBytes(StandardCharsets.US_ASCII));
             isStored = true;
         }
     }
 
     /** Returns the root CA that issues the managers' certificates, with its successor if this manager holds one. */
-    synchronized RootAuthority inUse() {
-        return inUse;
+    synchronized RootCa active() {
+        return active;
     }
 
     /** Returns the next root CA with its key, if this manager holds one with the given certificate. */
-    synchronized Optional<RootAuthority> successor(String certificate) {
-        return inUse.successor().filter(next -> next.isOf(certificate));
+    synchronized Optional<RootCa> successor(String certificate) {
+        return active.successor().filter(next -> next.hasCertificate(certificate));
     }
 
     /**
@@ -134,25 +134,25 @@ final class Roots {
      * far.
      */
     synchronized boolean isAheadOfState() {
-        return inUse.successor().isPresent() && successor(nextRoot).isEmpty();
+        return active.successor().isPresent() && successor(nextRoot).isEmpty();
     }
 
-    private Optional<RootAuthority> next() {
+    private Optional<RootCa> next() {
         return trusted.size() > 1 ? unsealed.or(() -> successor(trusted.getLast())) : Optional.empty();
     }
 
     /** Returns the root CA that issues new node certificates. */
-    synchronized RootAuthority newest() throws IOException {
+    synchronized RootCa newest() throws IOException {
         return trusted.size() > 1
                 ? next().orElseThrow(() -> new IOException("this manager does not have the new root CA's key yet"))
-                : inUse;
+                : active;
     }
 
     /** Returns the join token of a role. During a rotation its secret is already derived from the next root CA. */
-    synchronized JoinToken token(Role role, int turns) throws IOException, GeneralSecurityException {
+    synchronized JoinToken token(Role role, int rotations) throws IOException, GeneralSecurityException {
         return trusted.size() > 1 && unsealed.isEmpty()
-                ? newest().interimToken(inUse, role, turns)
-                : inUse.token(role, turns);
+                ? newest().interimToken(active, role, rotations)
+                : active.token(role, rotations);
     }
 
     synchronized NodeKeys nodeKeys() {
@@ -160,8 +160,8 @@ final class Roots {
     }
 
     /** Returns the validity period of new certificates. */
-    synchronized Duration certificateLife() {
-        return certificateLife;
+    synchronized Duration certificateValidity() {
+        return certificateValidity;
     }
 
     /**
@@ -171,9 +171,9 @@ final class Roots {
     synchronized Map<String, Seal> secretsSeals() throws GeneralSecurityException {
         var seals = new HashMap<String, Seal>();
         if (trusted.size() <= 1 || unsealed.isPresent()) {
-            seals.put(inUse.certificatePem(), inUse.secretsSeal());
+            seals.put(active.certificatePem(), active.secretsSeal());
         }
-        Optional<RootAuthority> next = next();
+        Optional<RootCa> next = next();
         if (next.isPresent()) {
             seals.put(next.get().certificatePem(), next.get().secretsSeal());
         }
@@ -185,8 +185,8 @@ final class Roots {
      * active.
      */
     synchronized List<byte[]> gossipKeys(int removals) throws GeneralSecurityException {
-        var keys = new ArrayList<>(inUse.gossipKeys(removals));
-        Optional<RootAuthority> next = next();
+        var keys = new ArrayList<>(active.gossipKeys(removals));
+        Optional<RootCa> next = next();
         if (next.isPresent()) {
             keys.addAll(next.get().gossipKeys(removals));
         }

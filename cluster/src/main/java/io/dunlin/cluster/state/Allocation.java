@@ -11,18 +11,18 @@ import java.util.List;
  *
  * @param requester the owner of the addresses in the pools, which is kept when the endpoint's node is replaced
  */
-record Grant(Requester requester, List<Address> addresses) {
-    Grant {
+record Allocation(Requester requester, List<Address> addresses) {
+    Allocation {
         addresses = List.copyOf(addresses);
     }
 
     void write(ByteWriter out) {
-        out.text(requester.name()).all(addresses, ByteWriter::address);
+        out.string(requester.name()).all(addresses, ByteWriter::address);
     }
 
-    static Grant read(ByteReader in) {
-        String name = in.text();
-        return new Grant(ByteReader.valid(() -> new Requester(name)), in.all(ByteReader::address));
+    static Allocation read(ByteReader in) {
+        String name = in.string();
+        return new Allocation(ByteReader.valid(() -> new Requester(name)), in.all(ByteReader::address));
     }
 
     /**

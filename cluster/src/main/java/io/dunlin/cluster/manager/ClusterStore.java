@@ -11,9 +11,9 @@ import java.util.Set;
 import java.util.function.Function;
 
 /** One manager's access to the replicated cluster state: local reads, and changes through Raft. Thread-safe. */
-public interface Agreement {
+public interface ClusterStore {
     /** Reads this manager's replica, which may lag behind the leader's. */
-    <T> T read(Function<ClusterState, T> question) throws IOException;
+    <T> T read(Function<ClusterState, T> query) throws IOException;
 
     /**
      * Waits until this manager has applied every log entry that it had stored before it started. Without a quorum to
@@ -22,7 +22,7 @@ public interface Agreement {
     void catchUp() throws IOException;
 
     /** Waits until a committed change is visible in this manager's replica, which may lag behind the leader's. */
-    <T> T find(Function<ClusterState, Optional<T>> question) throws IOException;
+    <T> T find(Function<ClusterState, Optional<T>> query) throws IOException;
 
     /**
      * Commits a command through Raft and returns its outcome.
@@ -47,19 +47,19 @@ public interface Agreement {
      *
      * @return the ids of the nodes that are in contact with some manager
      */
-    Set<String> heard(Set<String> nodes) throws IOException;
+    Set<String> probe(Set<String> nodes) throws IOException;
 
     /**
      * Sends a query to a node's agent. The query and the answer are opaque to the managers; see
-     * {@link SwarmPart#answer}.
+     * {@link ClusterMember#setQueryHandler}.
      *
      * @param node the node's id
      * @throws IOException if the node does not answer in time
      */
-    byte[] ask(String node, byte[] question, Duration limit) throws IOException;
+    byte[] queryNode(String node, byte[] query, Duration timeout) throws IOException;
 
     /** Returns the node ids of the managers that this manager cannot reach. */
-    Collection<String> silent();
+    Collection<String> unreachableManagers();
 
     /** Encrypts the content of a secret for a {@link io.dunlin.cluster.state.SecretEntry} of this name. */
     String seal(String name, byte[] secret) throws IOException;

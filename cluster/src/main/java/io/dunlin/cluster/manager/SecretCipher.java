@@ -2,7 +2,7 @@ package io.dunlin.cluster.manager;
 
 import io.dunlin.cluster.bytes.ByteWriter;
 import io.dunlin.cluster.identity.Identifiers;
-import io.dunlin.cluster.identity.RootAuthority;
+import io.dunlin.cluster.identity.RootCa;
 import io.dunlin.cluster.identity.Seal;
 import io.dunlin.cluster.rpc.Refused;
 import io.dunlin.cluster.state.ClusterState;
@@ -22,7 +22,7 @@ import javax.crypto.AEADBadTagException;
  * Encrypts secrets for the Raft log, and decrypts them for the nodes whose tasks use them. The log never contains a
  * secret or its key in plaintext. Thread-safe.
  */
-record Vault(Agreement swarm, RootSeals roots, SecureRandom random) {
+record SecretCipher(ClusterStore store, RootSeals roots, SecureRandom random) {
     interface RootSeals {
         /** Returns the cipher of each root CA that this manager holds, by root CA certificate. */
         Map<String, Seal> get() throws GeneralSecurityException;
@@ -32,22 +32,22 @@ record Vault(Agreement swarm, RootSeals roots, SecureRandom random) {
     String seal(String name, byte[] content) throws IOException {
         try {
             if (sealedKey().isEmpty()) {
-                makeKey();
+                createKey();
             }
-            return new Seal(Arrays.copyOf(key(), Seal.KEY_BYTES)).close(name, content, random);
+            return new Seal(Arrays.copyOf(key(), Seal.KEY_BYTES)).encrypt(name, content, random);
         } catch (GeneralSecurityException e) {
             throw new IOException("cannot encrypt secret " + name, e);
         }
     }
 
     private Optional<SealSecretsKey> sealedKey() throws IOException {
-        return swarm.read(state -> state.secrets().key());
+        return store.read(state -> state.secrets().key());
     }
 
-    private void makeKey() throws IOException, GeneralSecurityException {
-        Manager.require(swarm.change(new Command.RaiseLevel(ClusterState.OF_SECRETS)));
+    private void createKey() throws IOException, GeneralSecurityException {
+        Manager.require(store.change(new Command.RaiseLevel(ClusterState.SECRETS_LEVEL)));
         // If this is refused, another manager has created a key first, which serves equally well.
-        var _ = swarm.change(sealed(Identifiers.next(random), Seal.newKey(random), roots.get()));
+        var _ = store.change(sealed(Identifiers.next(random), Seal.newKey(random), roots.get()));
     }
 
     /**
@@ -55,7 +55,7 @@ record Vault(Agreement swarm, RootSeals roots, SecureRandom random) {
      * all keys for the new root CA only. Existing secrets keep their key, because a former manager knows their content
      * anyway.
      */
-    Command.RotateRoot rotation(RootAuthority next) throws IOException, GeneralSecurityException {
+    Command.RotateRoot rotation(RootCa next) throws IOException, GeneralSecurityException {
         Optional<SealSecretsKey> before = sealedKey();
         if (before.isEmpty()) {
             return new Command.RotateRoot(next.certificatePem(), "", new SealSecretsKey("", new TreeMap<>()));
@@ -70,18 +70,18 @@ record Vault(Agreement swarm, RootSeals roots, SecureRandom random) {
     private SealSecretsKey sealed(String id, byte[] key, Map<String, Seal> seals) throws GeneralSecurityException {
         var byRoot = new TreeMap<String, String>();
         for (Map.Entry<String, Seal> root : seals.entrySet()) {
-            byRoot.put(root.getKey(), root.getValue().close(id, key, random));
+            byRoot.put(root.getKey(), root.getValue().encrypt(id, key, random));
         }
         return new SealSecretsKey(id, byRoot);
     }
 
     /** Returns the concatenated keys of the secrets, newest first. */
     private byte[] key() throws IOException, GeneralSecurityException {
-        SealSecretsKey key = swarm.find(state -> state.secrets().key());
+        SealSecretsKey key = store.find(state -> state.secrets().key());
         for (Map.Entry<String, Seal> root : roots.get().entrySet()) {
             String sealed = key.byRoot().get(root.getKey());
             if (sealed != null) {
-                return root.getValue().open(key.id(), sealed);
+                return root.getValue().decrypt(key.id(), sealed);
             }
         }
         throw new IOException("this manager holds no root CA that can decrypt the swarm's secrets");
@@ -93,7 +93,7 @@ record Vault(Agreement swarm, RootSeals roots, SecureRandom random) {
      * @throws Refused unless a task that uses the secret is assigned to the node
      */
     byte[] open(String node, String name) throws IOException {
-        SecretEntry secret = swarm.read(state -> state.secrets().named(name).filter(_ -> isNeeded(state, node, name)))
+        SecretEntry secret = store.read(state -> state.secrets().named(name).filter(_ -> isNeeded(state, node, name)))
                 .orElseThrow(() -> new Refused("no task on this node uses secret " + name));
         try {
             return decrypt(key(), secret);
@@ -106,7 +106,8 @@ record Vault(Agreement swarm, RootSeals roots, SecureRandom random) {
         var failure = new GeneralSecurityException("none of the swarm's keys decrypts the secret");
         for (int at = 0; at < keys.length; at += Seal.KEY_BYTES) {
             try {
-                return new Seal(Arrays.copyOfRange(keys, at, at + Seal.KEY_BYTES)).open(secret.name(), secret.sealed());
+                return new Seal(Arrays.copyOfRange(keys, at, at + Seal.KEY_BYTES))
+                        .decrypt(secret.name(), secret.sealed());
             } catch (AEADBadTagException e) {
                 failure.addSuppressed(e);
             }

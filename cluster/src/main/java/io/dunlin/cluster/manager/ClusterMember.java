@@ -19,38 +19,38 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 /** A node's connection to its swarm: it receives assignments from the managers and sends them requests. Thread-safe. */
-public interface SwarmPart {
+public interface ClusterMember {
     /** Returns this node's id. */
     String node();
 
     /** Returns this node's latest assignments; empty until the first ones arrive. */
-    Optional<Assignments> news();
+    Optional<Assignments> assignments();
 
     /**
      * Adds a listener. It receives the current assignments at once, and then every change, on a thread that it must not
      * block waiting for this node.
      */
-    void listen(Consumer<Assignments> listener);
+    void addListener(Consumer<Assignments> listener);
 
     /** Removes a listener. */
-    void ignore(Consumer<Assignments> listener);
+    void removeListener(Consumer<Assignments> listener);
 
     /**
      * Waits for assignments that satisfy a condition.
      *
-     * @param isSo the condition
+     * @param condition the condition
      * @throws IOException if the timeout expires
      */
-    default Assignments await(Predicate<Assignments> isSo, Duration limit) throws IOException {
+    default Assignments await(Predicate<Assignments> condition, Duration timeout) throws IOException {
         var found = new CompletableFuture<Assignments>();
-        Consumer<Assignments> listener = news -> {
-            if (isSo.test(news)) {
-                found.complete(news);
+        Consumer<Assignments> listener = assignments -> {
+            if (condition.test(assignments)) {
+                found.complete(assignments);
             }
         };
-        listen(listener);
+        addListener(listener);
         try {
-            return found.get(limit.toMillis(), TimeUnit.MILLISECONDS);
+            return found.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException e) {
             throw new IOException(
                     "timed out waiting for an update from the managers"
@@ -60,15 +60,15 @@ public interface SwarmPart {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("interrupted");
         } finally {
-            ignore(listener);
+            removeListener(listener);
         }
     }
 
     /**
-     * Sets the handler for the managers' queries to this node ({@link Agreement#ask}). Each query runs on its own
+     * Sets the handler for the managers' queries to this node ({@link ClusterStore#queryNode}). Each query runs on its own
      * thread.
      */
-    void answer(UnaryOperator<byte[]> answers);
+    void setQueryHandler(UnaryOperator<byte[]> handler);
 
     /** Returns the addresses of the managers. */
     List<InetSocketAddress> managers();
@@ -83,16 +83,16 @@ public interface SwarmPart {
     String trouble();
 
     /** Returns this node's manager; empty if the node is a worker or its manager has not started yet. */
-    Optional<? extends Agreement> manager();
+    Optional<? extends ClusterStore> manager();
 
     /**
      * Returns this node's manager, after it has caught up with its stored log.
      *
      * @throws Refused if this node is not a manager
      */
-    default Agreement requireManager() throws IOException {
-        Optional<? extends Agreement> here = manager();
-        if (here.isEmpty()) {
+    default ClusterStore requireManager() throws IOException {
+        Optional<? extends ClusterStore> local = manager();
+        if (local.isEmpty()) {
             throw new Refused("this node is not a swarm manager: workers can neither view nor change"
                     + " the swarm. Run the command on one of the managers, "
                     + managers().stream()
@@ -100,8 +100,8 @@ public interface SwarmPart {
                             .toList()
                     + ", or promote this node there");
         }
-        here.get().catchUp();
-        return here.get();
+        local.get().catchUp();
+        return local.get();
     }
 
     /**

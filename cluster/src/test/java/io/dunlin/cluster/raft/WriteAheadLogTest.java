@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-class JournalTest {
+class WriteAheadLogTest {
     private static final List<String> RECORDS = List.of("one", "", "three");
 
     private static byte[] file() {

@@ -11,13 +11,13 @@ import java.util.regex.Pattern;
  * Determines the resources that this host offers to tasks: all of its processors, and its total memory according to
  * /proc/meminfo (proc(5)).
  */
-public final class HostRoom {
-    private static final Path MEMORY = Path.of("/proc/meminfo");
+public final class HostResources {
+    private static final Path MEMINFO = Path.of("/proc/meminfo");
     private static final Pattern TOTAL = Pattern.compile("MemTotal:\\s+(\\d+) kB");
     private static final int MILLI = 1000;
     private static final int KIBI = 1024;
 
-    private HostRoom() {}
+    private HostResources() {}
 
     public static Resources get() {
         return new Resources((long) MILLI * Runtime.getRuntime().availableProcessors(), memory());
@@ -25,7 +25,7 @@ public final class HostRoom {
 
     private static long memory() {
         try {
-            Matcher total = TOTAL.matcher(Files.readString(MEMORY));
+            Matcher total = TOTAL.matcher(Files.readString(MEMINFO));
             return total.find()
                     ? Long.parseLong(total.group(1)) * KIBI
                     : Runtime.getRuntime().maxMemory();

@@ -8,13 +8,13 @@ import io.dunlin.cluster.identity.JoinToken;
 import io.dunlin.cluster.rpc.Refused;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Command;
+import io.dunlin.cluster.state.EncodedTaskSpec;
 import io.dunlin.cluster.state.NetworkEntry;
 import io.dunlin.cluster.state.Outcome;
 import io.dunlin.cluster.state.Role;
 import io.dunlin.cluster.state.SecretEntry;
 import io.dunlin.cluster.state.ServiceEntry;
 import io.dunlin.cluster.state.TaskEntry;
-import io.dunlin.cluster.state.TaskText;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The swarm's root is replaced while nodes come and go. */
 @Tag("slow")
-class RootReplacementTest {
+class RootRotationTest {
     @TempDir
     private Path directory;
 
@@ -86,9 +86,9 @@ class RootReplacementTest {
         String before = ask(first, ClusterState::roots).getFirst();
         JoinToken old = first.requireManager().token(Role.WORKER);
 
-        second.requireManager().replaceRoot();
+        second.requireManager().rotateRootCa();
         await(() -> waiting(first).toString(), () -> waiting(first).equals(List.of(off.node())));
-        assertThatThrownBy(() -> first.requireManager().replaceRoot())
+        assertThatThrownBy(() -> first.requireManager().rotateRootCa())
                 .isInstanceOf(Refused.class)
                 .hasMessageContaining("rotation is already in progress");
         assertThatThrownBy(() -> join(5, old)).hasMessageContaining("a valid join token is necessary");
@@ -114,7 +114,7 @@ class RootReplacementTest {
         Membership gone = join(3, Role.WORKER);
         gone.close();
         String before = ask(first, ClusterState::roots).getFirst();
-        first.requireManager().replaceRoot();
+        first.requireManager().rotateRootCa();
         await(() -> waiting(first).toString(), () -> waiting(first).equals(List.of(gone.node())));
         assertThat(first.change(new Command.RemoveNode(gone.node(), true))).isEqualTo(Outcome.DONE);
         assertThat(isReplaced(first, before)).isTrue();
@@ -131,7 +131,7 @@ class RootReplacementTest {
     void secretsOutliveTheRootAndOpenForTheirTasksAlone() throws IOException {
         Membership worker = join(3, Role.WORKER);
         byte[] content = "42 ducks".getBytes(StandardCharsets.UTF_8);
-        String run = new TaskText(List.of("key"), "run").text();
+        String run = new EncodedTaskSpec(List.of("key"), "run").text();
         for (Command command : List.of(
                 new Command.CreateSecret(
                         new SecretEntry("k", "key", second.requireManager().seal("key", content), 0)),
@@ -142,7 +142,7 @@ class RootReplacementTest {
         }
         await(() -> ask(first, state -> state.tasks().size() == 1));
         String before = ask(first, ClusterState::roots).getFirst();
-        first.requireManager().replaceRoot();
+        first.requireManager().rotateRootCa();
         await(() -> waiting(first).toString(), () -> isReplaced(first, before) && isReplaced(second, before));
         assertThat(worker.secret("key")).isEqualTo(content);
         assertThatThrownBy(() -> join(4, Role.WORKER).secret("key"))

@@ -5,7 +5,7 @@ import io.dunlin.cluster.bytes.ByteWriter;
 import io.dunlin.cluster.identity.Credentials;
 import io.dunlin.cluster.identity.JoinToken;
 import io.dunlin.cluster.identity.Keys;
-import io.dunlin.cluster.identity.RootAuthority;
+import io.dunlin.cluster.identity.RootCa;
 import io.dunlin.cluster.identity.Tls;
 import io.dunlin.cluster.rpc.Link;
 import io.dunlin.cluster.rpc.RpcMethod;
@@ -20,10 +20,10 @@ import java.time.Duration;
 import java.util.Optional;
 
 /** The client side of the RPCs that join a swarm and renew a certificate. */
-public final class Joining {
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+public final class JoinClient {
+    private static final Duration RPC_TIMEOUT = Duration.ofSeconds(20);
 
-    private Joining() {}
+    private JoinClient() {}
 
     /**
      * Joins a swarm with a token. The call is idempotent for the same key pair, so it can be retried if the response
@@ -35,15 +35,15 @@ public final class Joining {
      */
     public static Member join(JoinToken token, InetSocketAddress manager, String name, KeyPair keys, Clock clock)
             throws IOException {
-        try (Link link = Link.connect(manager, Tls.of(token, clock), PATIENCE)) {
-            byte[] question = new ByteWriter()
+        try (Link link = Link.connect(manager, Tls.of(token, clock), RPC_TIMEOUT)) {
+            byte[] request = new ByteWriter()
                     .constant(RpcMethod.JOIN)
-                    .text(token.text())
-                    .raw(Keys.request(keys))
-                    .text(name)
-                    .small(ClusterState.NEWEST_LEVEL)
+                    .string(token.text())
+                    .byteArray(Keys.signingRequest(keys))
+                    .string(name)
+                    .int32(ClusterState.NEWEST_LEVEL)
                     .toBytes();
-            return member(keys, link.call(question, PATIENCE));
+            return member(keys, link.call(request, RPC_TIMEOUT));
         } catch (GeneralSecurityException e) {
             throw new IOException("cannot join the swarm", e);
         }
@@ -52,60 +52,63 @@ public final class Joining {
     /** Renews a node's certificate for the same key, even if the current one has expired. */
     public static Member renew(Credentials own, InetSocketAddress manager, SecureRandom random, Clock clock)
             throws IOException {
-        try (Link link = Link.connect(manager, Tls.of(own, clock), PATIENCE)) {
+        try (Link link = Link.connect(manager, Tls.of(own, clock), RPC_TIMEOUT)) {
             KeyPair keys = own.keys();
-            byte[] question = new ByteWriter()
+            byte[] request = new ByteWriter()
                     .constant(RpcMethod.RENEW)
-                    .raw(Keys.request(keys, random))
+                    .byteArray(Keys.signingRequest(keys, random))
                     .toBytes();
-            return member(keys, link.call(question, PATIENCE));
+            return member(keys, link.call(request, RPC_TIMEOUT));
         } catch (GeneralSecurityException e) {
             throw new IOException("cannot renew the certificate", e);
         }
     }
 
-    private static Member member(KeyPair keys, ByteReader answer) throws IOException, GeneralSecurityException {
-        Admission admission = Admission.read(answer);
+    private static Member member(KeyPair keys, ByteReader response) throws IOException, GeneralSecurityException {
+        Admission admission = Admission.read(response);
         return new Member(
-                Credentials.of(keys, admission.certificate, admission.roots), admission.managers, admission.managing);
+                Credentials.of(keys, admission.certificate, admission.roots),
+                admission.managers,
+                admission.managerData);
     }
 
     /** A node that the swarm has admitted. */
     public static final class Member {
         private final Credentials credentials;
         private final byte[] managers;
-        private final Optional<Admission.Managing> managing;
+        private final Optional<Admission.ManagerData> managerData;
 
         /**
          * Creates the result of a join or a renewal.
          *
          * @param managers the addresses of the managers, encoded by {@link AddressBook}
          */
-        Member(Credentials credentials, byte[] managers, Optional<Admission.Managing> managing) {
+        Member(Credentials credentials, byte[] managers, Optional<Admission.ManagerData> managerData) {
             this.credentials = credentials;
             this.managers = managers;
-            this.managing = managing;
+            this.managerData = managerData;
         }
 
         public Credentials credentials() {
             return credentials;
         }
 
-        /** Returns whether the node has the manager role and must {@linkplain #manage start a manager}. */
+        /** Returns whether the node has the manager role and must {@linkplain #startManager start a manager}. */
         public boolean isManager() {
-            return managing.isPresent();
+            return managerData.isPresent();
         }
 
         /** Adds the managers' addresses to an address book. */
-        void tell(AddressBook book) {
-            book.learn(new ByteReader(managers));
+        void addManagersTo(AddressBook book) {
+            book.merge(new ByteReader(managers));
         }
 
         /** Starts this node's manager. */
-        public Manager manage(Manager.Setup setup) throws IOException {
-            tell(setup.book());
-            Admission.Managing seat = managing.orElseThrow(() -> new IllegalStateException("this node is a worker"));
-            return Manager.begin(setup, credentials, RootAuthority.read(seat.root), seat.seat);
+        public Manager startManager(Manager.Setup setup) throws IOException {
+            addManagersTo(setup.book());
+            Admission.ManagerData data =
+                    managerData.orElseThrow(() -> new IllegalStateException("this node is a worker"));
+            return Manager.start(setup, credentials, RootCa.read(data.root), data.identity);
         }
     }
 }

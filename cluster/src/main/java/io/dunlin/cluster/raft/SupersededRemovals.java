@@ -10,8 +10,8 @@ import java.util.List;
  * Lets a manager restart after it was removed from Raft and added again, which the leader does with an unresponsive
  * learner. MicroRaft 0.9 terminates a member when it replays its own removal, even if a later entry adds it again.
  */
-final class OldRemovals {
-    private OldRemovals() {}
+final class SupersededRemovals {
+    private SupersededRemovals() {}
 
     /**
      * Replaces each superseded removal of this member with a no-op. Every membership change lists all members, so the
@@ -19,7 +19,7 @@ final class OldRemovals {
      *
      * @param entries the log entries, in order
      */
-    static List<LogEntry> leftOut(List<LogEntry> entries, RaftEndpoint self) {
+    static List<LogEntry> replaceWithNoOps(List<LogEntry> entries, RaftEndpoint self) {
         var all = new ArrayList<>(entries);
         boolean isAddedLater = false;
         for (int i = all.size() - 1; i >= 0; i--) {
@@ -33,7 +33,7 @@ final class OldRemovals {
                                     .createLogEntryBuilder()
                                     .setIndex(entry.getIndex())
                                     .setTerm(entry.getTerm())
-                                    .setOperation(Entries.NewTerm.ONE)
+                                    .setOperation(Entries.NewTerm.INSTANCE)
                                     .build());
                 }
                 isAddedLater |= isMember;

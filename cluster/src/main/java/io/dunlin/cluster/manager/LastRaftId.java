@@ -11,7 +11,7 @@ import java.nio.file.Path;
  *
  * @param directory the worker's directory
  */
-record UsedSeat(Path directory) {
+record LastRaftId(Path directory) {
     private static final String FILE = "seat";
 
     /** Returns the stored Raft ID; 0 if there is none or the file is damaged. */
@@ -24,9 +24,10 @@ record UsedSeat(Path directory) {
         }
     }
 
-    void write(int seat) throws IOException {
+    void write(int raftId) throws IOException {
         try (var files = new DiskFiles(directory)) {
-            files.replace(FILE, ByteBuffer.allocate(Integer.BYTES).putInt(seat).array());
+            files.replace(
+                    FILE, ByteBuffer.allocate(Integer.BYTES).putInt(raftId).array());
         }
     }
 

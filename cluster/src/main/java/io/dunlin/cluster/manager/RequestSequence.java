@@ -7,13 +7,13 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 
 /** Numbers a node's requests, so that a retried request takes effect only once. */
-final class Requests {
+final class RequestSequence {
     private final String node;
     private final Clock clock;
-    private final TreeSet<Long> open = new TreeSet<>(); // guarded by this
+    private final TreeSet<Long> inFlight = new TreeSet<>(); // guarded by this
     private long last;
 
-    Requests(String node, Clock clock) {
+    RequestSequence(String node, Clock clock) {
         this.node = node;
         this.clock = clock;
     }
@@ -24,12 +24,12 @@ final class Requests {
      */
     synchronized Request next(Command command) {
         last = Math.max(last + 1, TimeUnit.MILLISECONDS.toMicros(clock.millis()));
-        open.add(last);
-        return new Request(node, last, open.first(), clock.millis(), command);
+        inFlight.add(last);
+        return new Request(node, last, inFlight.first(), clock.millis(), command);
     }
 
     /** Marks a request as answered or abandoned. */
-    synchronized void end(Request request) {
-        open.remove(request.number());
+    synchronized void complete(Request request) {
+        inFlight.remove(request.number());
     }
 }

@@ -1,6 +1,6 @@
 package io.dunlin.swarm.tasks;
 
-import io.dunlin.cluster.manager.SwarmPart;
+import io.dunlin.cluster.manager.ClusterMember;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
@@ -9,19 +9,19 @@ import java.util.Map;
  * Caches the secrets of one task. Each secret is fetched once, so that the task can restart while no manager is
  * reachable. Thread-safe.
  */
-final class FetchedSecrets {
-    private final SwarmPart part;
+final class SecretCache {
+    private final ClusterMember member;
     private final Map<String, byte[]> byName = new HashMap<>();
 
-    FetchedSecrets(SwarmPart part) {
-        this.part = part;
+    SecretCache(ClusterMember member) {
+        this.member = member;
     }
 
     synchronized byte[] get(String name) throws IOException {
         byte[] content = byName.get(name);
         if (content == null) {
             try {
-                content = part.secret(name);
+                content = member.secret(name);
             } catch (IOException e) {
                 throw new IOException("cannot fetch secret " + name + " from a manager: " + e.getMessage(), e);
             }

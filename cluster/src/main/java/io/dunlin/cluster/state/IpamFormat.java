@@ -11,15 +11,15 @@ import io.dunlin.ipam.Subnet;
 import java.time.Duration;
 
 /** Encodes and decodes address plans and address pools. */
-final class Plans {
-    private Plans() {}
+final class IpamFormat {
+    private IpamFormat() {}
 
     static void write(ByteWriter out, AddressPlan plan) {
-        out.subnet(plan.subnet()).flag(plan.gateway() != null);
+        out.subnet(plan.subnet()).bool(plan.gateway() != null);
         if (plan.gateway() != null) {
             out.address(plan.gateway());
         }
-        out.flag(plan.range() != null);
+        out.bool(plan.range() != null);
         if (plan.range() != null) {
             out.subnet(plan.range());
         }
@@ -27,23 +27,23 @@ final class Plans {
 
     static AddressPlan read(ByteReader in) {
         Subnet subnet = in.subnet();
-        Address gateway = in.flag() ? in.address() : null;
-        Subnet range = in.flag() ? in.subnet() : null;
+        Address gateway = in.bool() ? in.address() : null;
+        Subnet range = in.bool() ? in.subnet() : null;
         return new AddressPlan(subnet, gateway, range);
     }
 
     static void write(ByteWriter out, IpamConfig config) {
-        out.all(config.pools(), (each, pool) -> each.subnet(pool.range()).small(pool.subnetPrefix()))
+        out.all(config.pools(), (each, pool) -> each.subnet(pool.range()).int32(pool.subnetPrefix()))
                 .all(config.exclusions(), ByteWriter::subnet)
                 .constant(config.policy())
-                .number(config.quarantine().toMillis());
+                .int64(config.quarantine().toMillis());
     }
 
     static IpamConfig readConfig(ByteReader in) {
         return new IpamConfig(
-                in.all(each -> new AddressPool(each.subnet(), each.small())),
+                in.all(each -> new AddressPool(each.subnet(), each.int32())),
                 in.all(ByteReader::subnet),
                 in.constant(Policy.class),
-                Duration.ofMillis(in.number()));
+                Duration.ofMillis(in.int64()));
     }
 }

@@ -1,6 +1,6 @@
 package io.dunlin.cluster.manager;
 
-import io.dunlin.cluster.manager.Joining.Member;
+import io.dunlin.cluster.manager.JoinClient.Member;
 import io.dunlin.cluster.raft.DamagedLog;
 import io.dunlin.cluster.state.NodeView;
 import java.io.Closeable;
@@ -17,28 +17,28 @@ import org.jspecify.annotations.Nullable;
  * continues as a worker until they are repaired or it gets a new Raft ID. One thread reconciles; any thread may call
  * the getters.
  */
-final class Seating implements Closeable {
+final class RoleReconciler implements Closeable {
     /** The interval at which damaged files are checked again, because an operator may have restored them. */
-    private static final Duration RECHECK = Duration.ofSeconds(5);
+    private static final Duration RECHECK_INTERVAL = Duration.ofSeconds(5);
 
     private static final Duration REPAIR_SHOWN_FOR = Duration.ofMinutes(5);
 
     private final Supplier<Manager.Setup> setup;
     private final Worker worker;
-    private final UsedSeat usedSeat;
+    private final LastRaftId lastRaftId;
     private final Host host;
     private volatile @Nullable Manager manager; // written while holding this
     private boolean isClosed; // guarded by this
     private volatile @Nullable Damage damage;
     private volatile @Nullable Repair repair;
-    private int recordedSeat;
+    private int recordedRaftId;
 
     /**
      * Damage to the manager's files.
      *
-     * @param seat the Raft ID that the damaged files belong to; 0 if it is unknown
+     * @param raftId the Raft ID that the damaged files belong to; 0 if it is unknown
      */
-    private record Damage(DamagedLog finding, int seat, long recheckAt) {}
+    private record Damage(DamagedLog finding, int raftId, long recheckAt) {}
 
     private record Repair(String text, long shownUntil) {}
 
@@ -48,10 +48,10 @@ final class Seating implements Closeable {
      * @param setup supplies the configuration of the next manager, because the host's address may change
      * @param worker the worker of the same node
      */
-    Seating(Supplier<Manager.Setup> setup, Worker worker, UsedSeat usedSeat, @Nullable Manager manager) {
+    RoleReconciler(Supplier<Manager.Setup> setup, Worker worker, LastRaftId lastRaftId, @Nullable Manager manager) {
         this.setup = setup;
         this.worker = worker;
-        this.usedSeat = usedSeat;
+        this.lastRaftId = lastRaftId;
         this.host = setup.get().host();
         this.manager = manager;
     }
@@ -73,7 +73,7 @@ final class Seating implements Closeable {
                     + ManagerDirectory.describe(directory(), finding.get(), view.get());
         }
         Repair done = repair;
-        return done == null || host.isOver(done.shownUntil()) ? "" : done.text();
+        return done == null || host.isExpired(done.shownUntil()) ? "" : done.text();
     }
 
     private Path directory() {
@@ -83,88 +83,89 @@ final class Seating implements Closeable {
     /** Starts the manager from the node's files, if they exist and are intact. */
     void resume() throws IOException {
         try {
-            ManagerDirectory.Checked checked = ManagerDirectory.check(setup.get(), worker.news());
+            ManagerDirectory.Checked checked = ManagerDirectory.check(setup.get(), worker.assignments());
             if (!checked.repair().isEmpty()) {
-                repair = new Repair(checked.repair(), host.end(REPAIR_SHOWN_FOR));
+                repair = new Repair(checked.repair(), host.deadline(REPAIR_SHOWN_FOR));
             }
             if (checked.hasManager()) {
-                begin(Manager.resume(setup.get()));
+                install(Manager.resume(setup.get()));
             } else {
-                requireUnused(seatInView());
+                requireUnused(raftIdInView());
                 damage = null;
             }
         } catch (DamagedLog e) {
-            found(e);
+            recordDamage(e);
         } catch (IOException | RuntimeException | OutOfMemoryError e) {
             if (e.getCause() instanceof BindException) {
                 throw e; // The port or address is wrong, and the files are intact.
             }
-            found(new DamagedLog("", "cannot be loaded: " + e));
+            recordDamage(new DamagedLog("", "cannot be loaded: " + e));
         }
     }
 
-    private int seatInView() {
-        return worker.view().map(NodeView::seat).orElse(0);
+    private int raftIdInView() {
+        return worker.view().map(NodeView::raftId).orElse(0);
     }
 
-    private void requireUnused(int seat) throws IOException {
-        if (seat > 0 && seat == usedSeat.read()) {
+    private void requireUnused(int raftId) throws IOException {
+        if (raftId > 0 && raftId == lastRaftId.read()) {
             throw new DamagedLog("", "has lost its files");
         }
     }
 
-    private void found(DamagedLog finding) throws IOException {
+    private void recordDamage(DamagedLog finding) throws IOException {
         Damage before = damage;
-        int seat = before != null && before.seat() > 0 ? before.seat() : Math.max(usedSeat.read(), seatInView());
-        damage = new Damage(finding, seat, host.end(before == null ? Duration.ZERO : RECHECK));
+        int raftId =
+                before != null && before.raftId() > 0 ? before.raftId() : Math.max(lastRaftId.read(), raftIdInView());
+        damage = new Damage(finding, raftId, host.deadline(before == null ? Duration.ZERO : RECHECK_INTERVAL));
     }
 
     /** Starts or stops the manager so that it matches the role in the node's view. */
-    void settle(NodeView view) throws IOException {
+    void reconcile(NodeView view) throws IOException {
         Manager now = manager;
-        if (now != null && view.seat() != now.seat() && isOutdated(now, view)) {
-            end();
-            forgetSeat();
+        if (now != null && view.raftId() != now.raftId() && isOutdated(now, view)) {
+            stopManager();
+            forgetRaftId();
             ManagerDirectory.remove(directory());
         } else if (now != null && now.leader().isPresent()) { // A manager that knows a leader has stored its vote.
-            recordSeat(now.seat());
+            recordRaftId(now.raftId());
         }
         Damage known = damage;
         if (known != null) {
             recover(known, view);
         }
-        if (manager == null && damage == null && view.seat() > 0) {
-            rise(view);
+        if (manager == null && damage == null && view.raftId() > 0) {
+            promote(view);
         }
     }
 
     private void recover(Damage known, NodeView view) throws IOException {
-        if (view.seat() == 0 || known.seat() > 0 && view.seat() > known.seat()) {
+        if (view.raftId() == 0 || known.raftId() > 0 && view.raftId() > known.raftId()) {
             // No other manager relies on the votes and entries of the old Raft ID.
             ManagerDirectory.remove(directory());
             damage = null;
-        } else if (host.isOver(known.recheckAt())) {
-            found(known.finding());
+        } else if (host.isExpired(known.recheckAt())) {
+            recordDamage(known.finding());
             resume();
             if (damage().filter(each -> each.file().equals(ManagerDirectory.ROOT))
                             .isPresent()
                     && view.managers().size() > 1) {
-                rise(view); // The other managers send the root CA's key, and the log is kept.
+                promote(view); // The other managers send the root CA's key, and the log is kept.
             }
         }
     }
 
-    private void rise(NodeView view) throws IOException {
+    private void promote(NodeView view) throws IOException {
         try {
             if (damage == null) {
-                requireUnused(view.seat());
+                requireUnused(view.raftId());
             }
             Member member = worker.renew();
             if (member.isManager()) {
-                begin(member.manage(setup.get()));
+                install(member.startManager(setup.get()));
             }
         } catch (DamagedLog e) {
-            found(e);
+            recordDamage(e);
         }
     }
 
@@ -172,25 +173,25 @@ final class Seating implements Closeable {
      * Returns whether the running manager must stop. A manager may know its new Raft ID before its worker does, and a
      * demoted one keeps running while the others need its vote.
      */
-    private boolean isOutdated(Manager here, NodeView view) throws IOException {
-        return here.seat() < view.seat() || view.seat() == 0 && !worker.isNeeded(here.seat());
+    private boolean isOutdated(Manager local, NodeView view) throws IOException {
+        return local.raftId() < view.raftId() || view.raftId() == 0 && !worker.isNeeded(local.raftId());
     }
 
-    private synchronized void recordSeat(int seat) throws IOException {
-        if (!isClosed && seat != recordedSeat) {
-            usedSeat.write(seat);
-            recordedSeat = seat;
+    private synchronized void recordRaftId(int raftId) throws IOException {
+        if (!isClosed && raftId != recordedRaftId) {
+            lastRaftId.write(raftId);
+            recordedRaftId = raftId;
         }
     }
 
-    private synchronized void forgetSeat() throws IOException {
+    private synchronized void forgetRaftId() throws IOException {
         if (!isClosed) {
-            usedSeat.remove();
-            recordedSeat = 0;
+            lastRaftId.remove();
+            recordedRaftId = 0;
         }
     }
 
-    private synchronized void begin(Manager started) throws IOException {
+    private synchronized void install(Manager started) throws IOException {
         if (isClosed) {
             started.close();
         } else {
@@ -200,7 +201,7 @@ final class Seating implements Closeable {
     }
 
     /** Stops the manager and keeps its files. */
-    synchronized void end() throws IOException {
+    synchronized void stopManager() throws IOException {
         Manager ended = manager;
         manager = null;
         if (ended != null) {
@@ -211,6 +212,6 @@ final class Seating implements Closeable {
     @Override
     public synchronized void close() throws IOException {
         isClosed = true;
-        end();
+        stopManager();
     }
 }

@@ -9,7 +9,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import org.assertj.core.api.Assertions;
 import org.junit.jupiter.api.Test;
 
-class GateTest {
+class RpcServerTest {
     @Test
     void acceptBacksOffAndReportsWhenDescriptorsRunOut() throws Exception {
         var attempts = new LinkedBlockingQueue<Long>();

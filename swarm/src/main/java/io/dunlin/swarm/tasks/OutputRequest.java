@@ -13,15 +13,15 @@ import java.io.IOException;
  * @param lines the number of lines to return if there is no position
  * @param mostBytes the maximum size of the returned text, in bytes
  */
-public record OutputQuestion(String task, String position, int lines, int mostBytes) {
+public record OutputRequest(String task, String position, int lines, int mostBytes) {
     private static final JsonMapper JSON = JsonMapper.builder().build();
 
     public byte[] toBytes() throws IOException {
         return JSON.writeValueAsBytes(this);
     }
 
-    static OutputQuestion read(byte[] bytes) throws IOException {
-        return JSON.readValue(bytes, OutputQuestion.class);
+    static OutputRequest read(byte[] bytes) throws IOException {
+        return JSON.readValue(bytes, OutputRequest.class);
     }
 
     static byte[] answer(TaskOutput output) {

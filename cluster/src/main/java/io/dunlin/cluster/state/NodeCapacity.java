@@ -1,0 +1,26 @@
+package io.dunlin.cluster.state;
+
+import io.dunlin.cluster.bytes.ByteReader;
+import io.dunlin.cluster.bytes.ByteWriter;
+import java.util.List;
+
+/**
+ * A node's capacity for tasks.
+ *
+ * @param kinds the kinds of tasks that the node can run, such as programs
+ * @param resources the total resources that its tasks may reserve
+ */
+public record NodeCapacity(List<String> kinds, Resources resources) {
+    public NodeCapacity {
+        kinds = List.copyOf(kinds);
+    }
+
+    void write(ByteWriter out) {
+        out.all(kinds, ByteWriter::string).int64(resources.milliCpus()).int64(resources.memoryBytes());
+    }
+
+    static NodeCapacity read(ByteReader in) {
+        return new NodeCapacity(
+                in.all(ByteReader::string), ByteReader.valid(() -> new Resources(in.int64(), in.int64())));
+    }
+}
