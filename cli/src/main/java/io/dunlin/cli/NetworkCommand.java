@@ -245,7 +245,7 @@ final class NetworkCommand extends CommandGroup {
         @Override
         Output execute(ControlClient node) throws IOException {
             NetworksReply.Network found = node.send(new ListNetworks(null)).networks().stream()
-                    .filter(each -> each.isCalled(network))
+                    .filter(each -> each.matches(network))
                     .findFirst()
                     .orElseThrow(() -> new BadInput(
                             "network " + network + " not found: run \"overlay-node network ls\" to list the networks"));

@@ -2,7 +2,7 @@ package io.dunlin.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dunlin.daemon.api.ControlDesk;
+import io.dunlin.daemon.api.ControlSocket;
 import io.dunlin.daemon.api.NodeUnderControl;
 import io.dunlin.daemon.api.RouteTable;
 import io.dunlin.daemon.lifecycle.WatchPorts;
@@ -23,7 +23,7 @@ class MetricsPortTest extends NodeUnderControl {
     @Test
     void aScraperReadsTheNodeThere() throws Exception {
         var steps = new ArrayList<String>();
-        try (var desk = new ControlDesk(directory.resolve("desk").resolve("n.sock"), RouteTable.of());
+        try (var desk = new ControlSocket(directory.resolve("desk").resolve("n.sock"), RouteTable.of());
                 var ports = new WatchPorts(Optional.of(new HostPort("127.0.0.1", 0)), Optional.empty())) {
             ports.open(desk, steps::add);
             assertThat(steps).singleElement().asString().startsWith("metrics at http://127.0.0.1:");

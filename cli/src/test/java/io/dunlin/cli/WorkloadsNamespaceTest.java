@@ -2,7 +2,7 @@ package io.dunlin.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dunlin.daemon.api.ControlDesk;
+import io.dunlin.daemon.api.ControlSocket;
 import io.dunlin.daemon.api.RouteTable;
 import io.dunlin.daemon.config.NodeFile;
 import io.dunlin.daemon.lifecycle.RunningNode;
@@ -77,7 +77,7 @@ class WorkloadsNamespaceTest {
                         NodeFile.read(file),
                         () -> NodeFile.read(file),
                         ClusterMode.NOTHING,
-                        new ControlDesk(directory.resolve("control.sock"), RouteTable.of()),
+                        new ControlSocket(directory.resolve("control.sock"), RouteTable.of()),
                         false,
                         lines::add)
                 .orElseThrow();

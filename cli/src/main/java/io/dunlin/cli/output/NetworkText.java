@@ -30,7 +30,7 @@ public final class NetworkText {
     }
 
     private static String options(NetworksReply.Network network) {
-        NetworksReply.OfSwarm swarm = network.swarm();
+        NetworksReply.SwarmDetails swarm = network.swarm();
         return Stream.of(
                         network.encrypted() ? "encrypted" : "",
                         network.internal() ? "internal" : "",
@@ -43,7 +43,7 @@ public final class NetworkText {
     /** Returns the network's row, followed by the endpoints of all nodes if a manager has supplied them. */
     public static List<String> details(NetworksReply.Network network) {
         var lines = new ArrayList<>(table(new NetworksReply(List.of(network))));
-        NetworksReply.OfSwarm swarm = network.swarm();
+        NetworksReply.SwarmDetails swarm = network.swarm();
         if (swarm != null && !swarm.attached().isEmpty()) {
             var table = new Table("ENDPOINT", "NODE", "ADDRESSES");
             swarm.attached()

@@ -18,7 +18,7 @@ public final class ControlPath {
      * The size of {@code sun_path} (unix(7)) without its terminating zero, minus the extra length of the hidden path at
      * which the socket is first bound.
      */
-    private static final int LONGEST = 107 - SocketFile.TEMPORARY_PATH_OVERHEAD;
+    private static final int MAX_PATH_BYTES = 107 - SocketFile.TEMPORARY_PATH_OVERHEAD;
 
     private ControlPath() {}
 
@@ -64,10 +64,10 @@ public final class ControlPath {
      */
     public static Path checked(Path path) {
         int bytes = path.toAbsolutePath().toString().getBytes(StandardCharsets.UTF_8).length;
-        if (bytes > LONGEST) {
+        if (bytes > MAX_PATH_BYTES) {
             throw new BadInput(
                     "control socket path " + path + " is too long: it has " + bytes + " bytes, and the maximum is "
-                            + LONGEST + " (set a shorter one with \"control\" in the configuration file)");
+                            + MAX_PATH_BYTES + " (set a shorter one with \"control\" in the configuration file)");
         }
         return path.toAbsolutePath();
     }

@@ -7,7 +7,7 @@ import java.nio.file.AccessDeniedException;
 /** Converts untrusted text, from a file, another program or an exception, to one printable line. */
 public final class OneLine {
     /** The number of characters after which a line is truncated. */
-    private static final int LONGEST = 600;
+    private static final int MAX_LENGTH = 600;
 
     private OneLine() {}
 
@@ -24,7 +24,7 @@ public final class OneLine {
                 line.append(' ');
             }
         });
-        return line.length() <= LONGEST ? line.toString() : line.substring(0, LONGEST) + "…";
+        return line.length() <= MAX_LENGTH ? line.toString() : line.substring(0, MAX_LENGTH) + "…";
     }
 
     /**

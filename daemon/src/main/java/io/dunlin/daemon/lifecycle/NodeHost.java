@@ -1,6 +1,6 @@
 package io.dunlin.daemon.lifecycle;
 
-import io.dunlin.daemon.api.ControlDesk;
+import io.dunlin.daemon.api.ControlSocket;
 import io.dunlin.daemon.cni.CniRuntimes;
 import io.dunlin.daemon.config.NodePlan;
 import io.dunlin.daemon.desired.FileReload;
@@ -30,7 +30,7 @@ public final class NodeHost implements SwarmHost.Node, AutoCloseable {
     private final boolean mayReveal;
     private final Consumer<String> steps;
     private final SwarmHost swarm;
-    private final ControlDesk desk;
+    private final ControlSocket desk;
     private volatile @Nullable NodeSupervisor node;
     private volatile @Nullable WatchPorts watchPorts;
 
@@ -60,7 +60,7 @@ public final class NodeHost implements SwarmHost.Node, AutoCloseable {
         this.mayReveal = mayReveal;
         this.steps = steps;
         this.swarm = new SwarmHost(name, directory, this, steps);
-        this.desk = new ControlDesk(control, Routes.forHost(swarm));
+        this.desk = new ControlSocket(control, Routes.forHost(swarm));
     }
 
     public String name() {
@@ -84,7 +84,7 @@ public final class NodeHost implements SwarmHost.Node, AutoCloseable {
         swarm.resume();
         Optional<NodePlan> plan = read.or(this::plan);
         if (plan.isEmpty()) {
-            desk.rest(IDLE);
+            desk.serveHostOnly(IDLE);
             steps.accept("control socket " + desk.path());
             steps.accept("node " + name + " waits: " + IDLE);
         }
@@ -133,7 +133,7 @@ public final class NodeHost implements SwarmHost.Node, AutoCloseable {
         } else if (here != null) {
             node = null;
             here.close();
-            desk.rest(IDLE);
+            desk.serveHostOnly(IDLE);
             steps.accept("node " + name + " has ended: " + why);
         } else if (plan.isPresent()) {
             NodeSupervisor started = start(plan.get());

@@ -1,6 +1,6 @@
 package io.dunlin.daemon.lifecycle;
 
-import io.dunlin.daemon.api.ControlDesk;
+import io.dunlin.daemon.api.ControlSocket;
 import io.dunlin.daemon.api.RouteTable;
 import io.dunlin.daemon.api.reply.ReloadReply;
 import io.dunlin.daemon.config.NodePlan;
@@ -64,7 +64,7 @@ public final class RunningNode implements AutoCloseable {
             NodePlan plan,
             Supplier<NodePlan> file,
             ClusterMode belonging,
-            ControlDesk desk,
+            ControlSocket desk,
             boolean mayReveal,
             Consumer<String> steps) {
         var address = HostAddress.of(plan, Thread::sleep);
@@ -81,7 +81,7 @@ public final class RunningNode implements AutoCloseable {
             NodePlan plan,
             Supplier<NodePlan> file,
             ClusterMode belonging,
-            ControlDesk desk,
+            ControlSocket desk,
             boolean mayReveal,
             Consumer<String> steps) {
         var running = new RunningNode(node, belonging.first(plan), file, steps);
@@ -107,7 +107,7 @@ public final class RunningNode implements AutoCloseable {
         return node.warmUp();
     }
 
-    private void putUp(NodePlan plan, ClusterMode belonging, ControlDesk desk, boolean mayReveal) {
+    private void putUp(NodePlan plan, ClusterMode belonging, ControlSocket desk, boolean mayReveal) {
         steps.accept(
                 "data path " + plan.node().dataPath() + " port " + plan.node().port() + ": " + node.socketKind());
         belonging
@@ -127,7 +127,7 @@ public final class RunningNode implements AutoCloseable {
         reload.networks().start();
         ClusterMode.Care care = belonging.attend(node, reload.networks(), plan, steps);
         parts.push(care::close);
-        node.health().include(() -> Troubles.asProblems(desk.troubles()));
+        node.health().include(() -> Troubles.asProblems(desk.recentErrors()));
         node.health().include(() -> Troubles.asProblems(care.troubles()));
         RouteTable routes = Routes.forNode(node, reload, mayReveal, care.participation(), care.swarm())
                 .and(new RouteTable(care::requests));
@@ -135,7 +135,7 @@ public final class RunningNode implements AutoCloseable {
             desk.serve(routes);
             return desk;
         });
-        parts.push(() -> desk.rest("the node is ending, or starts anew: ask again in a moment"));
+        parts.push(() -> desk.serveHostOnly("the node is ending, or starts anew: ask again in a moment"));
         steps.accept("control socket " + desk.path() + (mayReveal ? ", UNSAFE: it shows keys" : ""));
     }
 

@@ -1,6 +1,6 @@
 package io.dunlin.daemon.lifecycle;
 
-import io.dunlin.daemon.api.ControlDesk;
+import io.dunlin.daemon.api.ControlSocket;
 import io.dunlin.daemon.config.NodePlan;
 import io.dunlin.daemon.web.MetricsSite;
 import io.dunlin.daemon.web.PageSite;
@@ -39,7 +39,7 @@ public final class WatchPorts implements AutoCloseable {
      *
      * @throws io.dunlin.daemon.errors.BadInput if the host does not have an address, or a port is in use
      */
-    public synchronized void open(ControlDesk desk, Consumer<String> steps) throws IOException {
+    public synchronized void open(ControlSocket desk, Consumer<String> steps) throws IOException {
         if (metrics.isPresent()) {
             open.push(MetricsSite.serve(metrics.get(), desk));
             addresses.add(open.element().address());

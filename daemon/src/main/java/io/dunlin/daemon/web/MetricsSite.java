@@ -1,6 +1,6 @@
 package io.dunlin.daemon.web;
 
-import io.dunlin.daemon.api.ControlDesk;
+import io.dunlin.daemon.api.ControlSocket;
 import io.dunlin.daemon.api.HttpResponse;
 import io.dunlin.daemon.api.HttpStatus;
 import io.dunlin.daemon.api.request.NodeRequests.GetMetrics;
@@ -17,7 +17,7 @@ public final class MetricsSite implements WebServer.Site {
     /** The path of the metrics endpoint. */
     public static final String PATH = "/metrics";
 
-    private final ControlDesk desk;
+    private final ControlSocket desk;
 
     /**
      * The Host header check for a loopback listener. It is empty for other listeners, where scrapers may use any of the
@@ -25,7 +25,7 @@ public final class MetricsSite implements WebServer.Site {
      */
     private final Optional<HostCheck> host;
 
-    private MetricsSite(ControlDesk desk, Optional<HostCheck> host) {
+    private MetricsSite(ControlSocket desk, Optional<HostCheck> host) {
         this.desk = desk;
         this.host = host;
     }
@@ -36,7 +36,7 @@ public final class MetricsSite implements WebServer.Site {
      * @param desk answers queries once the node has started
      * @throws io.dunlin.daemon.errors.BadInput if the listen address is not local or the port is in use
      */
-    public static WebServer serve(HostPort listen, ControlDesk desk) {
+    public static WebServer serve(HostPort listen, ControlSocket desk) {
         InetAddress address = new InetSocketAddress(listen.host(), listen.port()).getAddress();
         boolean isLoopback = address != null && address.isLoopbackAddress();
         return WebServer.start(

@@ -1,7 +1,7 @@
 package io.dunlin.daemon.web;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import io.dunlin.daemon.api.ControlDesk;
+import io.dunlin.daemon.api.ControlSocket;
 import io.dunlin.daemon.api.HttpResponse;
 import io.dunlin.daemon.api.HttpStatus;
 import io.dunlin.daemon.api.request.NodeRequests.GetStats;
@@ -62,10 +62,10 @@ public final class PageSite implements WebServer.Site {
     private static final JsonMapper JSON = JsonMapper.builder().build();
 
     private final HostCheck host;
-    private final ControlDesk desk;
+    private final ControlSocket desk;
     private final Map<String, HttpResponse> files = new HashMap<>();
 
-    private PageSite(HostCheck host, ControlDesk desk) throws IOException {
+    private PageSite(HostCheck host, ControlSocket desk) throws IOException {
         this.host = host;
         this.desk = desk;
         for (String name : FILES) {
@@ -87,7 +87,7 @@ public final class PageSite implements WebServer.Site {
      * @param desk answers queries once the node has started
      * @throws io.dunlin.daemon.errors.BadInput if the listen address is not local or the port is in use
      */
-    public static WebServer serve(HostPort listen, ControlDesk desk) throws IOException {
+    public static WebServer serve(HostPort listen, ControlSocket desk) throws IOException {
         return WebServer.start(listen, new PageSite(new HostCheck(listen.host()), desk));
     }
 

@@ -152,7 +152,7 @@ class OpenApiTest extends NodeUnderControl {
                         Map.entry("Trust", TrustReply.class),
                         Map.entry("Node", NodesReply.Node.class),
                         Map.entry("Network", NetworksReply.Network.class),
-                        Map.entry("OfSwarm", NetworksReply.OfSwarm.class),
+                        Map.entry("OfSwarm", NetworksReply.SwarmDetails.class),
                         Map.entry("Attached", NetworksReply.Attached.class),
                         Map.entry("Endpoint", EndpointsReply.Endpoint.class),
                         Map.entry("Service", ServicesReply.Service.class),

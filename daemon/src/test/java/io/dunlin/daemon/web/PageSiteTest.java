@@ -2,7 +2,7 @@ package io.dunlin.daemon.web;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dunlin.daemon.api.ControlDesk;
+import io.dunlin.daemon.api.ControlSocket;
 import io.dunlin.daemon.api.NodeUnderControl;
 import io.dunlin.daemon.api.RouteTable;
 import io.dunlin.gossip.transport.HostPort;
@@ -16,12 +16,12 @@ import org.junit.jupiter.api.Test;
 
 /** What browsers get of the page, and what they are told about it. */
 class PageSiteTest extends NodeUnderControl {
-    private ControlDesk desk;
+    private ControlSocket desk;
     private WebServer page;
 
     @BeforeEach
     void serve() throws IOException {
-        desk = new ControlDesk(directory.resolve("desk").resolve("n.sock"), RouteTable.of());
+        desk = new ControlSocket(directory.resolve("desk").resolve("n.sock"), RouteTable.of());
         desk.serve(requests(node, true));
         page = PageSite.serve(new HostPort("127.0.0.1", 0), desk);
     }

@@ -53,8 +53,8 @@ public record EndpointsReply(List<Endpoint> endpoints) {
          * @param spec the endpoint's specification, with the addresses allocated so far
          */
         public static Endpoint of(
-                String network, DesiredNetwork.Endpoint wanted, EndpointSpec spec, @Nullable String waitsFor) {
-            return of(network, spec, wanted.origin().equals(Origin.COMMAND) ? "command" : "file", waitsFor);
+                String network, DesiredNetwork.Endpoint desired, EndpointSpec spec, @Nullable String waitsFor) {
+            return of(network, spec, desired.origin().equals(Origin.COMMAND) ? "command" : "file", waitsFor);
         }
 
         /** Describes the endpoint of a container that Docker has attached. */

@@ -38,13 +38,13 @@ public record NetworksReply(List<Network> networks) {
             String madeBy,
 
             @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
-            OfSwarm swarm) {
+            SwarmDetails swarm) {
         public Network {
             subnets = List.copyOf(subnets);
         }
 
         /** Returns whether the network has the given ID or, ignoring case, the given name. */
-        public boolean isCalled(String nameOrId) {
+        public boolean matches(String nameOrId) {
             return name.equalsIgnoreCase(nameOrId)
                     || swarm != null && swarm.id().equals(nameOrId);
         }
@@ -65,10 +65,11 @@ public record NetworksReply(List<Network> networks) {
                     network.isInternal(),
                     attached.size(),
                     "swarm",
-                    new OfSwarm(network.id(), network.isAttachable(), network.isIngress(), network.labels(), attached));
+                    new SwarmDetails(
+                            network.id(), network.isAttachable(), network.isIngress(), network.labels(), attached));
         }
 
-        public static Network of(OverlayNetwork network, DesiredNetwork wanted) {
+        public static Network of(OverlayNetwork network, DesiredNetwork desired) {
             var spec = network.spec();
             return new Network(
                     spec.name(),
@@ -77,16 +78,16 @@ public record NetworksReply(List<Network> networks) {
                     network.mtu(),
                     spec.isEncrypted(),
                     spec.isInternal(),
-                    wanted.endpoints().size(),
-                    wanted.origin().equals(Origin.COMMAND) ? "command" : "file",
+                    desired.endpoints().size(),
+                    desired.origin().equals(Origin.COMMAND) ? "command" : "file",
                     null);
         }
     }
 
     /** The details of a swarm network that only managers know. */
-    public record OfSwarm(
+    public record SwarmDetails(
             String id, boolean attachable, boolean ingress, Map<String, String> labels, List<Attached> attached) {
-        public OfSwarm {
+        public SwarmDetails {
             labels = Map.copyOf(labels);
             attached = List.copyOf(attached);
         }

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 public record ReloadReply(
         List<Item> removed, List<Item> added, List<Item> changed, List<String> needsRestart, List<Item> waiting) {
     /** The number of items of each kind that {@link #lines} lists; the rest are only counted. */
-    private static final int MOST_NAMED = 20;
+    private static final int MAX_LISTED = 20;
 
     public ReloadReply {
         removed = List.copyOf(removed);
@@ -84,9 +84,9 @@ public record ReloadReply(
     }
 
     private static void add(List<String> lines, String what, List<Item> items) {
-        items.stream().limit(MOST_NAMED).forEach(item -> lines.add(what + item.text()));
-        if (items.size() > MOST_NAMED) {
-            lines.add(what + (items.size() - MOST_NAMED) + " more");
+        items.stream().limit(MAX_LISTED).forEach(item -> lines.add(what + item.text()));
+        if (items.size() > MAX_LISTED) {
+            lines.add(what + (items.size() - MAX_LISTED) + " more");
         }
     }
 }

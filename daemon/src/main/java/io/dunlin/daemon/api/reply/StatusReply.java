@@ -97,10 +97,10 @@ public record StatusReply(
 
         static Network of(String node, OverlayNetwork network) {
             var spec = network.spec();
-            Stream<Place> here = network.endpoints().stream().map(each -> Place.of(node, each));
+            Stream<Place> local = network.endpoints().stream().map(each -> Place.of(node, each));
             Stream<Place> gossiped = network.peers().all().stream()
                     .map(each -> new Place(each.name(), each.node(), texts(each.addresses()), ""));
-            Stream<Place> byHand = network.remotes().stream()
+            Stream<Place> configured = network.remotes().stream()
                     .map(each -> new Place(
                             each.spec().name(),
                             "",
@@ -113,7 +113,7 @@ public record StatusReply(
                     network.mtu(),
                     spec.isEncrypted(),
                     spec.isInternal(),
-                    Stream.of(here, gossiped, byHand).flatMap(each -> each).toList());
+                    Stream.of(local, gossiped, configured).flatMap(each -> each).toList());
         }
     }
 

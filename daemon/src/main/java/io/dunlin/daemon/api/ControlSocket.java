@@ -8,17 +8,17 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The control socket of the daemon. It stays open while nodes start and stop, and switches between their routes. Thread-safe. */
-public final class ControlDesk implements AutoCloseable {
+public final class ControlSocket implements AutoCloseable {
     private final Path path;
     private final RouteTable hostRoutes;
     private volatile @Nullable ControlServer server; // written under this
 
     /**
-     * Creates the object without opening the socket, which the first call of {@link #serve} or {@link #rest} does.
+     * Creates the object without opening the socket, which the first call of {@link #serve} or {@link #serveHostOnly} does.
      *
      * @param hostRoutes the routes that are served whether or not a node runs
      */
-    public ControlDesk(Path path, RouteTable hostRoutes) {
+    public ControlSocket(Path path, RouteTable hostRoutes) {
         this.path = path;
         this.hostRoutes = hostRoutes;
     }
@@ -28,7 +28,7 @@ public final class ControlDesk implements AutoCloseable {
     }
 
     /**
-     * Serves a node's routes in addition to the host's, until {@link #rest} is called. A node's route replaces a host route of the same name.
+     * Serves a node's routes in addition to the host's, until {@link #serveHostOnly} is called. A node's route replaces a host route of the same name.
      *
      * @throws BadInput if a running node listens at the path, or the path is taken by something other than a socket
      */
@@ -41,7 +41,7 @@ public final class ControlDesk implements AutoCloseable {
      *
      * @param reason the error that every other request receives
      */
-    public synchronized void rest(String reason) throws IOException {
+    public synchronized void serveHostOnly(String reason) throws IOException {
         route(hostRoutes, reason);
     }
 
@@ -68,7 +68,7 @@ public final class ControlDesk implements AutoCloseable {
     }
 
     /** Returns one line for each internal error that has occurred repeatedly and recently. */
-    public List<String> troubles() {
+    public List<String> recentErrors() {
         ControlServer current = server;
         return current == null ? List.of() : current.recentErrors();
     }
