@@ -13,8 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Two hosts whose gossip gets through, while a firewall on one of them takes the data path's port:
- *
+ * Tests two hosts whose gossip works while a firewall on one of them blocks the data-path port:
  * <pre>
  *   h1: node a, 192.168.39.1 ── UDP 7946, TCP 7946 ── h2: node b, 192.168.39.2
  *                            ── UDP 4789 ─────────── ✗

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A workload that sets its interface down and up, as scripts do that renew a network. */
+/** Tests a workload that brings its interface down and up, as network restart scripts do. */
 @Tag("slow")
 class DownedDeviceNamespaceTest {
     @Test

@@ -22,8 +22,8 @@ import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Two nodes with an encrypted network, the kernel's own TCP on top, and a capture between them; over an IPv4 underlay, and over IPv6.
- *
+ * Tests kernel TCP over an encrypted network between two nodes, on IPv4 and IPv6 underlays, and inspects a packet
+ * capture.
  * <pre>
  *   w1 [eth0 10.0.0.2, fd00::2]          w2 [eth0 10.0.0.3, fd00::3]
  *        |  TUN                               |  TUN
@@ -53,7 +53,7 @@ class EncryptedNodesNamespaceTest {
         private final String a;
         private final String b;
         private final int prefix;
-        private final int mtu; // that it leaves
+        private final int mtu; // the resulting overlay MTU
 
         Underlay(String a, String b, int prefix, int mtu) {
             this.a = a;
@@ -105,7 +105,10 @@ class EncryptedNodesNamespaceTest {
         return node.stats().counters().getOrDefault(counter, 0L);
     }
 
-    /** A workload's kernel may send a last packet at any time, which is counted twice, one after the other. */
+    /**
+     * Returns whether every sent packet was encrypted. Callers poll, because a late packet from a workload increments
+     * the two counters one after the other.
+     */
     private boolean allWereSealed() {
         var counters = a.stats().counters();
         return Objects.equals(counters.get(Counter.ESP_SEALED), counters.get(Counter.UNDERLAY_SENT_PACKETS));
@@ -118,7 +121,7 @@ class EncryptedNodesNamespaceTest {
         Transfer.of(100).from(lab, "w1").to("w2", "10.0.0.3").check();
         Transfer.of(20).from(lab, "w2").to("w1", "[fd00::2]").check();
         long sealed = count(a, Counter.ESP_SEALED);
-        await(() -> "packets left in the clear: " + a.stats(), this::allWereSealed);
+        await(() -> "packets were sent unencrypted: " + a.stats(), this::allWereSealed);
         assertThat(count(a, Counter.SEGMENTS_CUT)).isGreaterThan(sealed / 2);
         assertThat(count(b, Counter.SEGMENTS_JOINED)).isGreaterThan(sealed / 2);
         assertThat(b.stats().drops())
@@ -126,7 +129,9 @@ class EncryptedNodesNamespaceTest {
         assertThat(a.stats().drops()).doesNotContainKeys(DropReason.UNDERLAY_TOO_BIG, DropReason.UNDERLAY_REFUSED);
     }
 
-    /** Before there are keys, with keys, and after: everything the hosts send to each other by UDP. */
+    /**
+     * Captures all UDP traffic between the hosts before keys are installed, while they are, and after their removal.
+     */
     @Test
     void aCaptureHoldsNeitherAPayloadNorAVxlanHeader(@TempDir Path directory) throws IOException {
         Path capture = directory.resolve("underlay.pcap");
@@ -151,7 +156,7 @@ class EncryptedNodesNamespaceTest {
         a.associate(SecurityAssociations.NONE);
         assertThat(hosts.reaches("w1", "10.0.0.3")).as("without keys again").isFalse();
 
-        // ESP to the port that no node has is the capture's last word
+        // A datagram to an unused port marks the end of the capture.
         lab.run("h1", "bash", "-c", "echo -n the-end > /dev/udp/" + underlay.b + "/9")
                 .orFail();
         String hex = hex(capture);
@@ -173,7 +178,7 @@ class EncryptedNodesNamespaceTest {
         return HexFormat.of().formatHex(text.getBytes(java.nio.charset.StandardCharsets.US_ASCII));
     }
 
-    /** A packet that a program on node B's host makes itself. */
+    /** The packet is forged by a process on each host, including node B's own. */
     @Test
     void aPlainPacketOfItsVniIsDroppedWhoeverSendsIt() throws IOException {
         associate();

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Programs of others reach the outside through their node, in a {@link GatewayLab}. */
+/** Tests that third-party programs reach external hosts through their node's gateway, in a {@link GatewayLab}. */
 @Timeout(180)
 @Tag("slow")
 class GatewayNamespaceTest {
@@ -50,7 +50,7 @@ class GatewayNamespaceTest {
         }
     }
 
-    /** Why a connection fails. */
+    /** Attempts a connection from w1 and returns the error output. */
     private String dial(String host, int port) {
         return lab.run("w1", "timeout", "10", "bash", "-c", "exec 3<>/dev/tcp/" + host + "/" + port)
                 .output();
@@ -140,7 +140,7 @@ class GatewayNamespaceTest {
 
     @Test
     void hearsWhatTheOutsideSaysByIcmpOverIpv4() {
-        Hosts.assumeKernelAnswersEcho(); // a kernel that does not sends no errors either
+        Hosts.assumeKernelAnswersEcho(); // a kernel that ignores echo requests sends no ICMP errors either
         assertThat(dial("203.0.113.77", 80)).contains("No route to host");
         assertThat(all.dig("@" + OUTSIDE, "-p", "9", "files.test")).contains("connection refused");
         lab.run("h1", "sysctl", "-q", "-w", "net.ipv4.ping_group_range=0 2147483647")
@@ -155,7 +155,7 @@ class GatewayNamespaceTest {
         assertThat(lab.ip("w1", "route")).contains("default via 192.0.2.1 dev other0");
         assertThat(lab.ip("w3", "route", "get", OUTSIDE)).contains("dev other0");
         assertThat(lab.ip("w3", "route", "get", OUTSIDE_IPV6))
-                .as("it has none of IPv6")
+                .as("w3 has no IPv6 default route of its own")
                 .contains("dev eth0");
     }
 
@@ -169,7 +169,7 @@ class GatewayNamespaceTest {
         }
     }
 
-    /** Behind the host outside is another one, far: 198.51.100.10, by a link of MTU 1280. */
+    /** The destination, 198.51.100.10 in namespace "far", is behind the external host on a link with an MTU of 1280. */
     @ParameterizedTest
     @ValueSource(strings = {"198.51.100.10", "[2001:db8:51::10]"})
     void aPathMayCarryLessThanTheOverlay(String address) {
@@ -199,6 +199,7 @@ class GatewayNamespaceTest {
                         .output())
                 .isEqualTo("3000000\n");
         String datagram = "head -c 1390 /dev/zero | socat -b2000 -t1 - UDP:" + address + ":9000";
-        Await.await(() -> lab.run("w1", "bash", "-c", datagram).output().equals("1390\n")); // the first tells the host
+        // the first datagram triggers path MTU discovery on the host
+        Await.await(() -> lab.run("w1", "bash", "-c", datagram).output().equals("1390\n"));
     }
 }

@@ -17,8 +17,9 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * A node with a gateway, in a process of its own: all of its threads are in the namespace of its host, so no socket can lead to the machine's own network. Workload {@code w1} may use the
- * gateway, {@code w2} of the same network may not, {@code w3} may unless it has another way, and {@code c1} is in an internal network.
+ * Runs a node with a gateway in a separate process. All its threads are in the host's namespace, so no socket can reach
+ * the machine's real network. Workload {@code w1} may use the gateway, {@code w2} on the same network may not,
+ * {@code w3} may unless it has another default route, and {@code c1} is on an internal network.
  */
 final class GatewayNodeProcess implements AutoCloseable {
     private static final String READY = "ready";
@@ -37,7 +38,7 @@ final class GatewayNodeProcess implements AutoCloseable {
     }
 
     /**
-     * Runs until its input ends.
+     * Runs until standard input is closed.
      *
      * @param arguments the node's address, its name server, and the namespaces of w1, w2, w3 and c1
      */
@@ -75,7 +76,7 @@ final class GatewayNodeProcess implements AutoCloseable {
         node.close();
     }
 
-    /** What a server outside says first to a program of this process. */
+    /** Returns the first line that an external server sends to a socket of this process. */
     private static String firstLine(Endpoint app, String host) throws IOException {
         try (Socket socket = app.socketFactory().createSocket(host, PORT);
                 var reader =
@@ -105,13 +106,13 @@ final class GatewayNodeProcess implements AutoCloseable {
         return started;
     }
 
-    /** How many packets it has let nowhere. */
+    /** Returns the number of packets that the egress policy rejected. */
     long refused() {
         input.println();
         return Long.parseLong(JavaProgram.await(output, REFUSED));
     }
 
-    /** How many sockets the process has open. */
+    /** Returns the number of sockets that the process has open. */
     long sockets() {
         try (Stream<Path> descriptors = Files.list(Path.of("/proc", String.valueOf(process.pid()), "fd"))) {
             return descriptors.filter(GatewayNodeProcess::isSocket).count();
@@ -128,13 +129,13 @@ final class GatewayNodeProcess implements AutoCloseable {
         }
     }
 
-    /** Returns what a server outside says first, on port 9001, to an endpoint without a device. */
+    /** Returns the first line that an external server on port 9001 sends to an endpoint without a device. */
     String hear(String host) {
         input.println(host);
         return JavaProgram.await(output, HEARD);
     }
 
-    /** Closes the node, and returns when the process has ended. */
+    /** Closes the node and waits for the process to exit. */
     @Override
     public void close() {
         try {

@@ -20,7 +20,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What is hard about the way to the outside, in a {@link GatewayLab}: many connections, slow readers, servers that die, and datagrams that take several packets. */
+/**
+ * Tests demanding egress traffic in a {@link GatewayLab}: many connections, slow readers, crashing servers, and
+ * fragmented datagrams.
+ */
 @Timeout(240)
 @Tag("slow")
 class GatewayTrafficNamespaceTest {
@@ -51,7 +54,7 @@ class GatewayTrafficNamespaceTest {
         return "http://" + host + ":" + Nginx.HTTP + path;
     }
 
-    /** Makes a file that nginx has outside. */
+    /** Creates a file for the external nginx to serve. */
     private Path file() {
         Path file = directory.resolve("nginx-out").resolve("large");
         Program.run(Duration.ofMinutes(1), List.of("bash", "-c", "head -c " + BYTES + " /dev/urandom >" + file))
@@ -65,7 +68,7 @@ class GatewayTrafficNamespaceTest {
                 .output();
     }
 
-    /** Waits until a host's TCP has data that the other side has no room for. */
+    /** Waits until a TCP connection of the host is blocked by a zero window. */
     private void awaitFullWindow(String host, int port) {
         Await.await(() -> lab.run(
                         host, "ss", "-Htno", "state", "established", "( sport = " + port + " or dport = " + port + " )")
@@ -74,8 +77,9 @@ class GatewayTrafficNamespaceTest {
     }
 
     /**
-     * The queue of the workload's device is long enough for all that wrk sends at its end. By default it holds 1,000 packets, and drops some of the resets: TCP does not repeat
-     * them, so the node hears of such an end only when it asks a silent connection, after two hours.
+     * The workload's device queue is enlarged to hold everything that wrk sends when it exits. The default of 1,000
+     * packets drops some resets. TCP does not retransmit them, so the node would only notice the close through a
+     * keepalive probe, after two hours.
      */
     @Test
     void thousandsOfConnectionsAtATimeLeaveNoSocketBehind() throws IOException {

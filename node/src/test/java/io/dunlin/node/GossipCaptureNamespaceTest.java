@@ -21,8 +21,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * What two nodes gossip, as somebody sees it who has the key by which one joins:
- *
+ * Checks which gossip traffic an eavesdropper who has the join key can decrypt:
  * <pre>
  *   h1 node A, 192.168.39.1 ---- bridge ---- h2 node B, 192.168.39.2
  *                                  | capture
@@ -57,7 +56,10 @@ class GossipCaptureNamespaceTest {
         return directory.resolve(host + ".ring");
     }
 
-    /** The key is the only one of both, and both know that of each other: what was said before has passed. */
+    /**
+     * Returns whether the rotation is complete: both nodes have only the key of this epoch, and each knows that of the
+     * other.
+     */
     private boolean isSettled(long epoch, OverlayNode... nodes) {
         for (OverlayNode node : nodes) {
             KeysStatus keys = node.keys().orElseThrow();
@@ -85,17 +87,17 @@ class GossipCaptureNamespaceTest {
             OverlayNode a = start(hosts, "h1", "192.168.39.1");
             OverlayNode b = start(hosts, "h2", "192.168.39.2", "192.168.39.1");
             await(() -> isSettled(1, a, b));
-            await(() -> joining.all().streams() >= 2); // the capture is behind what it sees
+            await(() -> joining.all().streams() >= 2); // the capture lags behind the traffic
             joining.end();
             assertThat(joining.openedBy(KeyRing.of(JOIN_KEY)).streams())
-                    .as("a capture of how they met")
+                    .as("streams captured during the join")
                     .isGreaterThanOrEqualTo(2);
 
             a.rotateKeys();
             await(() -> isSettled(2, a, b));
             var capture = new GossipCapture(lab, GossipConfig.DEFAULT_PORT);
             var keys = new ArrayList<>(gossipKeys("h1"));
-            b.rotateKeys(); // the third key travels in it
+            b.rotateKeys(); // the third key is distributed during the capture
             await(() -> isSettled(3, a, b));
             keys.addAll(gossipKeys("h2"));
             await(() -> capture.size() >= ENOUGH && capture.all().streams() >= 2);
@@ -104,7 +106,7 @@ class GossipCaptureNamespaceTest {
             assertThat(capture.openedBy(KeyRing.of(JOIN_KEY))).isEqualTo(new GossipCapture.Opened(0, 0));
             assertThat(capture.openedBy(KeyRing.of(keys.get(0), keys.get(1)))).isEqualTo(capture.all());
             assertThat(capture.openedBy(KeyRing.of(keys.get(1))).packets())
-                    .as("by the third alone")
+                    .as("packets decrypted by only the third key")
                     .isBetween(1, capture.all().packets() - 1);
         }
     }

@@ -13,8 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Two nodes that were told of nothing but one seed, and programs on top:
- *
+ * Tests real programs on two nodes that are configured with only a seed address:
  * <pre>
  *   w1 eth0 10.0.0.2, fd00::2              w2 eth0 10.0.0.3, fd00::3
  *        │                                      │
@@ -95,7 +94,7 @@ class GossipingNodesNamespaceTest {
                     .orFail();
         }
         Await.await(
-                () -> "both hold the other for dead",
+                () -> "each node declares the other dead",
                 () -> a.cluster().orElseThrow().members() == 1
                         && b.cluster().orElseThrow().members() == 1);
         assertThat(hosts.reaches("w1", "10.0.0.3")).isTrue();

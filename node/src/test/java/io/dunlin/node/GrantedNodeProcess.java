@@ -10,7 +10,10 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** A node in a process of its own, to be killed: its network lacks VNI and subnet, its endpoint an address. */
+/**
+ * Runs a node in a separate process, so that a test can kill it. The VNI, subnets and endpoint addresses are allocated
+ * automatically.
+ */
 final class GrantedNodeProcess {
     private static final String ADDRESSES = "addresses ";
 
@@ -23,7 +26,7 @@ final class GrantedNodeProcess {
     }
 
     /**
-     * Runs until it is killed, or its parent is gone.
+     * Runs until the process is killed or its parent exits.
      *
      * @param arguments name, data-path address, seed, state file, endpoint's namespace
      */
@@ -38,12 +41,12 @@ final class GrantedNodeProcess {
                 .attach(EndpointSpec.named("web").namespace(arguments[4]).device("eth0"));
         System.out.println(ADDRESSES
                 + endpoint.spec().addresses().stream().map(IpAddress::toString).collect(Collectors.joining(" ")));
-        int end = System.in.read(); // nobody writes
+        int end = System.in.read(); // blocks, because the parent never writes
         node.close();
         System.exit(end);
     }
 
-    /** Starts one, and returns when it has its endpoint. */
+    /** Starts the process and waits until its endpoint is attached. */
     static GrantedNodeProcess start(
             NamespaceLab lab, String host, String name, String dataPath, String seed, Path state, String workload) {
         Process process = JavaProgram.start(
@@ -60,12 +63,12 @@ final class GrantedNodeProcess {
                 process, Stream.of(addresses).map(IpAddress::parse).toList());
     }
 
-    /** IPv4, IPv6. */
+    /** Returns the endpoint's IPv4 and IPv6 addresses, in that order. */
     List<IpAddress> addresses() {
         return addresses;
     }
 
-    /** As kill -9. */
+    /** Kills the process with SIGKILL. */
     void kill() {
         process.destroyForcibly().onExit().join();
     }

@@ -19,8 +19,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Three processes, each a node that was told one seed and a network's name, and nothing of subnets, VNIs and addresses:
- *
+ * Tests address allocation with three node processes. Each is given only a seed and a network name, but no subnet, VNI
+ * or address:
  * <pre>
  *   w1 eth0 10.0.0.?, fd00::?  w2 eth0 10.0.0.?, fd00::?  w3 eth0 10.0.0.?, fd00::?
  *        │                          │                          │
@@ -94,7 +94,10 @@ class GrantingNodesNamespaceTest {
         }
     }
 
-    /** A connection to a port where nobody listens is refused by the other end's kernel; it is tried until gossip has told where that is. */
+    /**
+     * Returns whether the peer's kernel refuses a connection to a closed port, which proves reachability. Retries until
+     * gossip has announced the peer.
+     */
     private boolean isRefused(String from, String to) {
         String attempt = "until timeout 1 bash -c 'exec 3<>/dev/tcp/" + to + "/9' 2>&1 | grep -q refused; do :; done";
         return lab.run(from, "timeout", "15", "bash", "-c", attempt).status() == 0;

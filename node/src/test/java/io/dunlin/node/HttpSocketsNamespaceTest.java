@@ -25,7 +25,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/** OkHttp's client and server on an endpoint's sockets, with nginx, curl and wrk in w2 of {@link SocketsLab}. */
+/**
+ * Tests OkHttp's client and server over an endpoint's sockets, against nginx, curl and wrk in w2 of {@link SocketsLab}.
+ */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @SuppressWarnings("NullAway.Init") // set before the first test
 @Tag("slow")
@@ -51,7 +53,7 @@ class HttpSocketsNamespaceTest {
         }
     }
 
-    /** Returns the SHA-256 of a new file. */
+    /** Writes a file of random bytes and returns its SHA-256 hash. */
     private static String write(Path file) throws IOException {
         MessageDigest digest = EchoedBytes.sha256();
         var piece = new byte[1_000_000];

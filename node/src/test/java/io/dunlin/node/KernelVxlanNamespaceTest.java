@@ -18,8 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A node and Linux's own VXLAN device, which knows nothing of Dunlin: it asks for neighbours, the node answers.
- *
+ * Tests a node against the Linux kernel's VXLAN device, which relies on the node to answer ARP and neighbor discovery.
  * <pre>
  *   w1 [eth0 10.0.0.2, fd00::2]
  *        |  TUN                          vx0 [10.0.0.9, fd00::9], VXLAN device of the kernel
@@ -44,7 +43,7 @@ class KernelVxlanNamespaceTest {
         }
     }
 
-    /** Both hosts up, the kernel's device configured as its manual says, its true MAC known to the node. */
+    /** Starts both hosts, configures the kernel's device as documented, and gives the node its real MAC address. */
     private void start(String nodeAddress, String kernelAddress, int prefix, NetworkSpec spec) throws IOException {
         Hosts.assumePossible("ping", "socat", "bridge", "tcpdump", "tshark");
         hosts = new Hosts(1500);
@@ -67,10 +66,11 @@ class KernelVxlanNamespaceTest {
         lab.ip("h2", "address", "add", "10.0.0.9/24", "dev", "vx0");
         lab.ip("h2", "address", "add", "fd00::9/64", "dev", "vx0", "nodad");
         lab.ip("h2", "link", "set", "vx0", "up");
-        // questions for everyone go to the node
+        // Flood broadcast and multicast frames to the node.
         lab.run("h2", "bridge", "fdb", "append", "00:00:00:00:00:00", "dev", "vx0", "dst", nodeAddress)
                 .orFail();
-        // The JDK finds an IPv6 address's interface in the process's own namespace only, and this is another.
+        // The MTU is explicit because the JDK finds the interface of an IPv6 address only in the process's own
+        // namespace.
         node = hosts.start("h1", NodeConfig.named("a").dataPath(nodeAddress).underlayMtu(1500));
         network = node.network(spec);
         network.remote(RemoteSpec.named("kernel")
@@ -110,7 +110,10 @@ class KernelVxlanNamespaceTest {
         Transfer.of(20).from(lab, "h2").to("w1", "[fd00::2]").check();
     }
 
-    /** The kernel's device sends UDP super-packets over a veth whole. Their receiver has to get each datagram by itself. */
+    /**
+     * The kernel's device sends UDP GSO packets over a veth unsegmented. The receiver must still get individual
+     * datagrams.
+     */
     @Test
     void datagramsThatTheKernelNeverCutArriveOneByOne() throws IOException {
         Hosts.assumePossible("python3");
@@ -144,7 +147,7 @@ class KernelVxlanNamespaceTest {
 
     @Test
     void aPacketTooBigForTheNetworkIsAnsweredAcrossTheUnderlay() throws IOException {
-        start("192.168.39.1", "192.168.39.2", 24, BACKEND.mtu(1400)); // the kernel's device believes in 1450
+        start("192.168.39.1", "192.168.39.2", 24, BACKEND.mtu(1400)); // the kernel's device has an MTU of 1450
         lab.run("h2", "ping", "-c1", "-W5", "-Mdo", "-s1352", "fd00::2").orFail();
         assertThat(lab.run("h2", "ping", "-c1", "-W5", "-Mdo", "-s1373", "10.0.0.2")
                         .output())
@@ -178,7 +181,7 @@ class KernelVxlanNamespaceTest {
         Transfer.of(20).from(lab, "w1").to("h2", "[fd00::9]").check();
     }
 
-    /** tshark, which shares no code with us, reads what both sides put on the underlay. */
+    /** Uses tshark as an independent decoder of the underlay traffic. */
     @Test
     void anIndependentReaderFindsNothingWrongOnTheWire(@TempDir Path directory) throws IOException {
         Hosts.assumePossible("ethtool");

@@ -15,7 +15,10 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 
-/** A node of {@link FastKeys} in a process of its own, to be killed, paused and started again. It is asked by lines, and answers by lines. */
+/**
+ * Runs a {@link FastKeys} node in a separate process, so that a test can kill, pause and restart it. The process is
+ * queried through a line-based protocol.
+ */
 final class KeyedNodeProcess {
     private static final String READY = "ready";
     private static final String DROPS = "drops";
@@ -34,9 +37,10 @@ final class KeyedNodeProcess {
     }
 
     /**
-     * Runs until its input ends.
+     * Runs until standard input is closed.
      *
-     * @param arguments name, data-path address, seed, ring file, endpoint's namespace, its address, the network's VNI
+     * @param arguments name, data-path address, seed, key ring file, endpoint's namespace, its address, the network's
+     *     VNI
      */
     public static void main(String[] arguments) throws IOException {
         var node = OverlayNode.start(FastKeys.node(arguments[0], arguments[1], arguments[2], Path.of(arguments[3])));
@@ -67,7 +71,7 @@ final class KeyedNodeProcess {
         System.exit(0);
     }
 
-    /** Starts one, and returns when it has its endpoint. */
+    /** Starts the process and waits until its endpoint is attached. */
     static KeyedNodeProcess start(
             NamespaceLab lab,
             String host,
@@ -98,7 +102,7 @@ final class KeyedNodeProcess {
             var lines = new ArrayList<String>();
             for (String line = answers.readLine(); !last.equals(line); line = answers.readLine()) {
                 if (line == null) {
-                    throw new AssertionError("the node ended: " + lines);
+                    throw new AssertionError("the node exited: " + lines);
                 }
                 lines.add(line);
             }
@@ -127,7 +131,10 @@ final class KeyedNodeProcess {
         return drops;
     }
 
-    /** The newest key's epoch, how many peers it can send to, and whom it waits for. */
+    /**
+     * Returns the newest key's epoch, the number of peers that the node can send to, and the peers that it is waiting
+     * for.
+     */
     List<String> keys() {
         return ask(KEYS);
     }
@@ -140,7 +147,7 @@ final class KeyedNodeProcess {
         return Integer.parseInt(keys().get(1));
     }
 
-    /** Bytes of objects on its heap that are in use, and the most that it may have. */
+    /** The used and maximum heap size, in bytes. */
     record Heap(long used, long most) {}
 
     Heap heap() {
@@ -148,7 +155,7 @@ final class KeyedNodeProcess {
         return new Heap(Long.parseLong(sizes.get(0)), Long.parseLong(sizes.get(1)));
     }
 
-    /** Stands still until {@link #resume}. */
+    /** Suspends the process until {@link #resume} is called. */
     void pause() {
         signal("STOP");
     }
@@ -162,12 +169,12 @@ final class KeyedNodeProcess {
                 .orFail();
     }
 
-    /** As kill -9. */
+    /** Kills the process with SIGKILL. */
     void kill() {
         process.destroyForcibly().onExit().join();
     }
 
-    /** Lets it say goodbye. */
+    /** Shuts the node down gracefully and waits for the process to exit. */
     void end() {
         try {
             questions.close();

@@ -20,8 +20,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A node that is killed with kill -9 while requests run, and what that costs:
- *
+ * Measures how many requests are lost when a backend's node is killed with SIGKILL under load:
  * <pre>
  *   c (curl, wrk)                    b2 (Python)               b3 (Python)
  *        │  10.0.0.2                      │ 10.0.0.12               │ 10.0.0.13
@@ -99,7 +98,9 @@ class KilledBackendNamespaceTest {
         processes.get(index).onExit().join();
     }
 
-    /** wrk has thirty connections and one request on each; those on the killed node's backend are all that can be lost. */
+    /**
+     * wrk has 30 connections with one request in flight on each. Only those to the killed node's backend may be lost.
+     */
     @Test
     void aKillLosesTheRequestsInFlightOnThatNodeAndNoneAfterItIsFound() {
         var load = Wrk.start(lab, "c", "http://10.0.0.80/", 120, true);
@@ -121,6 +122,6 @@ class KilledBackendNamespaceTest {
                 result.requests(), result.failed(), inFlight, (foundAt - killedAt) / 1_000_000);
         assertThat(result.requests()).isGreaterThan(1000);
         assertThat(result.failed()).as(result.output()).isLessThanOrEqualTo(inFlight);
-        assertThat(flows("b3")).as("connections that were left").isZero();
+        assertThat(flows("b3")).as("remaining connections").isZero();
     }
 }

@@ -35,15 +35,14 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * A node, and Linux's own VXLAN with Linux's own ESP (xfrm) as its peer, keys by hand.
- *
+ * Tests a node against the Linux kernel's VXLAN and ESP (xfrm) implementations, with static keys.
  * <pre>
  *   w1 [eth0 10.0.0.2, fd00::2]               virtual machine: vx0 [10.0.0.9, fd00::9], VXLAN device of the kernel
  *        |  TUN                                    |  ESP in UDP, port 4500
  *   h1 node, 192.168.39.1 ------- bridge ------- eth0 192.168.39.2
  * </pre>
  *
- * <p>Pings over IPv4 go to the virtual machine, whose kernel answers; this machine's need not (docs/adr/0009).
+ * <p>IPv4 pings are sent to the virtual machine, because the host's kernel may not answer them (docs/adr/0009).
  */
 @Timeout(300)
 @SuppressWarnings("NullAway.Init") // each test calls start() first
@@ -72,7 +71,7 @@ class LinuxXfrmLiveTest {
         lab = hosts.lab().host("h1", NODE + "/24");
         linux = LinuxMachine.boot(lab);
         linux.run("ip address add " + LINUX + "/24 dev eth0");
-        // The holder of this socket takes ESP in UDP (UDP_ENCAP = UDP_ENCAP_ESPINUDP), as an IKE daemon would.
+        // This socket enables ESP in UDP (UDP_ENCAP = UDP_ENCAP_ESPINUDP), as an IKE daemon would.
         linux.run("socat -u UDP4-RECV:4500,setsockopt-listen=17:100:x02000000 OPEN:/dev/null >/dev/null 2>&1 &");
     }
 
@@ -83,7 +82,7 @@ class LinuxXfrmLiveTest {
         }
     }
 
-    /** Both sides with a network and no association. */
+    /** Configures the network on both sides, without security associations. */
     private void start(int nodePort) throws IOException {
         port = nodePort;
         linux.run("ip link add vx0 address 02:42:0a:00:00:09 mtu 1408 type vxlan id 4096 local " + LINUX
@@ -119,7 +118,7 @@ class LinuxXfrmLiveTest {
         }
     }
 
-    /** An association by hand, in one direction, as either side is told of it. */
+    /** A manually keyed security association for one direction, which can be installed on either side. */
     private record ByHand(Spi spi, String key, boolean isExtended, long first) {
         static ByHand of(int spi, boolean isExtended, long first) {
             var key = new byte[20];
@@ -142,7 +141,10 @@ class LinuxXfrmLiveTest {
             return new SecurityAssociations.Inbound(IpAddress.parse(LINUX), sa);
         }
 
-        /** Linux counts from the last number before the first. */
+        /**
+         * Returns the command that installs the association in Linux, which expects the sequence number preceding the
+         * first one.
+         */
         String add(boolean isToLinux, int nodePort) {
             String number = isToLinux ? "replay-seq" : "replay-oseq";
             long last = first - 1;
@@ -164,7 +166,10 @@ class LinuxXfrmLiveTest {
         }
     }
 
-    /** What both sides send by from the start. The node first: Linux asks for neighbours by itself as soon as it can. */
+    /**
+     * Installs the initial associations. The node is configured first, because Linux starts neighbor discovery as soon
+     * as it can.
+     */
     private void associate(ByHand toLinux, ByHand fromLinux) throws IOException {
         node.associate(new SecurityAssociations(List.of(toLinux.outbound()), List.of(fromLinux.inbound())));
         linux.run(toLinux.add(true, port) + " && " + fromLinux.add(false, port));
@@ -214,7 +219,7 @@ class LinuxXfrmLiveTest {
         assertThat(node.stats().counters().get(Counter.ESP_SEALED)).isGreaterThan(3 * (14 + 8));
     }
 
-    /** With extended numbers the transfer begins just below the step of their upper half, in both directions. */
+    /** With extended sequence numbers, both directions start just before the low 32 bits wrap. */
     @ParameterizedTest
     @CsvSource({"true, 50", "false, 10"})
     void megabytesArriveUnchangedEachWay(boolean isExtended, int megabytes) throws IOException {
@@ -247,7 +252,10 @@ class LinuxXfrmLiveTest {
         }
     }
 
-    /** As {@link LinuxMachine#run}; a transfer that stands still says how far it came and what the node has to say of it. */
+    /**
+     * Calls {@link LinuxMachine#run}. If the transfer stalls, adds the socket state and the node's statistics to the
+     * failure.
+     */
     private String transfer(String command) throws IOException {
         try {
             return linux.run(command);
@@ -274,7 +282,7 @@ class LinuxXfrmLiveTest {
         assertThat(drops(DropReason.SECURITY_ASSOCIATION_USED_UP)).isPositive();
         String refused = linux.run("awk '$1 == \"XfrmOutStateSeqError\" { print $2 }' /proc/net/xfrm_stat");
         assertThat(Long.parseLong(refused.strip()))
-                .as("packets that Linux had no number for")
+                .as("packets that Linux dropped because its sequence numbers were exhausted")
                 .isPositive();
 
         ByHand newToLinux = ByHand.of(0x1002, false, 1);
@@ -284,7 +292,10 @@ class LinuxXfrmLiveTest {
         ping("-c5", "-i0.01", "-w5").orFail();
     }
 
-    /** Each turn: both can receive by the new key, then both send by it, and when all on the way has arrived, the old one goes. */
+    /**
+     * Each rotation installs the new inbound keys, switches both senders to them, and removes the old keys once the
+     * packets in flight have arrived.
+     */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void keysTurnedByHandOnBothSidesLoseNoPing(boolean isExtended) throws IOException {
@@ -293,7 +304,7 @@ class LinuxXfrmLiveTest {
         ByHand fromLinux = ByHand.of(0x8000_0001, isExtended, 1);
         SecurityAssociations.Outbound out = toLinux.outbound();
         SecurityAssociations.Inbound in = fromLinux.inbound();
-        // the node first, as Linux asks for neighbours by itself as soon as it can
+        // Configure the node first, because Linux starts neighbor discovery as soon as it can.
         node.associate(new SecurityAssociations(List.of(out), List.of(in)));
         linux.run(toLinux.add(true, port) + " && " + fromLinux.add(false, port));
         ping("-c1", "-W5").orFail();
@@ -308,9 +319,9 @@ class LinuxXfrmLiveTest {
             SecurityAssociations.Inbound newIn = newFromLinux.inbound();
             linux.run(newToLinux.add(true, port));
             node.associate(new SecurityAssociations(List.of(out), List.of(in, newIn)));
-            linux.run(newFromLinux.add(false, port)); // the newest is the one it sends by
+            linux.run(newFromLinux.add(false, port)); // Linux sends with the newest association
             node.associate(new SecurityAssociations(List.of(newOut), List.of(in, newIn)));
-            ping("-c1", "-W5").orFail(); // what was sent before it has arrived, both ways
+            ping("-c1", "-W5").orFail(); // proves that all earlier packets have arrived in both directions
             linux.run(toLinux.delete(true) + " && " + fromLinux.delete(false));
             node.associate(new SecurityAssociations(List.of(newOut), List.of(newIn)));
             toLinux = newToLinux;
@@ -328,8 +339,9 @@ class LinuxXfrmLiveTest {
     }
 
     /**
-     * The numbers of the pings that were answered, as they came. ping's own count of the lost is no proof: after the last it waits twice as long as the
-     * longest answer took (whatever -W says), or with -w sends on while answers are on their way.
+     * Returns the sequence numbers of the echo replies in order of arrival. ping's own loss count is unreliable: after
+     * the last request it waits only twice the longest round-trip time (regardless of -W), and with -w it keeps sending
+     * while replies are in flight.
      */
     private static List<Integer> answered(Process pinging) {
         return pinging.inputReader()
@@ -340,7 +352,7 @@ class LinuxXfrmLiveTest {
                 .toList();
     }
 
-    /** tshark, which shares no code with us, says what lies on the underlay; nothing of what was sent does. */
+    /** Uses tshark as an independent decoder to check that the underlay carries only ESP and no plaintext. */
     @Test
     void aCaptureHoldsEspInUdpBothWaysAndNothingInTheClear(@TempDir Path directory) throws IOException {
         start(ESP_PORT);

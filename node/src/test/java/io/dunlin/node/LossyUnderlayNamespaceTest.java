@@ -14,16 +14,15 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * TCP over a bad network: whatever is lost, doubled and late, what arrives is what was sent. The nodes take the relay's two addresses for
- * each other's.
- *
+ * Checks that TCP data arrives intact despite packet loss, duplication and delay. Each node uses one of the relay's
+ * addresses as its peer's VTEP.
  * <pre>
  *   w1 [eth0 10.0.0.2]                                                            w2 [eth0 10.0.0.3]
  *        |  TUN                                                                        |  TUN
  *   h1 node A, 192.168.39.1 ---- relay, 192.168.39.11 and .12, on the bridge ---- h2 node B, 192.168.39.2
  * </pre>
  */
-@SuppressWarnings("NullAway.Init") // each test fills them in
+@SuppressWarnings("NullAway.Init") // each test initializes the fields
 @Tag("slow")
 class LossyUnderlayNamespaceTest {
     private static final NetworkSpec BACKEND =
@@ -46,7 +45,7 @@ class LossyUnderlayNamespaceTest {
         }
     }
 
-    /** @return the network at both nodes */
+    /** Starts the relay and both nodes, and returns each node's network. */
     private List<OverlayNetwork> begin(LossyRelay.Faults faults) throws IOException {
         Hosts.assumePossible("socat");
         hosts = new Hosts(1500);
@@ -92,7 +91,10 @@ class LossyUnderlayNamespaceTest {
         assertThat(nodeB.stats().drops()).isEmpty();
     }
 
-    /** A TCP's checksum finds each single bit that is wrong, and the data path's own checks find it in the headers before it. */
+    /**
+     * The TCP checksum detects every single-bit error in a segment; the data path's validation detects those in the
+     * preceding headers.
+     */
     @Test
     void socketsWithoutDeviceCarryBytesAsTheyWereSent() throws Exception {
         List<OverlayNetwork> networks = begin(new LossyRelay.Faults(0.005, 0.01, 0.01, 0.002));

@@ -7,8 +7,8 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 
 /**
- * A node in a process of its own, whose host has a resolv.conf of its own, to be killed. One workload is in two networks: {@code backend}, and
- * {@code closed}, which is internal. Another one is in the latter alone.
+ * Runs a node in a separate process with its own resolv.conf, so that a test can kill it. One workload is attached to
+ * {@code backend} and to the internal network {@code closed}; a second one only to {@code closed}.
  */
 final class NamedNodeProcess {
     private static final String READY = "ready";
@@ -20,9 +20,10 @@ final class NamedNodeProcess {
     }
 
     /**
-     * Runs until it is killed, or its input ends.
+     * Runs until the process is killed or standard input is closed.
      *
-     * @param arguments the node's number, its data-path address, a seed, the endpoint's name, its namespace, that of the other workload
+     * @param arguments the node's number, its data-path address, a seed, the endpoint's name, its namespace, and the
+     *     second workload's namespace
      */
     public static void main(String[] arguments) throws IOException {
         String name = "n" + arguments[0];
@@ -43,7 +44,7 @@ final class NamedNodeProcess {
                 .namespace(arguments[5])
                 .device("eth0"));
         System.out.println(READY);
-        int end = System.in.read(); // nobody writes
+        int end = System.in.read(); // blocks, because the parent never writes
         node.close();
         System.exit(end + 1);
     }
@@ -52,7 +53,10 @@ final class NamedNodeProcess {
         return EndpointSpec.named(arguments[3]).namespace(arguments[4]);
     }
 
-    /** Starts number {@code n} on host {@code hn}, with a workload in {@code wn} and another one in {@code cn}, called so, and returns when they are attached. */
+    /**
+     * Starts node {@code n} on host {@code hn} and waits until its workloads are attached. They are named after their
+     * namespaces, {@code wn} and {@code cn}.
+     */
     static NamedNodeProcess start(NamespaceLab lab, int number, String dataPath, String seed) {
         String workload = "w" + number;
         Process process = JavaProgram.start(
@@ -69,12 +73,12 @@ final class NamedNodeProcess {
         return new NamedNodeProcess(process);
     }
 
-    /** As kill -9. */
+    /** Kills the process with SIGKILL. */
     void kill() {
         process.destroyForcibly().onExit().join();
     }
 
-    /** Closes the node, and returns when the process has ended. */
+    /** Closes the node and waits for the process to exit. */
     void end() {
         try {
             process.getOutputStream().close();

@@ -27,8 +27,7 @@ import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Other people's programs ask for names, in namespaces where nothing was set up, on two nodes that find each other by gossip:
- *
+ * Tests DNS with third-party programs in unconfigured namespaces, on two nodes that discover each other by gossip:
  * <pre>
  *   dig, getent, curl                            socat, port 80
  *   w1 eth0 10.0.0.2, fd00::2                    w2 eth0 10.0.0.3, fd00::3
@@ -36,7 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  *   h1: node a, 192.168.39.1 ────── gossip ────── h2: node b, 192.168.39.2
  * </pre>
  *
- * The network is internal, so that what does not exist is said at once; once in the clear, once encrypted.
+ * <p>The network is internal, so unknown names get NXDOMAIN immediately. Each test runs with and without encryption.
  */
 @Timeout(120)
 @ParameterizedClass
@@ -180,7 +179,7 @@ class NamesNamespaceTest {
     @Test
     void theGatewayRefusesOtherConnectionsAtOnce() {
         for (String url : List.of("http://10.0.0.1/", "http://[fd00::1]/")) {
-            int couldNotConnect = 7; // 28 would be that it took too long
+            int couldNotConnect = 7; // curl's exit status; 28 would be a timeout
             assertThat(lab.run("w1", "curl", "-sS", "--max-time", "15", url).status())
                     .isEqualTo(couldNotConnect);
         }
@@ -190,7 +189,7 @@ class NamesNamespaceTest {
     void servicesAndTheirTasksHaveNamesOnBothNodes() throws IOException {
         onB.service(ServiceSpec.named("web").vip("10.0.0.100").vip("fd00::100").port(80));
         onB.service(ServiceSpec.named("many").dnsRoundRobin());
-        int tasks = 120; // more than a datagram has room for
+        int tasks = 120; // more records than fit in a datagram
         for (int i = 0; i < tasks; i++) {
             onA.attach(EndpointSpec.named("many." + i)
                     .service("many")
@@ -207,14 +206,14 @@ class NamesNamespaceTest {
             assertThat(dig(workload, "@10.0.0.1", "+short", "-x", "10.0.0.100")).isEqualTo("web.backend.\n");
             assertThat(dig(workload, "@10.0.0.1", "+short", "tasks.web")).isEqualTo("10.0.0.11\n");
             assertThat(dig(workload, "@10.0.0.1", "+short", "many").lines().filter(line -> line.startsWith("10.")))
-                    .as("over TCP, as UDP has no room")
+                    .as("over TCP, because the UDP response is truncated")
                     .hasSize(tasks);
         }
         assertThat(getent("ahostsv4", "many").lines().filter(line -> line.contains("STREAM")))
                 .hasSize(tasks);
     }
 
-    /** Until gossip has told. */
+    /** Waits until gossip has propagated the name. */
     private void awaitAnswer(String workload, String name, String answer) {
         Await.await(
                 () -> name + " is not " + answer,
@@ -227,7 +226,9 @@ class NamesNamespaceTest {
         hosts.attach(other, "w3", "10.1.0.3");
         assertThat(dig("w3", "@10.1.0.1", "+short", "w3.other")).isEqualTo("10.1.0.3\n");
         for (String name : List.of("w1", "w1.backend", "w2")) {
-            assertThat(dig("w3", "@10.1.0.1", name)).as("nobody is asked").contains("status: SERVFAIL");
+            assertThat(dig("w3", "@10.1.0.1", name))
+                    .as("there is no upstream server")
+                    .contains("status: SERVFAIL");
             assertThat(dig("w3", "@10.1.0.1", "+tcp", name)).contains("status: SERVFAIL");
         }
         assertThat(dig("w1", "@10.0.0.1", "w3.other")).contains("status: NXDOMAIN");
@@ -260,7 +261,10 @@ class NamesNamespaceTest {
                 .address("10.1.0.2")
                 .namespace(namespace)
                 .device("eth1"));
-        assertThat(fileOf("w1")).as("of who came first").content().contains("nameserver 10.0.0.1\n");
+        assertThat(fileOf("w1"))
+                .as("the first endpoint determines the name server")
+                .content()
+                .contains("nameserver 10.0.0.1\n");
         w1.close();
         assertThat(fileOf("w1")).content().contains("nameserver 10.1.0.1\n").doesNotContain("10.0.0.1");
         other.close();

@@ -16,8 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * A node behind one-to-one NAT, which is told the address outside for gossip alone:
- *
+ * Tests a node behind one-to-one NAT whose public address is configured only for gossip:
  * <pre>
  *   w1 10.0.0.2                                                                   w2 10.0.0.3
  *      │                                                                             │

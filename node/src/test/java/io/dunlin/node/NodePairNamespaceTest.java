@@ -15,8 +15,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * Two nodes and the kernel's own TCP, ICMP and IPv6 on top of them.
- *
+ * Tests the kernel's TCP, ICMP and IPv6 over an overlay of two nodes.
  * <pre>
  *   w1 [eth0 10.0.0.2, fd00::2]          w2 [eth0 10.0.0.3, fd00::3]
  *        |  TUN                               |  TUN
@@ -82,7 +81,7 @@ class NodePairNamespaceTest {
     @Test
     void aPacketOfTheInnerMtuPassesAndOneByteMoreIsAnsweredWithIcmp() {
         assertThat(onA.mtu()).isEqualTo(1450);
-        // A workload that believes in a larger MTU than there is: only the node can tell it.
+        // Give the workload an MTU that is too large, so that only the node can report the real one.
         lab.ip("w1", "link", "set", "eth0", "mtu", "1500");
 
         long delivered = b.stats().counters().getOrDefault(Counter.DEVICE_SENT_PACKETS, 0L);
@@ -100,7 +99,7 @@ class NodePairNamespaceTest {
 
         assertThat(a.stats().counters()).containsEntry(Counter.TOO_BIG_ANSWERED, 2L);
         assertThat(a.stats().drops()).containsEntry(DropReason.TOO_BIG, 2L);
-        // the kernel believed it: it sends no larger one, and says so by itself
+        // The kernel has cached the path MTU and rejects larger packets locally.
         assertThat(lab.run("w1", "ping", "-c1", "-W5", "-Mdo", "-s1423", "10.0.0.3")
                         .output())
                 .contains("mtu=1450");
@@ -127,7 +126,7 @@ class NodePairNamespaceTest {
 
     @Test
     void theMssOfConnectionsIsLoweredToTheInnerMtu() {
-        lab.ip("w1", "link", "set", "eth0", "mtu", "1500"); // announces 1460 now
+        lab.ip("w1", "link", "set", "eth0", "mtu", "1500"); // advertises an MSS of 1460
         Transfer.of(1).from(lab, "w1").to("w2", "10.0.0.3").check();
         assertThat(a.stats().counters().get(Counter.MSS_CLAMPED)).isPositive();
         assertThat(a.stats().drops()).doesNotContainKey(DropReason.TOO_BIG);
@@ -141,15 +140,15 @@ class NodePairNamespaceTest {
 
         lab.delete("w3");
 
-        // The kernel takes a namespace apart on its own time; each connection is a look whether it has.
+        // The kernel destroys a namespace asynchronously, so poll by connecting.
         int looks = 0;
         while (hosts.reaches("w2", "10.0.0.5") && looks < 1000) {
             looks++;
         }
-        assertThat(looks).as("answers of a workload that is gone").isLessThan(1000);
+        assertThat(looks).as("responses from a deleted workload").isLessThan(1000);
         assertThat(a.stats().errors()).hasSize(1);
         assertThat(hosts.reaches("w1", "10.0.0.3")).isTrue();
-        // its place can be taken again once the program detaches it
+        // The name and address can be reused once the application detaches the endpoint.
         onA.endpoints().getLast().close();
         hosts.attach(onA, "w3", "10.0.0.5");
         assertThat(hosts.reaches("w2", "10.0.0.5")).isTrue();

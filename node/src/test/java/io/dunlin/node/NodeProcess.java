@@ -3,7 +3,7 @@ package io.dunlin.node;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** A node in a process of its own, for a test to kill: one network, one endpoint, one remote. */
+/** Runs a node with one network, one endpoint and one remote in a separate process, so that a test can kill it. */
 final class NodeProcess {
     private static final String READY = "ready";
 
@@ -24,12 +24,14 @@ final class NodeProcess {
                 .namespace(arguments[1])
                 .device("eth0"));
         System.out.println(READY);
-        int end = System.in.read(); // nobody writes: until the process is killed, or its parent is gone
+        int end = System.in.read(); // blocks until the process is killed or its parent exits
         node.close();
         System.exit(end);
     }
 
-    /** The command line that runs it; it is ready once {@link #isReady} holds for a line it prints. */
+    /**
+     * Returns the command line of the process. The node is ready once it prints a line that satisfies {@link #isReady}.
+     */
     static String[] command(String dataPath, Path namespace, String address, String remote, String vtep) {
         return JavaProgram.command(NodeProcess.class, dataPath, namespace.toString(), address, remote, vtep);
     }

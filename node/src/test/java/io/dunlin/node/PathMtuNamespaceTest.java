@@ -16,8 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * A way between two nodes that carries less than their interfaces do:
- *
+ * Tests a path between two nodes whose MTU is smaller than that of their interfaces:
  * <pre>
  *   w1 10.0.0.2                                                           w2 10.0.0.3
  *      │                                                                     │
@@ -75,12 +74,12 @@ class PathMtuNamespaceTest {
             gossip = gossip.join(address.contains(":") ? "fd39::1" : "192.168.39.1");
         }
         NodeConfig config = NodeConfig.named(name).dataPath(address).gossip(gossip);
-        // The JDK knows the IPv6 addresses of the process's first thread's namespace alone (/proc/net/if_inet6), and
-        // these nodes are threads
+        // The JDK only sees the IPv6 addresses in the main thread's namespace (/proc/net/if_inet6), and these nodes run
+        // in other namespaces.
         return hosts.start(host, address.contains(":") ? config.underlayMtu(1500) : config);
     }
 
-    /** TCP that has to send full segments. */
+    /** Runs a TCP transfer that needs full-sized segments. */
     private void transfer() {
         Process server = hosts.lab().start("w2", "iperf3", "-s", "-1", "--forceflush");
         assertThat(server.inputReader().lines().anyMatch(line -> line.contains("listening")))

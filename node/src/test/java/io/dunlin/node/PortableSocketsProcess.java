@@ -7,7 +7,9 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.Random;
 
-/** Two nodes that speak to each other by the JDK's own datagram channels, and a program on each with Java's sockets. */
+/**
+ * Runs two nodes that communicate over the JDK's datagram channels, with an application that uses Java sockets on each.
+ */
 final class PortableSocketsProcess {
     private static final int BYTES = 5_000_000;
     private static final Duration SOON = Duration.ofSeconds(20);
@@ -19,7 +21,7 @@ final class PortableSocketsProcess {
                 .attach(EndpointSpec.named(name).sockets());
     }
 
-    /** Says whether what was sent came back. The arguments are the addresses of the two nodes. */
+    /** Prints whether the data was echoed unchanged. The arguments are the addresses of the two nodes. */
     public static void main(String[] arguments) throws IOException, InterruptedException {
         var config = NodeConfig.named("host1").dataPath(arguments[0]).underlayMtu(1500);
         try (var one = OverlayNode.start(config.join());

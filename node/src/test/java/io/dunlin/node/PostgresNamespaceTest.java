@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.postgresql.PGConnection;
 import org.postgresql.copy.CopyManager;
 
-/** PostgreSQL and its JDBC driver, which dials by an endpoint's sockets: w2 of {@link SocketsLab} has the server. */
+/** Tests the PostgreSQL JDBC driver over an endpoint's sockets. The server runs in w2 of {@link SocketsLab}. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @SuppressWarnings("NullAway.Init") // set before the first test
 @Tag("slow")
@@ -72,7 +72,7 @@ class PostgresNamespaceTest {
         return DriverManager.getConnection(URL);
     }
 
-    /** About 12 MB each way. */
+    /** Transfers about 12 MB in each direction. */
     @Test
     void copiesTablesInAndOut() throws Exception {
         var random = new Random(1);
@@ -112,7 +112,7 @@ class PostgresNamespaceTest {
             }
             connection.commit();
             try (var select = connection.prepareStatement("SELECT square FROM prepared WHERE id = ?")) {
-                for (int i = 0; i < 1000; i++) { // a round trip each
+                for (int i = 0; i < 1000; i++) { // one round trip per query
                     select.setInt(1, i);
                     assertThat(number(select.executeQuery())).isEqualTo((long) i * i);
                 }
@@ -127,7 +127,7 @@ class PostgresNamespaceTest {
         }
     }
 
-    /** The driver asks for that on a connection of its own. */
+    /** The driver sends the cancel request on a separate connection. */
     @Test
     void cancelsWhatRuns() throws Exception {
         try (Connection connection = connect();

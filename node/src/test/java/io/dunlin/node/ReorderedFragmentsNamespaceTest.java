@@ -15,11 +15,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Python sends datagrams of 3,000 bytes to a VIP and back, each in three fragments of which the last comes first, as on a network with several ways. Linux
- * puts them together again, and takes only what comes from the address that was asked.
- *
+ * A Python client and server exchange 3,000-byte datagrams through a VIP. Each is sent as three fragments in reverse
+ * order, as can happen on a multipath network. Linux reassembles them, and the client accepts only replies from the
+ * VIP.
  * <pre>
- *   c 10.0.0.2, asks VIP 10.0.0.80:53        b 10.0.0.11:5353, answers
+ *   c 10.0.0.2, queries VIP 10.0.0.80:53     b 10.0.0.11:5353, replies
  *        │                                        │
  *   h1: n1, 192.168.39.1 ─────────────────── h2: n2, 192.168.39.2
  * </pre>

@@ -28,17 +28,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Keys that turn every other second under packets that are numbered, while a third node is killed, restarted and paused. Nodes a and b live in
- * this JVM, c in a process of its own.
- *
+ * Rotates keys every two seconds under a load of numbered packets, while a third node is killed, restarted and paused.
+ * Nodes a and b run in this JVM, c in a separate process.
  * <pre>
  *   w1 [10.0.0.2]         w2 [10.0.0.3]         w3 [10.0.0.4]
  *      |  TUN                |  TUN                |  TUN
  *   h1 a, 192.168.39.1 --- h2 b, 192.168.39.2 --- h3 c, 192.168.39.3      one bridge, all of which is captured
  * </pre>
  *
- * <p>A packet may be lost for two reasons, neither of which is a rotation: c was not there, or a socket or a device was full and its kernel counted
- * it.
+ * <p>A rotation must not lose packets. Loss is accepted only if c was down, or if the kernel counted a socket or device
+ * buffer overflow.
  */
 @Tag("slow")
 class RotationUnderLoadNamespaceTest {
@@ -46,22 +45,24 @@ class RotationUnderLoadNamespaceTest {
     private static final int RESTARTS = LongProofs.either(2, 20);
     private static final int PACKETS_PER_SECOND = 250;
 
-    /** For anything that should happen within some seconds. */
+    /** The timeout for events that normally take a few seconds. */
     private static final Duration LIMIT = Duration.ofSeconds(60);
 
-    /** What c's sockets and devices held when it was killed is lost with it. */
+    /** How long before a kill packets may be lost, because they are still queued in c's sockets and devices. */
     private static final long IN_FLIGHT_NANOS = 250_000_000;
 
     private static final int VNI = 0x123456;
     private static final NetworkSpec SECRET =
             NetworkSpec.named("secret").vni(VNI).subnet("10.0.0.0/24").encrypted();
 
-    /** Whatever is not to happen between nodes that live. */
+    /** The drop reasons that must never occur between running nodes. */
     private static final List<DropReason> NEVER = Associations.DROPS;
 
     private static final Pattern RCVBUF_ERRORS = Pattern.compile("Udp: (?:\\d+ ){4}(\\d+) (\\d+) ");
 
-    /** A whole second of nothing; the last line stands for what was left of one when iperf3 was stopped. */
+    /**
+     * Matches a full second without data. The last interval, which is cut short when iperf3 is stopped, does not match.
+     */
     private static final Pattern IPERF_STALL =
             Pattern.compile("\\b(\\d+)\\.00-(?!\\1\\.)\\d+\\.00 +sec +0\\.00 Bytes .*[KM]Bytes");
 
@@ -77,7 +78,7 @@ class RotationUnderLoadNamespaceTest {
     private final List<NumberedStream> streams = new ArrayList<>();
     private final List<Outage> outages = new ArrayList<>();
 
-    /** When c was not to be reached. */
+    /** An interval during which c was unreachable. */
     private record Outage(long from, long to) {}
 
     @BeforeEach
@@ -106,7 +107,7 @@ class RotationUnderLoadNamespaceTest {
         streams.add(stream("w1", "w3", "10.0.0.4"));
         streams.add(stream("w3", "w1", "10.0.0.2"));
         awaitAllTalking();
-        outages.add(new Outage(0, System.nanoTime())); // before there were keys
+        outages.add(new Outage(0, System.nanoTime())); // before keys were established
     }
 
     @AfterEach
@@ -142,7 +143,10 @@ class RotationUnderLoadNamespaceTest {
         } while (keys(a).peers() < 2 || keys(b).peers() < 2 || c.peers() < 2);
     }
 
-    /** Packets that pass are the clock: two of a and b by each look. */
+    /**
+     * Waits until node a reaches the epoch. Polling is paced by the arrival of one packet in each direction between a
+     * and b.
+     */
     private void awaitEpoch(long epoch) throws InterruptedException {
         for (long next = keys(a).epoch() + 1; next <= epoch; next++) {
             long end = System.nanoTime() + LIMIT.toNanos();
@@ -163,7 +167,7 @@ class RotationUnderLoadNamespaceTest {
         return counts;
     }
 
-    /** Packets that the kernels of hosts and workloads counted as lost to full buffers. */
+    /** Returns the number of packets that hosts and workloads dropped because of full buffers. */
     private long fullBuffers() {
         long lost = 0;
         for (String host : new String[] {"h1", "h2", "h3", "w1", "w2", "w3"}) {
@@ -185,7 +189,7 @@ class RotationUnderLoadNamespaceTest {
         return lost;
     }
 
-    /** Sends again what was captured on its way from host to host, from the same address; how much that was. */
+    /** Replays packets captured between two hosts from the original source address, and returns their number. */
     private int replay(int from, int to) throws IOException {
         List<byte[]> packets = capture.last(from, to);
         try (var socket = NetworkNamespace.of(lab.path("h" + from)).call(() -> new DatagramSocket())) {
@@ -202,7 +206,7 @@ class RotationUnderLoadNamespaceTest {
                 .count();
     }
 
-    /** Returns how many packets kernels counted as lost to full buffers, which ought to be none. */
+    /** Returns the number of packets dropped because of full buffers, which is normally zero. */
     private long assertNothingLostOrDoubled(long fullBuffersBefore) throws Exception {
         for (NumberedStream stream : streams) {
             stream.end();
@@ -210,7 +214,7 @@ class RotationUnderLoadNamespaceTest {
         long full = fullBuffers() - fullBuffersBefore;
         for (NumberedStream stream : streams) {
             assertThat(stream.arrived()).as(stream.name()).isPositive();
-            assertThat(stream.doubled()).as("%s, taken twice", stream.name()).isEmpty();
+            assertThat(stream.doubled()).as("%s, duplicates", stream.name()).isEmpty();
             assertThat(lostApartFromOutages(stream))
                     .as("%s, lost of %d, with %d counted as lost to full buffers", stream.name(), stream.sent(), full)
                     .isLessThanOrEqualTo(full);
@@ -264,7 +268,7 @@ class RotationUnderLoadNamespaceTest {
                 capture.spis());
     }
 
-    /** Kills c or lets it go, and waits until it is back. What its peers and it said to each other before is then sent once more. */
+    /** Kills or gracefully stops c, restarts it, and then replays its earlier traffic. */
     private void restart(boolean kill) throws Exception {
         long from = System.nanoTime() - IN_FLIGHT_NANOS;
         if (kill) {
@@ -280,7 +284,7 @@ class RotationUnderLoadNamespaceTest {
         outages.add(new Outage(from, System.nanoTime()));
     }
 
-    /** All that is sent again is refused, and counted. */
+    /** Checks that every replayed packet is rejected and counted. */
     private void replayAll() throws Exception {
         long before = refused(b);
         int sent = replay(1, 2);
@@ -299,7 +303,7 @@ class RotationUnderLoadNamespaceTest {
         long fullBefore = fullBuffers();
         long from = System.nanoTime() - IN_FLIGHT_NANOS;
         c.pause();
-        awaitEpoch(keys(a).epoch() + 3); // goes on without it when it is held for failed
+        awaitEpoch(keys(a).epoch() + 3); // rotation continues once c is declared dead
         c.resume();
         awaitAllTalking();
         outages.add(new Outage(from, System.nanoTime()));

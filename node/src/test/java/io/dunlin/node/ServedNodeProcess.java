@@ -5,14 +5,16 @@ import io.dunlin.gossip.Profile;
 import io.dunlin.testkit.NamespaceLab;
 import java.io.IOException;
 
-/** A node in a process of its own, to be killed: one endpoint, which stands behind the service web. */
+/**
+ * Runs a node in a separate process, so that a test can kill it. Its one endpoint is a backend of the service "web".
+ */
 final class ServedNodeProcess {
     private static final String READY = "ready";
 
     private ServedNodeProcess() {}
 
     /**
-     * Runs until it is killed, or its parent is gone.
+     * Runs until the process is killed or its parent exits.
      *
      * @param arguments name, data-path address, seed, endpoint's name, its address, its namespace
      */
@@ -30,12 +32,12 @@ final class ServedNodeProcess {
                         .namespace(arguments[5])
                         .device("eth0"));
         System.out.println(READY);
-        int end = System.in.read(); // nobody writes
+        int end = System.in.read(); // blocks, because the parent never writes
         node.close();
         System.exit(end);
     }
 
-    /** Starts one, and returns when it has its endpoint. */
+    /** Starts the process and waits until its endpoint is attached. */
     static Process start(
             NamespaceLab lab, String host, String name, String dataPath, String seed, String workload, String address) {
         Process process = JavaProgram.start(

@@ -37,9 +37,8 @@ import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Other people's programs and the service web in between, 10.0.0.80 and fd00::80, on a network in the clear and on an encrypted one. A test puts nginx in
- * one Python's place:
- *
+ * Tests third-party clients and servers through the service "web" (10.0.0.80 and fd00::80), on an unencrypted and an
+ * encrypted network. One test replaces a Python backend with nginx:
  * <pre>
  *   c (curl, wrk), b1 (Python)        b2 (Python)               b3 (Python)
  *        │  10.0.0.2, .11                  │ 10.0.0.12               │ 10.0.0.13
@@ -55,7 +54,7 @@ class ServicesNamespaceTest {
     private static final KeysConfig SOON = new KeysConfig(
             RotationConfig.DEFAULT.waiting(Duration.ofSeconds(1), Duration.ofMillis(200), Duration.ofMillis(800)),
             null);
-    /** Seconds that a load lasts at the longest: it is stopped when what happens under it has happened. */
+    /** The maximum duration of a load run, in seconds. Tests stop the load as soon as they are done. */
     private static final int LOAD_LIMIT = 60;
 
     private static final String VIP4 = "10.0.0.80";
@@ -75,7 +74,9 @@ class ServicesNamespaceTest {
     private final OverlayNetwork[] networks = new OverlayNetwork[3];
     private final Process[] programs = new Process[3];
 
-    /** Once for all tests, each of which leaves things as it found them: three nodes that know each other take seconds. */
+    /**
+     * Starts the cluster once for all tests, because that takes seconds. Each test restores the state that it found.
+     */
     @BeforeParameterizedClassInvocation
     void start() throws IOException {
         Hosts.assumePossible("python3", "nginx", "curl", "wrk");
@@ -146,7 +147,9 @@ class ServicesNamespaceTest {
                 .orElse(0L);
     }
 
-    /** The nodes have heard of each other's endpoints, and have keys for them: nothing of what follows is about that. */
+    /**
+     * Waits until the nodes know each other's endpoints and have keys, so that the tests do not depend on convergence.
+     */
     private void reachesAll() {
         for (OverlayNode node : nodes) {
             await(() -> node.keys()
@@ -169,7 +172,7 @@ class ServicesNamespaceTest {
         }
     }
 
-    /** Who answers so many requests, each on a connection of its own. */
+    /** Sends the requests, each on a new connection, and counts the responses per backend. */
     private Map<String, Long> answers(String from, String address, int requests) {
         String loop = "for i in $(seq " + requests + "); do curl -sS -m5 http://" + address + "/ && echo; done";
         return counts(lab.run(from, "bash", "-c", loop).orFail().output());
@@ -211,7 +214,9 @@ class ServicesNamespaceTest {
                     lab.run("c", "bash", "-c", loop).orFail().output().lines().toList();
             assertThat(answers).hasSize(10);
             assertThat(answers.subList(0, 3)).containsExactlyInAnyOrder("b1", "b2", "b3");
-            assertThat(answers.subList(3, 10)).as("the same turns again").isEqualTo(answers.subList(0, 7));
+            assertThat(answers.subList(3, 10))
+                    .as("the round-robin order repeats")
+                    .isEqualTo(answers.subList(0, 7));
         }
         assertThat(lab.run("c", "curl", "-sSI", "http://b2:" + Nginx.HTTP + "/")
                         .orFail()
@@ -268,7 +273,7 @@ class ServicesNamespaceTest {
         idle.close();
     }
 
-    /** A connection by hand, always from one port of the client's, and the name of who answers on it. */
+    /** Python functions that connect from a fixed client port and return the name of the responding backend. */
     private static final String FROM_ONE_PORT = """
             import socket
             def connect(address, port):

@@ -15,7 +15,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Fragments and closing sockets of an endpoint without a device, against the Linux kernel behind a TUN endpoint, as {@link SocketsLab} draws them. */
+/**
+ * Tests fragmentation and socket closing between an endpoint without a device and the Linux kernel. See
+ * {@link SocketsLab} for the topology.
+ */
 @Tag("slow")
 class SocketsAndLinuxNamespaceTest {
     private static final Duration SOON = Duration.ofSeconds(30);
@@ -29,7 +32,7 @@ class SocketsAndLinuxNamespaceTest {
                 s.sendto(*s.recvfrom(70000))
             """;
 
-    /** Reads the second connection only when told to on its standard input, and then finds out about the first. */
+    /** Reads the second connection only after its standard input unblocks, then expects a reset on the first. */
     private static final String SLOW_READER = """
             import socket, sys
             s = socket.create_server(("", 80))

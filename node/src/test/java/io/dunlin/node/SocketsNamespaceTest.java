@@ -17,8 +17,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * A program of this JVM and one of Linux talk to each other over TCP, each by its own, as {@link SocketsLab} draws them: 30 MB there and back, or a
- * gigabyte with {@code -Plong}.
+ * Tests the user-space TCP stack against the Linux kernel's, in a {@link SocketsLab}. Echoes 30 MB, or 1 GB with
+ * {@code -Plong}.
  */
 @Tag("slow")
 class SocketsNamespaceTest {
@@ -33,7 +33,7 @@ class SocketsNamespaceTest {
         return address.isIpv4() ? address.toString() : "[" + address + "]";
     }
 
-    /** Dials as soon as the other program listens. */
+    /** Connects, retrying until the peer is listening. */
     static Socket dial(SocketFactory factory, IpAddress address, int port) {
         var found = new Socket[1];
         Await.await(() -> {

@@ -25,12 +25,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Somebody without the key holds streams to a node of an encrypted cluster. The node has a process and a small heap of its own.
- *
+ * An unauthenticated peer holds streams open to a node of an encrypted cluster. The node runs in a separate process
+ * with a small heap.
  * <pre>
  *   w1 [10.0.0.2]              w2 [10.0.0.3]
  *      |  TUN                     |  TUN
- *   h1 node a, 192.168.39.1 --- h2 node b and the member "watch", 192.168.39.2 --- h3 strangers, 192.168.39.3
+ *   h1 node a, 192.168.39.1 --- h2 node b and the member "watch", 192.168.39.2 --- h3 attackers, 192.168.39.3
  * </pre>
  */
 @Tag("slow")
@@ -112,7 +112,7 @@ class StrangersNamespaceTest {
         long begin = System.nanoTime();
         int opened;
         try (var strangers = Strangers.start(hosts.lab(), "h3", ATTACKED, STREAMS)) {
-            // on a busy machine a member may be late, and not for ever
+            // On a busy machine a push/pull may time out, but one must eventually succeed.
             while (exchanges == 0 || System.nanoTime() - begin < TimeUnit.SECONDS.toNanos(SECONDS)) {
                 streams.get((exchanges + late) % 2).awaitNext();
                 most = Math.max(most, a.heap().used() - quiet.used());
@@ -130,7 +130,7 @@ class StrangersNamespaceTest {
             stream.end();
         }
         System.out.printf(
-                "%d streams of strangers at once for %d s, %d in all: heap %d KiB more of %d, packets sent %s, exchanges of members %d, late %d%n",
+                "%d concurrent unauthenticated streams for %d s, %d in total: heap grew by %d KiB of %d, packets sent %s, push/pulls %d, late %d%n",
                 STREAMS,
                 SECONDS,
                 opened,
@@ -145,7 +145,7 @@ class StrangersNamespaceTest {
         assertThat(failed).isEmpty();
         for (NumberedStream stream : streams) {
             assertThat(Arrays.stream(stream.lostNanos()).filter(sent -> sent >= begin))
-                    .as("%s, when what was lost had been sent", stream.name())
+                    .as("%s: send times of lost packets", stream.name())
                     .isEmpty();
         }
     }

@@ -31,9 +31,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Two nodes with all offloads, and what others see of their super-packets: a reader of captures, workloads with a larger MTU, a program
- * that knows none.
- *
+ * Tests two nodes with all offloads enabled, and how their GSO packets appear to a packet capture, to workloads with a
+ * larger MTU, and to an application without GSO support.
  * <pre>
  *   w1 [eth0 10.0.0.2, fd00::2]          w2 [eth0 10.0.0.3, fd00::3]
  *        |  TUN                               |  TUN
@@ -73,8 +72,9 @@ class SuperPacketNamespaceTest {
     // ---- on the wire
 
     /**
-     * A capture of bulk TCP, read by tshark, which shares no code with us. On a wire each packet has the underlay's MTU at most and
-     * complete checksums; a veth with its offloads on carries super-packets uncut, and completes no outer checksum.
+     * Decodes a capture of bulk TCP with tshark, an independent decoder. On a physical link, every packet fits the
+     * underlay MTU and has complete checksums. A veth with offloads enabled carries GSO packets unsegmented and leaves
+     * outer checksums incomplete.
      */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
@@ -90,24 +90,25 @@ class SuperPacketNamespaceTest {
         Process tcpdump = hosts.capture("h1", capture, "udp port 4789");
         iperf3("-n", LongProofs.either(20, 600) + "M", "-b", LongProofs.either(0, 500) + "M");
         iperf3("-n", "2M", "-R");
-        assertThat(hosts.reaches("w1", "10.0.0.3")).isTrue(); // a connection to port 9: the last of the capture
+        assertThat(hosts.reaches("w1", "10.0.0.3")).isTrue(); // a connection to port 9 marks the end of the capture
 
         Path inner = directory.resolve("inner.pcap");
         InnerFrames frames = InnerFrames.extract(capture, 1, inner);
         for (int looks = 0; looks < 1000 && !frames.hasPort(9); looks++) {
-            frames = InnerFrames.extract(capture, 1, inner); // tcpdump is behind by a second, and would lose it
+            // tcpdump lags by a second, and would lose the tail if stopped
+            frames = InnerFrames.extract(capture, 1, inner);
         }
         assertThat(frames.hasPort(9)).isTrue();
-        tcpdump.toHandle().destroy(); // its last words are still to be read
+        tcpdump.toHandle().destroy(); // keeps the output stream open for its statistics
         assertThat(tcpdump.inputReader().lines()).contains("0 packets dropped by kernel");
         tcpdump.onExit().join();
 
-        // iperf3 ends when all is written, and may take back the last megabytes with a reset
+        // iperf3 exits once everything is written, and its reset may discard the last megabytes.
         int segments = (LongProofs.either(20, 600) - 8) * (1 << 20) / 1398;
         assertThat(frames.count()).isGreaterThan(segments);
         assertThat(frames.largestInner()).isEqualTo(1450);
         assertThat(frames.pushed())
-                .as("PSH on the last segment of a super-packet alone")
+                .as("PSH is set only on the last segment of a GSO packet")
                 .isBetween(1, segments / 4);
         if (wire) {
             assertThat(frames.largestOuter()).isEqualTo(1514);
@@ -124,7 +125,10 @@ class SuperPacketNamespaceTest {
         assertThat(b.stats().counters().get(Counter.SEGMENTS_JOINED)).isGreaterThan(segments / 2);
     }
 
-    /** w2 hands the stream on to a namespace behind it, over a link without offloads: its kernel has to cut and sum what it got in one piece. */
+    /**
+     * w2 forwards the stream to another namespace over a link without offloads, so its kernel must segment and checksum
+     * the coalesced packets.
+     */
     @Test
     void packetsBeyond64KibPassAWorkloadThatForwardsThem(@TempDir Path directory) throws IOException {
         Hosts.assumePossible("nft");
@@ -168,7 +172,7 @@ class SuperPacketNamespaceTest {
         assertThat(lab.run("w2", "ip", "link", "show", "eth0").output()).contains("qdisc noqueue");
     }
 
-    /** From w1 to w2. */
+    /** Runs iperf3 from w1 to w2 and returns its report. */
     private String iperf3(String... options) {
         Process server = lab.start("w2", "iperf3", "-s", "-1", "--forceflush");
         var output = server.inputReader();
@@ -182,7 +186,10 @@ class SuperPacketNamespaceTest {
         return result;
     }
 
-    /** What iperf3 sends is random, and looks like all kinds of protocols at times: it is said to be plain data. */
+    /**
+     * Returns the packets that match the filter. The iperf3 payload is decoded as plain data, because its random bytes
+     * sometimes resemble other protocols.
+     */
     private static List<String> tshark(Path capture, String filter) {
         return Program.run(
                         Duration.ofMinutes(5),
@@ -198,7 +205,7 @@ class SuperPacketNamespaceTest {
                 .toList();
     }
 
-    // ---- across
+    // ---- end to end
 
     @Test
     void aFlowOfUdpKeepsItsOrder() throws IOException {
@@ -222,11 +229,11 @@ class SuperPacketNamespaceTest {
         assertThat(a.stats().counters().get(Counter.SEGMENTS_JOINED)).isPositive();
     }
 
-    // ---- to a program that knows no super-packets
+    // ---- to an application without GSO support
 
     /**
-     * A workload's kernel sends to an endpoint in memory, where this test is the other end of the connection: it looks at each packet, and
-     * acknowledges what came in order.
+     * A workload's kernel sends to an in-memory endpoint. The test acts as the TCP peer: it checks each packet and
+     * acknowledges in-order data.
      */
     @Test
     void superPacketsReachAnEndpointInMemoryCutAndComplete() throws Exception {
@@ -250,14 +257,14 @@ class SuperPacketNamespaceTest {
             Thread.ofPlatform().daemon().start(sent);
 
             var received = new ByteArrayOutputStream();
-            var packet = ByteBuffer.allocate(1450); // no more would fit: read() would say so
+            var packet = ByteBuffer.allocate(1450); // read() would fail on a larger packet
             int next = 0;
             int read = 0;
             int answered = 0;
             boolean finished = false;
             while (!finished) {
                 assertThat(memory.read(packet.clear(), Duration.ofSeconds(20)))
-                        .as("a packet came")
+                        .as("a packet arrived")
                         .isPositive();
                 packet.flip();
                 read++;
@@ -281,7 +288,7 @@ class SuperPacketNamespaceTest {
             assertThat(Arrays.equals(received.toByteArray(), content)).isTrue();
             long fromWorkload = a.stats().counters().getOrDefault(Counter.DEVICE_RECEIVED_PACKETS, 0L) - answered;
             assertThat(fromWorkload)
-                    .as("what the workload sent, of which %d packets were made", read)
+                    .as("packets sent by the workload, which were segmented into %d", read)
                     .isLessThan(read / 2);
         }
     }
@@ -300,7 +307,7 @@ class SuperPacketNamespaceTest {
         assertThat(Checksum.isRight(pseudoHeader, segment)).as("TCP").isTrue();
     }
 
-    /** @return packets written: one */
+    /** Writes a TCP reply and returns the number of packets written, which is always 1. */
     private static int answer(MemoryDevice memory, ByteBuffer to, int flags, int sequence, int acknowledged) {
         byte[] options = (flags & Transport.SYN) != 0 ? new byte[] {2, 4, 1410 >> 8, (byte) 1410} : new byte[0];
         var segment = Transport.tcp(80, Short.toUnsignedInt(to.getShort(20)), flags, options, new byte[0]);

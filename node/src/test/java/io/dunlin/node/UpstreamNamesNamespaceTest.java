@@ -24,8 +24,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Two processes, each a node; the first one's host has a resolver, dnsmasq, which its resolv.conf names:
- *
+ * Tests DNS forwarding with two node processes. The first host runs dnsmasq, which is the name server in its
+ * resolv.conf:
  * <pre>
  *   dig, getent                                               ─┐ on "backend" 10.0.0.0/24, and
  *   w1 eth0 10.0.0.2, eth1 10.1.0.2     w2 eth0 10.0.0.3, …   ─┘ "closed" 10.1.0.0/24, which is internal
@@ -111,7 +111,7 @@ class UpstreamNamesNamespaceTest {
                 .output();
     }
 
-    /** Until it is so; nothing for a name that there is none of. */
+    /** Waits until the name resolves to the given answer. An empty answer means that the name does not exist. */
     private void await(String where, String server, String name, String answer) {
         String asked = "until [ \"$(dig +short +tries=1 +time=1 @" + server + " " + name + " 2>/dev/null)\" = \""
                 + answer + "\" ]; do :; done";
@@ -125,14 +125,16 @@ class UpstreamNamesNamespaceTest {
         assertThat(dig("w1", "@10.0.0.1", "+short", "Outside.test", "AAAA")).isEqualTo("2001:db8::7\n");
         assertThat(dig("w1", "@10.0.0.1", "+tcp", "+short", "outside.test")).isEqualTo("192.0.2.7\n");
         assertThat(dig("w1", "@10.0.0.1", "+short", "big.test", "TXT").lines().filter(line -> line.startsWith("\"")))
-                .as("what needs TCP all the way")
+                .as("a response that needs TCP on both hops")
                 .hasSize(TASKS);
-        assertThat(dig("w1", "@10.0.0.1", "+short", "w1")).as("its own first").isEqualTo("10.0.0.2\n");
+        assertThat(dig("w1", "@10.0.0.1", "+short", "w1"))
+                .as("overlay names take precedence")
+                .isEqualTo("10.0.0.2\n");
         assertThat(dig("w1", "@10.1.0.1", "+short", "outside.test"))
-                .as("of both networks")
+                .as("from a workload on both networks")
                 .isEqualTo("192.0.2.7\n");
         assertThat(dig("c1", "@10.1.0.1", "outside.test"))
-                .as("of the internal one")
+                .as("from a workload on the internal network only")
                 .contains("status: NXDOMAIN");
         assertThat(dig("c1", "@10.1.0.1", "+tcp", "outside.test")).contains("status: NXDOMAIN");
     }
@@ -152,11 +154,12 @@ class UpstreamNamesNamespaceTest {
         assertThat(dig("w1", "@10.0.0.1", "+short", "outside.test")).isEqualTo("192.0.2.7\n");
         dnsmasq.destroyForcibly().onExit().join();
         String[] old = {"@10.0.0.1", "+noall", "+answer", "outside.test"};
-        Await.await(() -> dig("w1", old).contains("\t30\tIN\tA\t192.0.2.7\n")); // no more than it may be kept
+        // a stale record is served with a TTL of 30 s
+        Await.await(() -> dig("w1", old).contains("\t30\tIN\tA\t192.0.2.7\n"));
         assertThat(dig("w1", "@10.0.0.1", "never-asked.test")).contains("status: SERVFAIL");
     }
 
-    /** Which asks for the name as it is, and leaves the search domains to the node. */
+    /** musl queries the name unchanged, so the node has to apply the search domains. */
     @Test
     void muslFindsShortNamesOfTheHostsDomain() throws IOException {
         assumeTrue(Program.isInstalled("musl-gcc"), "no musl-gcc: musl-tools is not installed");
@@ -207,6 +210,6 @@ class UpstreamNamesNamespaceTest {
         await("w1", "10.1.0.1", "w2", "10.1.0.3");
         await("w2", "10.0.0.1", "w1.backend", "10.0.0.2");
         n2.end();
-        assertThat(fileOf("w2").getParent()).as("removed at the end").doesNotExist();
+        assertThat(fileOf("w2").getParent()).as("removed on shutdown").doesNotExist();
     }
 }

@@ -14,13 +14,16 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** {@link NodeConfig#workers} and {@link NodeConfig#offloads}: two nodes on two hosts, as in {@link NodePairNamespaceTest}. */
+/**
+ * Tests {@link NodeConfig#workers} and {@link NodeConfig#offloads} with two nodes, laid out as in
+ * {@link NodePairNamespaceTest}.
+ */
 @SuppressWarnings("NullAway.Init") // each test calls start() first
 @Tag("slow")
 class WorkersNamespaceTest {
     private static final NetworkSpec BACKEND =
             NetworkSpec.named("backend").vni(4096).subnet("10.0.0.0/24");
-    /** So many that they would hardly all meet on one worker: 1 in 3^11. */
+    /** Enough flows that all of them hash to one worker with a probability of only 1 in 3^11. */
     private static final int FLOWS = 12;
 
     private Hosts hosts;
@@ -95,7 +98,7 @@ class WorkersNamespaceTest {
         assertThat(server.inputReader().lines().anyMatch(line -> line.contains("listening")))
                 .isTrue();
         lab.run("w1", "iperf3", "-c", "10.0.0.3", "-P", "64", "-n", "64M").orFail();
-        assertThat(hosts.reaches("h1", "192.168.39.2")).isTrue(); // a connection to port 9: the last of the capture
+        assertThat(hosts.reaches("h1", "192.168.39.2")).isTrue(); // a connection to port 9 marks the end of the capture
         var port = Pattern.compile("IP 192\\.168\\.39\\.1\\.(\\d+) >");
         Set<Integer> ports = output.lines()
                 .takeWhile(line -> !line.contains("192.168.39.2.9: "))

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** {@link WarmUp} and its traffic: unprivileged, on loopback. */
+/** Tests {@link WarmUp} and its traffic on loopback, without privileges. */
 @Tag("slow")
 class WarmUpTest {
     private static final String ADDRESS = "127.0.9.1";
@@ -51,7 +51,7 @@ class WarmUpTest {
     void runsToItsEndAndTheNodeSeesNothingOfIt() throws IOException {
         try (var node = start(SocketKind.LINUX)) {
             assertThat(node.warmUp()).isTrue();
-            assertThat(node.warmUp()).as("once more").isTrue();
+            assertThat(node.warmUp()).as("second run").isTrue();
             assertThat(node.stats().drops()).isEmpty();
             assertThat(node.stats().counters().getOrDefault(Counter.UNDERLAY_RECEIVED_PACKETS, 0L))
                     .isZero();
@@ -77,7 +77,7 @@ class WarmUpTest {
         assertThat(rounds).hasValue(4);
     }
 
-    /** A compiler that rests at once, after some looks, and never. */
+    /** Covers a JIT compiler that is idle immediately, after a few polls, and never. */
     @ParameterizedTest
     @CsvSource({"0, 3", "5, 8", "1000000, 78"})
     void goesOnUntilTheCompilerRests(int busyLooks, int looks) throws IOException {
@@ -103,7 +103,7 @@ class WarmUpTest {
         assertThat(closed.warmUp()).isFalse();
     }
 
-    /** All of its packets are good ones: what is dropped exercises nothing. */
+    /** All warm-up packets must be valid, because a dropped packet does not exercise the later stages. */
     @Test
     void itsTrafficPassesTheStages() {
         var traffic = new WarmUpTraffic(WarmUpTraffic.THERE);
@@ -122,7 +122,10 @@ class WarmUpTest {
         }
     }
 
-    /** What goes to the VIP goes on to the other side, and is an answer there that comes from the VIP. */
+    /**
+     * A packet to the VIP is forwarded to the other side, which treats it as a reply and rewrites its source to the
+     * VIP.
+     */
     @Test
     void itsServicesRewriteAllOfTheirTrafficOnBothSides() {
         var services = new WarmUpServices(new Counters(), new IcmpErrorLimit(), 7);
