@@ -174,7 +174,10 @@ public final class Daemon implements AutoCloseable {
         }
     }
 
-    /** Stops this host's tasks, the node and all listeners. A swarm keeps the node's place for the next start. Idempotent. */
+    /**
+     * Stops this host's tasks, the node and all listeners. A swarm node remains a member, and resumes on the next
+     * start. Idempotent.
+     */
     @Override
     public void close() throws IOException {
         if (!isClosed.getAndSet(true)) {

@@ -9,9 +9,8 @@ import java.util.Arrays;
 import java.util.concurrent.CountDownLatch;
 
 /**
- * A node whose endpoint is a TUN device in this host's own namespace: every program on the host reaches the overlay through it. On two
- * or more hosts, as root, all but the first with the first one's address at the end:
- *
+ * Runs a node whose endpoint is a TUN device in the host's network namespace, so that every program on the host can
+ * reach the overlay. Run it as root on two or more hosts. On all but the first, append the first host's address:
  * <pre>{@code
  * java --enable-native-access=ALL-UNNAMED -cp overlay-node.jar io.dunlin.examples.NodeWithTun 192.168.39.1 10.0.0.2
  * java --enable-native-access=ALL-UNNAMED -cp overlay-node.jar io.dunlin.examples.NodeWithTun 192.168.39.2 10.0.0.3 192.168.39.1
@@ -23,8 +22,7 @@ public final class NodeWithTun {
 
     public static void main(String[] arguments) throws IOException, InterruptedException {
         if (arguments.length < 2 || arguments.length > 3) {
-            throw new IllegalArgumentException(
-                    "two or three addresses are needed: this host's, its endpoint's, that of a host to join");
+            throw new IllegalArgumentException("usage: NodeWithTun HOST_ADDRESS ENDPOINT_ADDRESS [ADDRESS_TO_JOIN]");
         }
         String name = arguments[0].replace(':', '-');
         var seeds = Arrays.copyOfRange(arguments, 2, arguments.length);
@@ -33,8 +31,8 @@ public final class NodeWithTun {
             var net = node.network(NetworkSpec.named("backend").vni(4096).subnet("10.0.0.0/24"));
             var here = net.attach(EndpointSpec.named(name).address(arguments[1]).device("dunlin0"));
             System.out.println(
-                    here.spec().device() + " is up with " + here.spec().addresses() + "; Ctrl-C ends it");
-            new CountDownLatch(1).await(); // the device goes with the process
+                    here.spec().device() + " is up with " + here.spec().addresses() + "; press Ctrl-C to stop");
+            new CountDownLatch(1).await(); // the kernel deletes the device when the process exits
         }
     }
 }

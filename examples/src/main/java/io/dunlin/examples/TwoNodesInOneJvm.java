@@ -13,8 +13,8 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 
 /**
- * Two nodes in one JVM, joined over loopback, and a packet from an endpoint of one to an endpoint of the other. No device, no privilege:
- *
+ * Connects two nodes in one JVM over loopback, and sends a packet between their endpoints. It needs no TUN device and
+ * no privileges:
  * <pre>{@code java -cp examples/target/overlay-node.jar io.dunlin.examples.TwoNodesInOneJvm}</pre>
  */
 public final class TwoNodesInOneJvm {
@@ -22,8 +22,7 @@ public final class TwoNodesInOneJvm {
 
     public static void main(String[] arguments) throws IOException, InterruptedException {
         var backend = NetworkSpec.named("backend").vni(4096).subnet("10.0.0.0/24");
-        // Loopback takes all of 127.0.0.0/8, but no interface has 127.0.0.2, so the nodes cannot look up the underlay's
-        // MTU.
+        // Loopback accepts all of 127.0.0.0/8, but no interface has 127.0.0.2, so the underlay MTU cannot be detected.
         try (var left = OverlayNode.start(
                         NodeConfig.named("left").dataPath("127.0.0.1").underlayMtu(1500));
                 var right = OverlayNode.start(

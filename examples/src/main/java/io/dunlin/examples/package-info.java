@@ -1,4 +1,4 @@
-/** Small programs that embed a node: what to read first for one's own. */
+/** Small example programs that embed a node. They are a good starting point for a new application. */
 @NullMarked
 package io.dunlin.examples;
 

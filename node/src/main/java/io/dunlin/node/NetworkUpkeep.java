@@ -14,10 +14,10 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * Keeps endpoints of a network attached while their workloads are there, and its services offered. A namespace that comes late is waited for; one that
- * is made anew under the same name gets its endpoint again, with its address. What fails is tried again after a pause that grows, and none holds up
- * another. {@link OverlayNetwork#attach} and {@link OverlayNetwork#service} do the same once, and say at once how it went. Any thread.
- *
+ * Reconciles a network's endpoints and services in the background. An endpoint is attached when its namespace appears,
+ * and is reattached with the same address if the namespace is recreated. Failures are retried with exponential backoff,
+ * and do not block other endpoints or services. In contrast, {@link OverlayNetwork#attach} and
+ * {@link OverlayNetwork#service} make a single attempt and report the result immediately. Thread-safe.
  * <pre>{@code
  * try (var upkeep = new NetworkUpkeep(net, System.out::println)) {
  *     upkeep.keep(EndpointSpec.named("web.1").namespace("/run/netns/web1"));
@@ -30,25 +30,29 @@ public final class NetworkUpkeep implements AutoCloseable {
     private final Upkeep upkeep = new Upkeep();
     private final Map<String, Kept> kept = new ConcurrentHashMap<>();
 
-    /** @param news gets a line for each change, on any thread */
+    /**
+     * Creates a reconciler for the network.
+     *
+     * @param news receives a log line for each change, on any thread
+     */
     public NetworkUpkeep(OverlayNetwork network, Consumer<String> news) {
         this.network = network;
         this.news = news;
     }
 
     /**
-     * Begins to keep an endpoint. Does not wait.
+     * Starts reconciling an endpoint. Does not block.
      *
-     * @throws IllegalStateException if one of that name is kept already
+     * @throws IllegalStateException if an endpoint of that name is already registered
      */
     public void keep(EndpointSpec endpoint) {
         keep(endpoint, EndpointOptions.DEFAULT);
     }
 
     /**
-     * The same with what an endpoint can have beside its specification.
+     * Starts reconciling an endpoint with the given options. Does not block.
      *
-     * @throws IllegalStateException if one of that name is kept already
+     * @throws IllegalStateException if an endpoint of that name is already registered
      */
     public void keep(EndpointSpec endpoint, EndpointOptions options) {
         begin(
@@ -58,9 +62,9 @@ public final class NetworkUpkeep implements AutoCloseable {
     }
 
     /**
-     * Begins to keep a service. Does not wait.
+     * Starts reconciling a service. Does not block.
      *
-     * @throws IllegalStateException if one of that name is kept already
+     * @throws IllegalStateException if a service of that name is already registered
      */
     public void keep(ServiceSpec service) {
         begin(
@@ -71,7 +75,7 @@ public final class NetworkUpkeep implements AutoCloseable {
 
     private void begin(String name, Kept one, Runnable first) {
         if (kept.putIfAbsent(name, one) != null) {
-            throw new IllegalStateException(name + " is kept already");
+            throw new IllegalStateException(name + " is already registered");
         }
         first.run();
         var _ = upkeep.keep(one, name);
@@ -82,19 +86,20 @@ public final class NetworkUpkeep implements AutoCloseable {
             Endpoint attached = network.attach(endpoint, options);
             news.accept("endpoint " + endpoint.name() + ": " + attached.spec().addresses());
             return new AttachedEndpoint(attached::suspend, attached::close, attached::refusal);
-        } catch (IllegalStateException | IOException e) { // an address is taken, or none is free: that changes
+            // the address is in use or the pool is exhausted, which may be temporary
+        } catch (IllegalStateException | IOException e) {
             network.reserve(endpoint);
             throw new IOException(e.getMessage(), e);
         }
     }
 
-    /** Detaches an endpoint and keeps it no more; nothing if it is not kept. */
+    /** Stops reconciling an endpoint and detaches it. Does nothing if it is not registered. */
     public void dropEndpoint(String name) {
         drop("endpoint " + name);
         network.unreserve(name);
     }
 
-    /** Ends a service and keeps it no more; nothing if it is not kept. */
+    /** Stops reconciling a service and removes it. Does nothing if it is not registered. */
     public void dropService(String name) {
         drop("service " + name);
     }
@@ -106,12 +111,12 @@ public final class NetworkUpkeep implements AutoCloseable {
         }
     }
 
-    /** What is not up, and why: by {@code endpoint NAME} and {@code service NAME}. */
+    /** Returns why each pending resource is not up, keyed by {@code endpoint NAME} or {@code service NAME}. */
     public Map<String, String> waiting() {
         return upkeep.waiting().stream().collect(Collectors.toMap(Upkeep.Waiting::what, Upkeep.Waiting::why));
     }
 
-    /** Stops working. What is up stays up until it is closed, or its network is. */
+    /** Stops reconciling. Endpoints and services stay up until they or their network are closed. */
     @Override
     public void close() {
         upkeep.close();

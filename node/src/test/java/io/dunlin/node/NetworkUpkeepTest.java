@@ -28,13 +28,13 @@ class NetworkUpkeepTest {
                 upkeep.keep(EndpointSpec.named("here").inMemory());
                 upkeep.keep(ServiceSpec.named("web"));
                 await(() -> upkeep.waiting().keySet().equals(Set.of("endpoint late")));
-                await(() -> upkeep.waiting().toString().contains("ip netns add dunlin-none makes one"));
+                await(() -> upkeep.waiting().toString().contains("ip netns add dunlin-none creates it"));
                 assertThat(net.endpoints()).hasSize(1);
                 assertThat(net.services().all()).hasSize(1);
                 assertThat(news).anyMatch(line -> line.startsWith("endpoint late waits: "));
                 assertThatThrownBy(() -> upkeep.keep(LATE))
                         .isInstanceOf(IllegalStateException.class)
-                        .hasMessage("endpoint late is kept already");
+                        .hasMessage("endpoint late is already registered");
 
                 upkeep.dropEndpoint("here");
                 upkeep.dropService("web");

@@ -149,7 +149,7 @@ class MemorySwarmTest {
                 .hasMessageContaining("node host3 not found");
         assertThatThrownBy(() -> one.joinToken(SwarmRole.WORKER))
                 .isInstanceOf(IllegalStateException.class)
-                .hasMessageContaining("in memory alone");
+                .hasMessageContaining("an in-memory swarm does not support");
     }
 
     @Test

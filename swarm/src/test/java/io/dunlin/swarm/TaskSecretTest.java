@@ -46,6 +46,6 @@ class TaskSecretTest {
         assertThat(spec.secrets()).containsExactly(next);
         assertThat(spec.noSecret("key2")).isEqualTo(TaskSpec.program("api"));
         assertThatThrownBy(() -> spec.secret(TaskSecret.parse("source=a,target=/etc/a")))
-                .hasMessageContaining("a program has its secrets in /run/secrets");
+                .hasMessageContaining("a program's secrets are always in /run/secrets");
     }
 }

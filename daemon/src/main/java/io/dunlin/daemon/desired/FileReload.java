@@ -20,12 +20,12 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a running node's file again, and brings the node to what it says. Any thread.
+ * Rereads a running node's configuration file and applies the changes. Thread-safe.
  *
- * @param file reads it, as at the start
+ * @param file reads and parses the file, as at startup
  */
 public record FileReload(Supplier<NodePlan> file, PlanRules rules, NetworkReconciler networks) {
-    /** For what is put up: it mostly takes milliseconds. What takes longer is reported as waiting. */
+    /** The maximum time to wait for new items, which usually take milliseconds. Slower ones are reported as waiting. */
     private static final Duration MOMENT = Duration.ofSeconds(5);
 
     /** Creates the reconciler for a node that was started with the plan. Nothing is applied before {@link NetworkReconciler#start}. */
@@ -36,10 +36,10 @@ public record FileReload(Supplier<NodePlan> file, PlanRules rules, NetworkReconc
     }
 
     /**
-     * What a reload did, or would do.
+     * The result of a reload or of a dry run.
      *
-     * @param needsRestart keys whose new values a restart brings
-     * @param waiting what is not up yet, and why
+     * @param needsRestart the keys of the changed settings that take effect only after a restart
+     * @param waiting the items that are not up yet, with their reasons
      */
     public record Outcome(Difference difference, List<String> needsRestart, List<Waiting> waiting) {
         public Outcome {
@@ -48,13 +48,13 @@ public record FileReload(Supplier<NodePlan> file, PlanRules rules, NetworkReconc
         }
     }
 
-    /** Something that is not up, and why. */
+    /** An item that is not up, and the reason. */
     public record Waiting(Difference.Item item, String why) {}
 
     /**
-     * Says what {@link #run} would do.
+     * Returns what {@link #run} would do, without changing anything.
      *
-     * @throws BadInput the file is wrong
+     * @throws BadInput if the file is invalid
      */
     public Outcome check() {
         NodePlan plan = read();
@@ -66,9 +66,9 @@ public record FileReload(Supplier<NodePlan> file, PlanRules rules, NetworkReconc
     }
 
     /**
-     * Takes down what the file wants no more, and puts up what is new.
+     * Removes the items that the file no longer contains, and creates the new ones.
      *
-     * @throws BadInput the file is wrong, or the node cannot have what it says. Everything is as before
+     * @throws BadInput if the file is invalid or cannot be applied; nothing has changed in that case
      */
     public Outcome run() throws InterruptedException {
         NodePlan plan = read();
@@ -88,7 +88,7 @@ public record FileReload(Supplier<NodePlan> file, PlanRules rules, NetworkReconc
 
     private NodePlan read() {
         NodePlan plan = file.get();
-        plan.associations().wipe(); // those that the node has are the ones it was started with
+        plan.associations().wipe(); // the node keeps the security associations that it was started with
         return plan;
     }
 
@@ -97,7 +97,7 @@ public record FileReload(Supplier<NodePlan> file, PlanRules rules, NetworkReconc
             CompletableFuture.allOf(some.toArray(CompletableFuture[]::new))
                     .get(MOMENT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException | ExecutionException e) {
-            // each that is not up says why itself
+            // Each item that is not up reports its own reason.
         }
     }
 }

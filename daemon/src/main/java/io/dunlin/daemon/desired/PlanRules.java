@@ -44,15 +44,15 @@ public record PlanRules(NodePlan plan) implements DesiredState.Rules {
     public DesiredState reload(DesiredState state, NodePlan file) {
         String name = file.node().name();
         if (!name.equals(plan.node().name())) {
-            throw new BadInput(file.place() + "node \"" + name + "\" is another one than \""
-                    + plan.node().name() + "\", which runs: give that name back, or stop the node and start it anew");
+            throw new BadInput(file.place() + "node \"" + name + "\" differs from the running node \""
+                    + plan.node().name() + "\": restore the old name, or restart the node");
         }
         try {
             return state.reload(file.networks());
         } catch (RejectedStateException e) {
             throw new BadInput(
                     e.getMessage()
-                            + " (overlay-node endpoint detach, network rm and service rm take away what commands made)",
+                            + " (remove items created by commands with overlay-node endpoint detach, network rm or service rm)",
                     e);
         }
     }

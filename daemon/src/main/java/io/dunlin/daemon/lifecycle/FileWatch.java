@@ -15,14 +15,17 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Runs something whenever a file has become another. It looks at the file's directory, as many editors write a new file and give it the old one's name,
- * and at that of the file behind a symbolic link. Writes that follow each other closely are one change.
+ * Runs a callback whenever a file changes. It watches the file's directory, because many editors save by renaming a new
+ * file, and also the directory of a symbolic link's target. Writes in quick succession count as one change.
  */
 public final class FileWatch implements AutoCloseable {
-    /** Without a write for so long, a change is over. */
+    /** The debounce time: a change is complete after this long without a write. */
     private static final Duration QUIET = Duration.ofMillis(200);
 
-    /** Some file systems tell nobody of changes, such as those that other hosts make. */
+    /**
+     * The fallback poll interval, for changes that produce no event, such as those made by other hosts on a network
+     * file system.
+     */
     private static final Duration LOOK = Duration.ofSeconds(5);
 
     private final Path file;
@@ -31,10 +34,10 @@ public final class FileWatch implements AutoCloseable {
     private Runnable onChange = () -> {};
     private Optional<State> seen;
 
-    /** What tells one state of a file from the next. */
+    /** The attributes that distinguish one version of a file from the next. */
     private record State(Path real, Object key, long size, long modified) {}
 
-    /** Remembers the file as it is now: read it afterwards, and no change is missed. */
+    /** Records the file's current state. Read the file after this call, so that no change is missed. */
     public FileWatch(Path file) throws IOException {
         this.file = file.toAbsolutePath();
         this.seen = state();
@@ -53,21 +56,21 @@ public final class FileWatch implements AutoCloseable {
                 await(LOOK);
                 Optional<State> now = state();
                 if (now.isEmpty() || now.equals(seen)) {
-                    continue; // gone for a moment, or another file of the directory
+                    continue; // the file is briefly missing, or another file in the directory changed
                 }
                 while (await(QUIET)) {
-                    // more is written
+                    // Wait until the writes stop.
                 }
                 seen = state();
                 onChange.run();
                 followLink();
             }
         } catch (InterruptedException | ClosedWatchServiceException e) {
-            // closed
+            // Stopped by close().
         }
     }
 
-    /** Returns whether anything happened in time. */
+    /** Waits for an event, and returns whether one arrived in time. */
     private boolean await(Duration time) throws InterruptedException {
         WatchKey key = events.poll(time.toMillis(), TimeUnit.MILLISECONDS);
         if (key == null) {
@@ -78,16 +81,16 @@ public final class FileWatch implements AutoCloseable {
         return true;
     }
 
-    /** A link may lead elsewhere now. Without events of that directory, {@link #LOOK} still finds changes. */
+    /** Watches the link's current target. If that fails, polling every {@link #LOOK} still detects changes. */
     private void followLink() {
         try {
             register();
         } catch (IOException e) {
-            // the file or its directory is gone, perhaps for a moment
+            // The file or its directory is missing, possibly only briefly.
         }
     }
 
-    /** Registering a directory again changes nothing. */
+    /** Registers the directories to watch. Idempotent. */
     private void register() throws IOException {
         for (Path each : List.of(file, Files.exists(file) ? file.toRealPath() : file)) {
             Path directory = each.getParent();
@@ -101,7 +104,7 @@ public final class FileWatch implements AutoCloseable {
         }
     }
 
-    /** Empty while there is no such file. */
+    /** Returns the file's current state, or empty if it does not exist. */
     private Optional<State> state() {
         try {
             Path real = file.toRealPath();

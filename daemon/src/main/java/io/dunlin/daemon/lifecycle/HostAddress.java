@@ -12,30 +12,31 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Waits for the address that a node is to sit on: after a power cut a node may start before its host's network does.
+ * Waits for a node's data-path address to appear on the host. At boot, the node may start before the host's network is
+ * up.
  *
- * @param device the interface that the file names in place of an address, if it does
+ * @param device the interface name, if the configuration gives one instead of an address
  */
 public record HostAddress(IpAddress address, Optional<String> device, Readiness.Pause pause) {
     private static final Duration LOOK = Duration.ofMillis(500);
 
-    /** Starts something that needs the address. */
+    /** An action that needs the address. */
     @FunctionalInterface
     interface Start<T> {
         T run() throws IOException;
     }
 
-    /** The address on which a plan's node is to sit. */
+    /** Returns the data-path address of the plan's node. */
     static HostAddress of(NodePlan plan, Readiness.Pause pause) {
         return new HostAddress(Objects.requireNonNull(plan.node().dataPath()), plan.device(), pause);
     }
 
     /**
-     * Starts it, again and again while the host does not have the address.
+     * Runs the action, and retries it while the host does not have the address.
      *
-     * @param steps gets a line if that is so
-     * @return empty if the interface has another address by now
-     * @throws IOException why it does not start though the address is there
+     * @param steps receives a log line if the address is missing
+     * @return the action's result, or empty if the interface has a different address by now
+     * @throws IOException if the action fails although the host has the address
      */
     <T> Optional<T> await(Start<T> start, Consumer<String> steps) throws IOException {
         boolean isSaid = false;
@@ -51,8 +52,8 @@ public record HostAddress(IpAddress address, Optional<String> device, Readiness.
                 }
                 if (!isSaid) {
                     steps.accept(
-                            "waits for the address " + address
-                                    + ", which no interface of this host has (ip address lists those there are; dataPath.address names it)");
+                            "is waiting for the address " + address
+                                    + ", which no interface of this host has (compare dataPath.address with the output of ip address)");
                     isSaid = true;
                 }
                 pauseAfter(e);
@@ -61,14 +62,14 @@ public record HostAddress(IpAddress address, Optional<String> device, Readiness.
     }
 
     /**
-     * The address of an interface, as soon as it has one.
+     * Waits until an interface has an address, and returns it.
      *
-     * @param steps gets a line if that takes time
+     * @param steps receives a log line if it has none yet
      */
     public static IpAddress ofInterface(String name, Readiness.Pause pause, Consumer<String> steps) {
         Optional<IpAddress> found = InterfaceAddress.find(name);
         if (found.isEmpty()) {
-            steps.accept("waits for interface " + name + " to have an address (dataPath.address names it)");
+            steps.accept("waiting for interface " + name + " to have an address (configured in dataPath.address)");
         }
         while (found.isEmpty()) {
             try {

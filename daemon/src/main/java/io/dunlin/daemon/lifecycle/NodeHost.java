@@ -18,10 +18,13 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** What {@code overlay-node run} keeps running: the host's place in a swarm, and its node, once that has somewhere to be. */
+/**
+ * The top-level state of {@code overlay-node run}: the host's swarm membership and, once a file or a swarm configures
+ * it, the node.
+ */
 public final class NodeHost implements SwarmHost.Node, AutoCloseable {
     private static final String IDLE =
-            "no node runs here yet: \"overlay-node swarm init\" begins a swarm, and \"swarm join\" joins one";
+            "no node runs here yet: create a swarm with \"overlay-node swarm init\", or join one with \"swarm join\"";
 
     private final String name;
     private final Optional<Supplier<NodePlan>> file;
@@ -35,15 +38,15 @@ public final class NodeHost implements SwarmHost.Node, AutoCloseable {
     private volatile @Nullable WatchPorts watchPorts;
 
     /**
-     * Nothing happens before {@link #start}.
+     * Creates the host. Nothing runs until {@link #start} is called.
      *
-     * @param name of the node
-     * @param file reads the node's file; empty: it has none, and runs in a swarm alone
-     * @param given what the plan of a node without a file gets from its command
-     * @param directory for what the host keeps of its swarm
-     * @param control path of the control socket
-     * @param mayReveal whether whoever has the control socket may see keys
-     * @param steps gets one line for each step, on any thread
+     * @param name the name of the node
+     * @param file reads the configuration file; if empty, the node runs only in a swarm
+     * @param given applies command-line options to the plan of a node without a file
+     * @param directory the directory for the swarm state
+     * @param control the path of the control socket
+     * @param mayReveal whether clients of the control socket may read keys
+     * @param steps receives log lines, on any thread
      */
     public NodeHost(
             String name,
@@ -67,18 +70,18 @@ public final class NodeHost implements SwarmHost.Node, AutoCloseable {
         return name;
     }
 
-    /** Opens the ports that only show something. They stay while nodes come and go. */
+    /** Opens the read-only metrics and web ports. They stay open across node restarts. */
     public void open(WatchPorts ports) throws IOException {
-        watchPorts = ports; // before: if the second port is taken, close() finds the first
+        watchPorts = ports; // set first, so that close() releases the first port if the second is in use
         ports.open(desk, steps);
     }
 
     /**
-     * Brings the host back to the place that it had in its swarm, and starts its node.
+     * Resumes the host's swarm membership, if any, and starts its node.
      *
-     * @param read what the node's file says, if it has one
-     * @return the node, which is not ready yet; empty: the host is in no swarm, and has no file that says where else to be
-     * @throws BadInput if this system does not go with what is asked for
+     * @param read the parsed configuration file, if there is one
+     * @return the node, which is not ready yet, or empty if the host has neither a swarm nor a file
+     * @throws BadInput if the configuration cannot be applied on this host
      */
     public Optional<NodeSupervisor> start(Optional<NodePlan> read) throws IOException {
         swarm.resume();
@@ -134,7 +137,7 @@ public final class NodeHost implements SwarmHost.Node, AutoCloseable {
             node = null;
             here.close();
             desk.serveHostOnly(IDLE);
-            steps.accept("node " + name + " has ended: " + why);
+            steps.accept("node " + name + " has stopped: " + why);
         } else if (plan.isPresent()) {
             NodeSupervisor started = start(plan.get());
             Thread.ofPlatform().daemon().name("warm-up").start(() -> warmUpWhenReady(started));
@@ -152,7 +155,7 @@ public final class NodeHost implements SwarmHost.Node, AutoCloseable {
         }
     }
 
-    /** Has the data path compiled before traffic comes, once nobody needs the processors. */
+    /** Warms up the data path, so that it is JIT-compiled before traffic arrives. Waits for idle CPU time first. */
     public void warmUp(NodeSupervisor started) throws InterruptedException {
         SpareTime.ofThisMachine().await();
         try {
@@ -161,8 +164,8 @@ public final class NodeHost implements SwarmHost.Node, AutoCloseable {
                 System.gc();
                 steps.accept("node " + name + " is warm");
             }
-        } catch (IOException e) { // the node carries packets all the same
-            steps.accept("no warm-up, the first traffic will be slow: " + OneLine.of(e));
+        } catch (IOException e) { // the node still forwards packets
+            steps.accept("warm-up failed, so the first traffic will be slow: " + OneLine.of(e));
         }
     }
 
@@ -180,14 +183,14 @@ public final class NodeHost implements SwarmHost.Node, AutoCloseable {
                 .reload();
     }
 
-    /** Has the node read its file again, and says what that changed. */
+    /** Reloads the configuration file and logs the changes. */
     public void reload(String why) {
         NodeSupervisor here = node;
         if (here != null) {
             here.reload(why);
         } else {
-            steps.accept(why
-                    + ": nothing is changed: no node runs here. If the file describes one by now, restart the program");
+            steps.accept(
+                    why + ": nothing is changed: no node runs here. If the file now defines one, restart the daemon");
         }
     }
 

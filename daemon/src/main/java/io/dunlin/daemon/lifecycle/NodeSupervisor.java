@@ -22,14 +22,18 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The node that {@code overlay-node run} keeps running. Where its file names an interface, it moves along when that gets another address, also while it is
- * still starting: it ends, and starts anew there with all that it had, commands' networks and endpoints among it. Workloads keep their addresses.
+ * Supervises the node of {@code overlay-node run}. If the configuration names an interface and that interface's address
+ * changes, even during startup, the node is restarted on the new address. It keeps its desired state, including
+ * networks and endpoints created by commands, and workloads keep their addresses.
  */
 public final class NodeSupervisor implements AutoCloseable {
     private static final Duration LOOK = Duration.ofSeconds(1);
     private static final Duration GOODBYE = Duration.ofSeconds(2);
 
-    /** Starts a node, and returns before its endpoints are up; empty if the interface has another address than the plan by now. */
+    /**
+     * Starts a node without waiting for its endpoints. Returns empty if the interface's address no longer matches the
+     * plan.
+     */
     @FunctionalInterface
     interface Start {
         Optional<RunningNode> at(NodePlan plan);
@@ -40,20 +44,20 @@ public final class NodeSupervisor implements AutoCloseable {
     private final Supplier<NodePlan> file;
     private final Consumer<String> steps;
 
-    // written under the lock
+    // Written while holding this object's lock.
     private volatile NodePlan plan;
     private volatile RunningNode running;
-    private volatile boolean isDown; // it has left one address, and has not started at the next
+    private volatile boolean isDown; // stopped at the old address and not yet started at the new one
 
     private final CompletableFuture<@Nullable Void> ready = new CompletableFuture<>();
     private final CountDownLatch closed = new CountDownLatch(1);
     private final Thread follower = Thread.ofVirtual().name("address-follower").unstarted(this::follow);
 
     /**
-     * Starts it.
+     * Starts the node.
      *
-     * @param file reads the node's file again
-     * @param gossip how the node of a plan gossips; empty: it does not
+     * @param file rereads the configuration file
+     * @param gossip returns a plan's gossip configuration, or empty if gossip is disabled
      */
     NodeSupervisor(
             NodePlan plan,
@@ -69,12 +73,12 @@ public final class NodeSupervisor implements AutoCloseable {
         this.running = start(plan, UnaryOperator.identity());
     }
 
-    /** The node as it runs now. */
+    /** Returns the current node. */
     RunningNode running() {
         return running;
     }
 
-    /** Starts the node by a plan, and where the interface gets another address at that moment, by a new one. */
+    /** Starts the node, and retries with a new plan if the interface's address changes during the start. */
     private RunningNode start(NodePlan first, UnaryOperator<NodePlan> completed) {
         NodePlan next = first;
         Optional<RunningNode> started = start.at(next);
@@ -86,7 +90,7 @@ public final class NodeSupervisor implements AutoCloseable {
         return started.get();
     }
 
-    /** Begins to look at the interface, if the file names one. */
+    /** Starts monitoring the interface's address, if the configuration names an interface. */
     void startFollowing() {
         awaitReady(running);
         follower.start();
@@ -109,9 +113,9 @@ public final class NodeSupervisor implements AutoCloseable {
     }
 
     /**
-     * Returns when the node is ready, wherever it has moved meanwhile.
+     * Waits until the node is ready, even if it changes its address in the meantime.
      *
-     * @throws BadInput as {@link RunningNode#awaitReady}
+     * @throws BadInput see {@link RunningNode#awaitReady}
      */
     public void awaitReady() throws InterruptedException {
         try {
@@ -122,15 +126,15 @@ public final class NodeSupervisor implements AutoCloseable {
     }
 
     /**
-     * The same, for so long at most.
+     * Waits until the node is ready or the timeout expires.
      *
-     * @throws BadInput as {@link RunningNode#awaitReady}
+     * @throws BadInput see {@link RunningNode#awaitReady}
      */
     public void awaitReady(Duration longest) throws InterruptedException {
         try {
             ready.get(longest.toNanos(), TimeUnit.NANOSECONDS);
         } catch (TimeoutException e) {
-            // it will be ready later
+            // Startup continues in the background.
         } catch (ExecutionException e) {
             throw unchecked(e);
         }
@@ -140,7 +144,7 @@ public final class NodeSupervisor implements AutoCloseable {
         return e.getCause() instanceof RuntimeException failure ? failure : new IllegalStateException(e);
     }
 
-    /** As {@link RunningNode#reload}, after a move that is under way. */
+    /** Waits for any address change in progress, and then calls {@link RunningNode#reload}. */
     void reload(String why) {
         runningUnlessDown().ifPresent(node -> node.reload(why));
     }
@@ -157,7 +161,7 @@ public final class NodeSupervisor implements AutoCloseable {
                 followOnce(device.get());
             }
         } catch (InterruptedException e) {
-            // closed
+            // Interrupted by close().
         }
     }
 
@@ -171,7 +175,7 @@ public final class NodeSupervisor implements AutoCloseable {
             awaitReady(running);
         } catch (BadInput e) {
             if (closed.getCount() > 0) {
-                steps.accept("it does not move yet: " + e.getMessage());
+                steps.accept("cannot move the node to its new address yet: " + e.getMessage());
             }
         }
     }
@@ -183,7 +187,7 @@ public final class NodeSupervisor implements AutoCloseable {
         UnaryOperator<NodePlan> completed = running::withCommands;
         NodePlan next = completed.apply(file.get());
         end("node " + next.node().name() + " moves from " + from + " to "
-                + next.node().dataPath() + ", which " + device + " has now");
+                + next.node().dataPath() + ", the new address of " + device);
         Optional<GossipConfig> known = gossip.apply(next);
         if (known.isPresent()) {
             leave(known.get());
@@ -198,11 +202,11 @@ public final class NodeSupervisor implements AutoCloseable {
         try {
             running.close();
         } catch (IOException e) {
-            steps.accept("something was left behind: " + e.getMessage());
+            steps.accept("the node was not fully cleaned up: " + e.getMessage());
         }
     }
 
-    /** Ends the node, and starts it anew with all that it had. */
+    /** Restarts the node, keeping its desired state. */
     void restart(String why) {
         synchronized (this) {
             if (closed.getCount() == 0) {
@@ -210,7 +214,7 @@ public final class NodeSupervisor implements AutoCloseable {
             }
             UnaryOperator<NodePlan> completed = running::withCommands;
             NodePlan next = completed.apply(file.get());
-            end("node " + next.node().name() + " starts anew: " + why);
+            end("node " + next.node().name() + " is restarting: " + why);
             running = start(next, completed);
             isDown = false;
         }
@@ -218,8 +222,8 @@ public final class NodeSupervisor implements AutoCloseable {
     }
 
     /**
-     * Has the cluster know that the node left its old address, from where it can say nothing any more. Until it is known to have left or failed, its name
-     * is believed nowhere else.
+     * Announces from the new address that the node has left the cluster. Peers do not accept its name at another
+     * address until they know that it has left or failed.
      */
     private static void leave(GossipConfig config) throws InterruptedException {
         try (var gossip = Gossip.start(config)) {
@@ -229,14 +233,14 @@ public final class NodeSupervisor implements AutoCloseable {
             }
             gossip.leave(GOODBYE).join();
         } catch (IOException e) {
-            // the node says the same when it starts
+            // The node reports the same error when it starts.
         }
     }
 
     @Override
     public void close() throws IOException {
         closed.countDown();
-        follower.interrupt(); // it may wait for an address, for ever
+        follower.interrupt(); // it may be waiting for an address indefinitely
         synchronized (this) {
             running.close();
         }

@@ -7,21 +7,22 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * Waits until a node has heard of its peers and has keys with them, so that "is ready" means that packets pass. What takes longer than a moment is said.
+ * Waits until a node has discovered its peers and has keys for them, so that "is ready" means that traffic flows.
+ * Longer waits are logged.
  *
- * @param waitsFor what the node waits for; empty: nothing
- * @param nanoClock monotonic
+ * @param waitsFor returns the conditions that the node is still waiting for
+ * @param nanoClock a monotonic clock in nanoseconds
  */
 public record Readiness(Supplier<List<String>> waitsFor, LongSupplier nanoClock, Pause pause) {
     private static final Duration LOOK = Duration.ofMillis(50);
 
-    /** Most waits are over by then, and need no line. */
+    /** The time before a wait is logged. Most waits are shorter. */
     private static final Duration MOMENT = Duration.ofMillis(1500);
 
-    /** One peer that does not answer must not keep a node from being ready for all others. Gossip finds a dead one in less. */
+    /** The maximum wait, so that one unresponsive peer cannot block readiness. Gossip detects a dead peer sooner. */
     private static final Duration LONGEST = Duration.ofSeconds(20);
 
-    /** Lets time pass. */
+    /** Sleeps for a given time. Tests replace it with virtual time. */
     public interface Pause {
         void sleep(Duration time) throws InterruptedException;
     }
@@ -33,11 +34,11 @@ public record Readiness(Supplier<List<String>> waitsFor, LongSupplier nanoClock,
         while (!awaited.isEmpty()) {
             long waited = nanoClock.getAsLong() - begin;
             if (waited >= LONGEST.toNanos()) {
-                steps.accept(node + " goes on without " + String.join(" and ", awaited));
+                steps.accept(node + " continues without " + String.join(" and ", awaited));
                 return;
             }
             if (waited >= MOMENT.toNanos() && !awaited.equals(said)) {
-                steps.accept(node + " waits for " + String.join(" and ", awaited));
+                steps.accept(node + " is waiting for " + String.join(" and ", awaited));
                 said = awaited;
             }
             pause.sleep(LOOK);

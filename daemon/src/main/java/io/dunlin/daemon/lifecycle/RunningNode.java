@@ -23,8 +23,9 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * A node as a {@link NodePlan} says. Its networks are there from the start; endpoints and services are kept up for as long as it runs ({@link Upkeep}). What
- * was started is ended in reverse order, at the end or where a later part fails.
+ * A node started from a {@link NodePlan}. Its networks are joined at startup, and {@link Upkeep} reconciles its
+ * endpoints and services while it runs. Components are closed in reverse order, on shutdown or if a later one fails to
+ * start.
  */
 public final class RunningNode implements AutoCloseable {
 
@@ -35,7 +36,7 @@ public final class RunningNode implements AutoCloseable {
     private final FileReload reload;
     private volatile boolean isClosed;
 
-    /** @param plan the part of the file's plan that the node can have now */
+    /** @param plan the part of the configuration that can be applied immediately */
     private RunningNode(OverlayNode node, NodePlan plan, Supplier<NodePlan> file, Consumer<String> steps) {
         this.node = node;
         this.steps = steps;
@@ -50,15 +51,17 @@ public final class RunningNode implements AutoCloseable {
     }
 
     /**
-     * Starts the node, its networks and its control socket. Endpoints and services follow: {@link #awaitReady}.
+     * Starts the node, its networks and its control socket. Endpoints and services start in the background: see
+     * {@link #awaitReady}.
      *
-     * @param file reads the node's file again, for {@link #reload}
-     * @param belonging to a swarm, or to nothing
-     * @param desk where it is asked
-     * @param mayReveal whether whoever has the control socket may see keys
-     * @param steps gets one line for each step, on any thread
-     * @return empty if the interface that the plan's address was read from has another one by now
-     * @throws BadInput this system does not go with the plan: an address that is not its own, a port in use, a missing privilege
+     * @param file rereads the configuration file, for {@link #reload}
+     * @param belonging the cluster mode: swarm or standalone
+     * @param desk the control socket's server
+     * @param mayReveal whether clients of the control socket may read keys
+     * @param steps receives log lines, on any thread
+     * @return the node, or empty if the interface's address no longer matches the plan
+     * @throws BadInput if the plan cannot be applied on this host, for example because of a non-local address, a port
+     *     in use or a missing privilege
      */
     public static Optional<RunningNode> start(
             NodePlan plan,
@@ -102,7 +105,7 @@ public final class RunningNode implements AutoCloseable {
         return node;
     }
 
-    /** As {@link OverlayNode#warmUp}. */
+    /** Calls {@link OverlayNode#warmUp}. */
     boolean warmUp() throws IOException {
         return node.warmUp();
     }
@@ -135,15 +138,17 @@ public final class RunningNode implements AutoCloseable {
             desk.serve(routes);
             return desk;
         });
-        parts.push(() -> desk.serveHostOnly("the node is ending, or starts anew: ask again in a moment"));
+        parts.push(() -> desk.serveHostOnly("the node is shutting down or restarting: try again in a moment"));
         steps.accept("control socket " + desk.path() + (mayReveal ? ", UNSAFE: it shows keys" : ""));
     }
 
     /**
-     * Returns when everything that can be up is up, and says so. What it waits for is said meanwhile.
+     * Waits until every resource that can start has started, and logs that the node is ready. Pending conditions are
+     * logged in the meantime.
      *
-     * @return false if it was closed before
-     * @throws BadInput if something can never be up: an address that does not fit, a missing privilege
+     * @return false if the node was closed first
+     * @throws BadInput if a resource fails permanently, for example because of an invalid address or a missing
+     *     privilege
      */
     public boolean awaitReady() throws InterruptedException {
         try {
@@ -160,9 +165,9 @@ public final class RunningNode implements AutoCloseable {
     }
 
     /**
-     * Brings the node to what its file says now, and tells what that changed. A file that is wrong changes nothing.
+     * Reloads the configuration file and logs the changes. An invalid file changes nothing.
      *
-     * @param why it is read again, for people
+     * @param why the reason for the reload, which starts each log line
      */
     void reload(String why) {
         try {
@@ -170,7 +175,7 @@ public final class RunningNode implements AutoCloseable {
         } catch (BadInput e) {
             steps.accept(why + ": nothing is changed: " + e.getMessage());
         } catch (InterruptedException e) {
-            Thread.currentThread().interrupt(); // the node is ending
+            Thread.currentThread().interrupt(); // the node is shutting down
         }
     }
 
@@ -179,7 +184,7 @@ public final class RunningNode implements AutoCloseable {
         return reload.run();
     }
 
-    /** What a file says, and what commands have made here. */
+    /** Returns the file's plan merged with the items that commands have created on this node. */
     NodePlan withCommands(NodePlan file) {
         return file.networks(reload.rules()
                 .reload(reload.networks().wanted().withoutSwarm(), file)
@@ -194,7 +199,7 @@ public final class RunningNode implements AutoCloseable {
         T run() throws IOException;
     }
 
-    /** What the library or the system refuses when something is started is the fault of what was asked for there. */
+    /** Runs a startup step, and reports a failure as a configuration error at the given position. */
     private static <T> T at(String place, Step<T> step) {
         try {
             return step.run();
@@ -203,7 +208,7 @@ public final class RunningNode implements AutoCloseable {
         }
     }
 
-    /** Takes everything down, also where some of it fails; the first failure is thrown at the end. */
+    /** Closes all components, even if some fail, and then throws the first failure. */
     @Override
     public void close() throws IOException {
         isClosed = true;

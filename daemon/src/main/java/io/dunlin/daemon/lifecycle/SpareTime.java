@@ -9,32 +9,32 @@ import java.util.regex.Pattern;
 import java.util.stream.LongStream;
 
 /**
- * Waits until the machine has processor time to spare, for work that is useful and not urgent. After a power cut everything on a host starts at once, and what a
- * node does for its speed then would hold up whatever else is to start, other nodes among it.
+ * Waits for idle CPU time before low-priority work. At boot everything on a host starts at once, and a node's warm-up
+ * would delay other processes, including other nodes.
  *
- * @param statistics reads the text of {@code /proc/stat}; empty where there is none
+ * @param statistics reads {@code /proc/stat}, or returns empty if it is not available
  */
 record SpareTime(Statistics statistics, Readiness.Pause pause) {
     private static final Duration LOOK = Duration.ofMillis(250);
 
-    /** A machine that is always busy is no reason to stay slow. */
+    /** Limits the wait, so that the work still runs on a machine that is always busy. */
     private static final int MOST_LOOKS = 60;
 
-    /** The share of the processors' time that has to be idle. */
+    /** The minimum fraction of CPU time that must be idle. */
     private static final double ENOUGH = 0.4;
 
-    /** The fields of a "cpu" line that count time in which nothing ran: idle and iowait, see proc_stat(5). */
+    /** The indexes of the idle and iowait fields in a "cpu" line; see proc_stat(5). */
     private static final int IDLE = 3;
 
     private static final int WAITING = 4;
 
-    /** What Linux says of its processors. */
+    /** A source of Linux's CPU statistics. */
     @FunctionalInterface
     interface Statistics {
         Optional<String> read();
     }
 
-    /** Time of all processors together since the machine started, in the kernel's ticks. */
+    /** The total and the idle time of all CPUs since boot, in clock ticks. */
     private record Ticks(long all, long idle) {}
 
     static SpareTime ofThisMachine() {
@@ -49,7 +49,7 @@ record SpareTime(Statistics statistics, Readiness.Pause pause) {
         }
     }
 
-    /** Returns at once where nothing is known of the machine's processors, and after a quarter of a minute at the latest. */
+    /** Waits up to 15 seconds for idle CPU time. Returns immediately if no CPU statistics are available. */
     void await() throws InterruptedException {
         Optional<Ticks> before = ticks();
         for (int i = 0; i < MOST_LOOKS && before.isPresent(); i++) {

@@ -3,14 +3,18 @@ package io.dunlin.daemon.lifecycle;
 import java.nio.file.Path;
 import java.util.Map;
 
-/** Where a host keeps what has to outlast its node, as the Filesystem Hierarchy Standard and the XDG Base Directory Specification have it. */
+/**
+ * Locates a node's persistent state, following the Filesystem Hierarchy Standard and the XDG Base Directory
+ * Specification.
+ */
 public final class StateDirectory {
     private StateDirectory() {}
 
     /**
-     * Returns the directory of the node {@code name}: {@code /var/lib/dunlin/NAME} for root, and for others {@code ${XDG_STATE_HOME:-~/.local/state}/dunlin/NAME}.
+     * Returns the directory of the node {@code name}: {@code /var/lib/dunlin/NAME} for root, and
+     * {@code ${XDG_STATE_HOME:-~/.local/state}/dunlin/NAME} for other users.
      *
-     * @param user who runs the node
+     * @param user the name of the user who runs the node
      */
     public static Path of(String name, String user, Map<String, String> environment, Path home) {
         String given = environment.getOrDefault("XDG_STATE_HOME", "");

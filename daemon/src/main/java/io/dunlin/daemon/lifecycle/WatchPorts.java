@@ -16,18 +16,18 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** The ports of {@code overlay-node run} that show how the node is, and change nothing. */
+/** The read-only HTTP ports of {@code overlay-node run}: metrics and the web page. */
 public final class WatchPorts implements AutoCloseable {
     private final Optional<HostPort> metrics;
     private final Optional<HostPort> ui;
-    private final Deque<WebServer> open = new ArrayDeque<>(); // under this
-    private final List<InetSocketAddress> addresses = new ArrayList<>(); // under this
+    private final Deque<WebServer> open = new ArrayDeque<>(); // guarded by this
+    private final List<InetSocketAddress> addresses = new ArrayList<>(); // guarded by this
 
     /**
-     * Nothing is open before {@link #open}.
+     * Stores the addresses. No port is bound until {@link #open} is called.
      *
-     * @param metrics where scrapers ask; empty: nowhere
-     * @param ui where browsers ask; empty: nowhere
+     * @param metrics the address of the metrics endpoint, or empty to disable it
+     * @param ui the address of the web page, or empty to disable it
      */
     public WatchPorts(Optional<HostPort> metrics, Optional<HostPort> ui) {
         this.metrics = metrics;
@@ -50,11 +50,11 @@ public final class WatchPorts implements AutoCloseable {
             InetSocketAddress at = open.element().address();
             addresses.add(at);
             steps.accept("page at http://" + HostPort.text(at) + "/"
-                    + (at.getAddress().isLoopbackAddress() ? "" : ", for whoever reaches the port"));
+                    + (at.getAddress().isLoopbackAddress() ? "" : ", readable by anyone who can reach the port"));
         }
     }
 
-    /** Returns the plan with the open ports closed to workloads, which could otherwise read about every network there. */
+    /** Returns the plan with these ports blocked for workloads, which could otherwise read details of every network. */
     synchronized NodePlan closedToWorkloads(NodePlan plan) {
         GatewayRules rules = plan.options().gateway();
         for (InetSocketAddress address : addresses) {

@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** What a node belongs to, and a companion that it serves there. */
+/** A cluster mode combined with an integration, such as Docker's network driver. */
 record Accompanied(ClusterMode belonging, Integration companion) implements ClusterMode {
     @Override
     public OverlayNode start(NodePlan plan) throws IOException {

@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** What a node belongs to, beside what its file says: a swarm, or nothing. */
+/** Determines how a node runs: in a swarm, or standalone. */
 public interface ClusterMode {
-    /** A node outside of any swarm: its file says everything. */
+    /** Standalone mode, in which all settings come from the configuration file. */
     ClusterMode NOTHING = new ClusterMode() {
         @Override
         public OverlayNode start(NodePlan plan) throws IOException {
@@ -39,27 +39,28 @@ public interface ClusterMode {
     /** Starts the node that a plan describes, without its networks. */
     OverlayNode start(NodePlan plan) throws IOException;
 
-    /** Returns the settings that the node gossips with; empty if it does not gossip. */
+    /** Returns the node's gossip configuration, or empty if gossip is disabled. */
     Optional<GossipConfig> gossip(NodePlan plan);
 
-    /** Leaves out what the node cannot have yet. */
+    /** Returns the part of the plan that can be applied at startup. */
     NodePlan first(NodePlan plan);
 
     /**
-     * Gives the node what its swarm has for it, and later what was missing at first.
+     * Starts this mode's background work for a node, such as applying the swarm's state and the items omitted at
+     * startup.
      *
-     * @param lines gets one for each change, for people
+     * @param lines receives a log line for each change
      */
     Care attend(OverlayNode node, NetworkReconciler networks, NodePlan plan, Consumer<String> lines);
 
-    /** The same with something that the node serves beside. */
+    /** Returns this mode combined with an integration. */
     default ClusterMode with(Integration companion) {
         return new Accompanied(this, companion);
     }
 
-    /** Looks after a node until it is closed. */
+    /** The background work of a mode for one running node. Closing it stops the work. */
     interface Care extends AutoCloseable {
-        /** Requests that this node answers beside those of every node, or in place of them. */
+        /** Returns the control API routes that add to or override those of every node. */
         List<Route> requests();
 
         /** Returns the node's swarm, or empty if the node is not in one. */
@@ -67,7 +68,7 @@ public interface ClusterMode {
             return Optional.empty();
         }
 
-        /** Says which networks the node takes part in as its endpoints come and go. */
+        /** Returns the policy for joining and leaving networks as endpoints are attached and detached. */
         default Participation participation() {
             return Participation.AS_TOLD;
         }

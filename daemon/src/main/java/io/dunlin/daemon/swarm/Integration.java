@@ -6,18 +6,18 @@ import io.dunlin.node.reconcile.Participation;
 import java.io.IOException;
 import java.util.function.Consumer;
 
-/** Something on the host that a node serves beside its file and commands: a container engine. */
+/** Connects a node to other software on the host, such as a container engine. */
 public interface Integration {
-    /** Gives the node what it needs for that, before it starts. */
+    /** Adds the settings that the integration needs to the plan, before the node starts. */
     default NodePlan completed(NodePlan plan) throws IOException {
         return plan;
     }
 
     /**
-     * Begins to serve it. What the returned care says about participation does not count.
+     * Starts the integration. The returned object's network join policy is ignored.
      *
-     * @param participation which networks the node takes part in as endpoints come and go
-     * @param lines gets one for each change, for people
+     * @param participation the policy for joining and leaving networks as endpoints are attached and detached
+     * @param lines receives a log line for each change
      */
     ClusterMode.Care attend(
             Participation participation, NetworkReconciler networks, NodePlan plan, Consumer<String> lines);

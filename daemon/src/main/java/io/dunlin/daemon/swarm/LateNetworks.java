@@ -11,17 +11,17 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
-/** Waits for networks that a node's file names and its swarm does not have, and brings each up once somebody has made it. */
+/** Waits for configured networks that the swarm does not have yet, and joins each one when it is created. */
 final class LateNetworks implements AutoCloseable {
     private static final Duration LOOK = Duration.ofSeconds(2);
 
     private final Thread thread;
 
     /**
-     * Begins to wait.
+     * Starts polling.
      *
-     * @param isThere whether the swarm has a network of that name
-     * @param lines gets one for each that waits, and for each that comes, for people
+     * @param isThere tests whether the swarm has a network of the given name
+     * @param lines receives a log line for each pending network and each error
      */
     LateNetworks(
             List<DesiredNetwork> missing,
@@ -30,10 +30,10 @@ final class LateNetworks implements AutoCloseable {
             Predicate<String> isThere,
             Consumer<String> lines) {
         missing.forEach(each -> lines.accept("network " + each.name()
-                + " waits: the swarm does not have it (\"overlay-node network create --attachable " + each.name()
-                + "\" makes it, on a manager)"));
+                + " waits: the swarm does not have it (run \"overlay-node network create --attachable " + each.name()
+                + "\" on a manager)"));
         var late = new ArrayList<>(missing);
-        var said = new HashSet<String>(); // a reason that lasts is said once
+        var said = new HashSet<String>(); // log each distinct error only once
         Consumer<String> news = line -> {
             if (said.add(line)) {
                 lines.accept(line);
@@ -46,7 +46,7 @@ final class LateNetworks implements AutoCloseable {
                     late.removeIf(each -> isThere.test(each.name()) && isUp(each, networks, services, news));
                 }
             } catch (InterruptedException e) {
-                // the node is ending
+                // The node is shutting down.
             }
         });
     }

@@ -6,7 +6,10 @@ import io.dunlin.swarm.TaskSpec;
 import io.dunlin.swarm.assembly.SwarmAgent;
 import java.util.function.BooleanSupplier;
 
-/** What the control API may ask of a running swarm node. Valid until the overlay node stops. Thread-safe. */
+/**
+ * The operations of a running swarm node that are available to the control API. Valid until the overlay node stops.
+ * Thread-safe.
+ */
 public final class SwarmControl {
     private final Swarm swarm;
     private final BooleanSupplier isManager;

@@ -18,11 +18,13 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** A host's place in a swarm, which it may have from its start, or come to, and leave again. One change at a time; any thread. */
+/**
+ * Manages a host's swarm membership: resuming, initializing, joining and leaving. Thread-safe; changes are serialized.
+ */
 public final class SwarmHost implements AutoCloseable {
 
     private static final String ALREADY_MEMBER =
-            "this node is already part of a swarm: \"overlay-node swarm leave\" leaves it, to begin or join another one";
+            "this node is already part of a swarm: run \"overlay-node swarm leave\" before creating or joining another one";
 
     private final String name;
     private final Path directory;
@@ -31,21 +33,21 @@ public final class SwarmHost implements AutoCloseable {
     private final Node node;
     private volatile @Nullable SwarmMode swarm;
 
-    /** The node of this host. It starts anew when the host comes into a swarm, and when it leaves. */
+    /** This host's node, which is restarted when the host joins or leaves a swarm. */
     public interface Node {
-        /** Returns the node that runs now, if one does. */
+        /** Returns the running node, if there is one. */
         Optional<OverlayNode> running();
 
-        /** Starts the node anew, in the swarm that the host is in now, or outside of any. */
+        /** Restarts the node in the host's current swarm, or standalone if it has none. */
         void restart(String why) throws IOException;
     }
 
     /**
-     * Describes a host that is in no swarm until {@link #resume}.
+     * Creates a host that has no membership until {@link #resume} is called.
      *
-     * @param name of the host's node
-     * @param directory for its files, which are those of a swarm alone
-     * @param lines gets what happens, for people
+     * @param name the name of the host's node
+     * @param directory the directory for the swarm state
+     * @param lines receives log lines
      */
     public SwarmHost(String name, Path directory, Node node, Consumer<String> lines) {
         this.name = name;
@@ -55,13 +57,16 @@ public final class SwarmHost implements AutoCloseable {
         this.lines = lines;
     }
 
-    /** What the host's node belongs to now. */
+    /** Returns the node's current cluster mode. */
     public ClusterMode belonging() {
         SwarmMode now = swarm;
         return now == null ? ClusterMode.NOTHING : now;
     }
 
-    /** Returns the plan of a node without a file, as a person described it when the host came into its swarm. */
+    /**
+     * Returns the plan for a node without a configuration file, built from the options given when the host joined its
+     * swarm.
+     */
     public Optional<NodePlan> plan() {
         return Optional.ofNullable(swarm).map(now -> SwarmPlan.of(name, now));
     }
@@ -70,7 +75,7 @@ public final class SwarmHost implements AutoCloseable {
         return new SwarmMembership.Settings(name, directory, place.listenNow(), place.advertiseNow(), lines);
     }
 
-    /** Goes on in the swarm that the host's files belong to, if there are any. */
+    /** Resumes the membership that is stored in the state directory, if there is one. */
     public synchronized void resume() throws IOException {
         if (SwarmMembership.exists(directory)) {
             SwarmPlace place = SwarmPlace.read(directory);
@@ -102,16 +107,16 @@ public final class SwarmHost implements AutoCloseable {
         }
     }
 
-    /** Begins a swarm, which gets the networks that the host's node has. */
+    /** Initializes a swarm, and imports the networks of the running node. */
     public synchronized void init(SwarmPlace place, IpamConfig pools, int dataPathPort) throws IOException {
         requireNone();
         SwarmMembership membership = SwarmMembership.init(settings(place), pools, dataPathPort);
         enter(membership, place);
         membership.createIngressNetwork();
-        node.restart("it is in a swarm now");
+        node.restart("it has joined a swarm");
     }
 
-    /** Begins again with a swarm that a file has. */
+    /** Restores a swarm from a backup file. */
     public synchronized void restore(SwarmPlace place, Path file) throws IOException {
         requireNone();
         SwarmBackup backup;
@@ -121,16 +126,16 @@ public final class SwarmHost implements AutoCloseable {
             throw new BadInput("cannot restore " + file + ": " + OneLine.reason(e), e);
         }
         enter(SwarmMembership.restore(settings(place), backup), place);
-        node.restart("it is in a swarm again");
+        node.restart("its swarm was restored from a backup");
     }
 
-    /** Keeps the swarm in a new file that is its owner's alone. */
+    /** Writes a backup of the swarm to a new file that only its owner can read. */
     public void backup(Path file) throws IOException {
         SwarmBackup backup = requireMember().backup();
         try {
             backup.write(file);
         } catch (FileAlreadyExistsException e) {
-            throw new BadInput(file + " is there already: name a new file", e);
+            throw new BadInput(file + " already exists: specify a new file", e);
         } catch (IOException e) {
             throw new BadInput("cannot write " + file + ": " + OneLine.reason(e), e);
         }
@@ -139,7 +144,7 @@ public final class SwarmHost implements AutoCloseable {
     public synchronized void join(SwarmPlace place, String token, List<InetSocketAddress> managers) throws IOException {
         requireNone();
         enter(SwarmMembership.join(settings(place), token, managers), place);
-        node.restart("it is in a swarm now");
+        node.restart("it has joined a swarm");
     }
 
     public boolean isMember() {
@@ -147,9 +152,9 @@ public final class SwarmHost implements AutoCloseable {
     }
 
     /**
-     * Finds the managers of the host's own swarm at new addresses. The node keeps its identity, role and labels.
+     * Finds the managers of the host's swarm at new addresses. The node keeps its identity, role and labels.
      *
-     * @param place the host's own new addresses; null keeps them
+     * @param place the host's new addresses, or null to keep the current ones
      */
     public synchronized void findManagers(@Nullable SwarmPlace place, List<InetSocketAddress> managers)
             throws IOException {
@@ -167,7 +172,7 @@ public final class SwarmHost implements AutoCloseable {
             now.moveTo(place);
         }
         if (hasMoved || haveManagersMoved) {
-            node.restart("its swarm has new addresses"); // Gossip takes its seeds when it starts.
+            node.restart("its swarm has new addresses"); // Gossip reads its seeds only at startup.
         }
     }
 
@@ -190,14 +195,14 @@ public final class SwarmHost implements AutoCloseable {
         }
     }
 
-    /** Goes on alone as the manager of its swarm, as the others are lost for good. */
+    /** Forces a new cluster with this node as its only manager, after the other managers have been lost permanently. */
     public synchronized void forceNewCluster() throws IOException {
         SwarmMode now = requireNode();
         now.membership().requireRaftLog();
         now.membership().close();
         swarm = null;
         adopt(SwarmMembership.forceNewCluster(settings(now.place())), now.place());
-        node.restart("it goes on with the swarm alone");
+        node.restart("it is now the only manager of its swarm");
     }
 
     public synchronized void leave(boolean isForced) throws IOException {
@@ -211,23 +216,23 @@ public final class SwarmHost implements AutoCloseable {
         node.restart("it has left its swarm");
     }
 
-    // ------------------------------------------------------------------ what is so
+    // ------------------------------------------------------------------ status
 
     private SwarmMode requireNode() {
         SwarmMode now = swarm;
         if (now == null) {
             throw new BadInput(
-                    "this node is part of no swarm: \"overlay-node swarm init\" begins one, and \"swarm join\" joins one");
+                    "this node is not part of a swarm: create one with \"overlay-node swarm init\", or join one with \"swarm join\"");
         }
         return now;
     }
 
-    /** @throws BadInput if the host is in no swarm */
+    /** @throws BadInput if the host is not in a swarm */
     private SwarmMembership requireMember() {
         return requireNode().membership();
     }
 
-    /** Returns the host's standing in its swarm. */
+    /** Returns the host's membership status. */
     public MemberStatus status() {
         return requireMember().status();
     }
@@ -242,7 +247,7 @@ public final class SwarmHost implements AutoCloseable {
         SwarmMembership.checkToken(token);
     }
 
-    /** Ends the tasks that this host runs for its swarm. Its node has to be there for that. */
+    /** Stops the swarm's tasks on this host. The node must still be running. */
     public void endTasks() throws IOException {
         SwarmMode now = swarm;
         if (now != null) {

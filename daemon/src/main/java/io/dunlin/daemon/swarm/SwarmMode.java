@@ -99,12 +99,15 @@ final class SwarmMode implements ClusterMode {
                 started, new LateNetworks(missing, networks, started.networks(), membership::hasNetwork, log));
     }
 
-    /** Returns the task runners. Docker's network driver is not among their duties here, because the daemon also serves it outside a swarm. */
+    /**
+     * Returns the task runners. They do not start Docker's network driver here, because the daemon also serves it
+     * outside a swarm.
+     */
     private List<TaskRunner> runners(NodePlan plan, Consumer<String> log) {
         var runners = new ArrayList<TaskRunner>();
         Programs.obstacle()
                 .ifPresentOrElse(
-                        why -> log.accept("this host runs no programs as tasks of services: " + why),
+                        why -> log.accept("this host cannot run programs as service tasks: " + why),
                         () -> runners.add(TaskRunners.programs(directory)));
         plan.docker().map(ContainerTasks::new).ifPresent(runners::add);
         return runners;

@@ -19,14 +19,14 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a host is in its swarm, as a person said when it came there. It is kept as {@value #FILE} beside the swarm's files.
+ * The addresses with which a host joined its swarm. They are stored as {@value #FILE} in the swarm's state directory.
  *
- * @param version of this format
- * @param advertise the address that others reach this host at
- * @param device the interface that had it; null: none, as it is another host's that passes everything on here
- * @param listen where it listens if it is a manager
- * @param dataPath the node's own address on the underlay, or an interface; null: the one to advertise
- * @param dataPathPort 0: the swarm's
+ * @param version the version of the file format
+ * @param advertise the address at which other nodes reach this host
+ * @param device the interface that had the advertised address, or null if the address is not local, as with NAT
+ * @param listen the address to listen on while the node is a manager
+ * @param dataPath the local underlay address or interface, or null to use the advertised address
+ * @param dataPathPort the UDP port of the data path, or 0 to use the swarm's port
  */
 public record SwarmPlace(
         int version,
@@ -43,9 +43,10 @@ public record SwarmPlace(
     private static final JsonMapper JSON = JsonMapper.builder().build();
 
     /**
-     * Checks what a person asks for: {@code advertise}, an address or an interface, is the only one that there is unless given.
+     * Validates the user's options and fills in the defaults. {@code advertise} is an address or an interface, and
+     * defaults to the listen address or the host's only address.
      *
-     * @throws BadInput if it cannot be, and what can
+     * @throws BadInput if an option is invalid or ambiguous
      */
     public static SwarmPlace choose(
             @Nullable String advertise, @Nullable String listen, @Nullable String dataPath, @Nullable Integer port) {
@@ -54,7 +55,7 @@ public record SwarmPlace(
         String device = deviceOf(address).orElse(null);
         if (device == null && dataPath == null) {
             throw new BadInput("no interface of this host has the address " + address
-                    + " to advertise: give the one that the node's data path is to have as well (--data-path-addr), or another one ("
+                    + " to advertise: also specify a local address with --data-path-addr, or advertise another one ("
                     + String.join(", ", addresses()) + ")");
         }
         if (dataPath != null) {
@@ -75,13 +76,14 @@ public record SwarmPlace(
         if (InterfaceAddress.isName(text)) {
             return InterfaceAddress.find(text)
                     .map(IpAddress::toString)
-                    .orElseThrow(() -> new BadInput("interface " + text + " has no address on this host: there are "
-                            + String.join(", ", addresses())));
+                    .orElseThrow(() -> new BadInput(
+                            "interface " + text + " has no address on this host: the available addresses are "
+                                    + String.join(", ", addresses())));
         }
         try {
             return IpAddress.parse(text).toString();
         } catch (IllegalArgumentException e) {
-            throw new BadInput(e.getMessage() + ": allowed are an address, and the name of an interface", e);
+            throw new BadInput(e.getMessage() + ": expected an IP address or an interface name", e);
         }
     }
 
@@ -93,14 +95,14 @@ public record SwarmPlace(
         if (all.size() != 1) {
             throw new BadInput(
                     all.isEmpty()
-                            ? "this host has no address that others could reach: --advertise-addr gives one"
-                            : "this host has several addresses, choose the one that others reach with --advertise-addr: "
+                            ? "this host has no address that other nodes could reach: specify one with --advertise-addr"
+                            : "this host has several addresses, so choose the one that other nodes can reach with --advertise-addr: "
                                     + String.join(", ", all));
         }
         return all.getFirst().split(" ", 2)[0];
     }
 
-    /** Lists this host's addresses that others may reach, with their interfaces. */
+    /** Returns this host's addresses that other nodes may be able to reach, each with its interface. */
     private static List<String> addresses() {
         try {
             return NetworkInterface.networkInterfaces()
@@ -117,7 +119,7 @@ public record SwarmPlace(
     private static Optional<String> deviceOf(String address) {
         InetAddress parsed = IpAddress.parse(address).toInetAddress();
         try {
-            if (parsed.isLoopbackAddress()) { // all of 127.0.0.0/8, and the interface has the first alone
+            if (parsed.isLoopbackAddress()) { // all of 127.0.0.0/8 is local, but the interface lists only 127.0.0.1
                 return Optional.of("lo");
             }
             return Optional.ofNullable(NetworkInterface.getByInetAddress(parsed))
@@ -127,21 +129,24 @@ public record SwarmPlace(
         }
     }
 
-    /** Where others reach this host now: a host that got another address is reached there. */
+    /** Returns the address to advertise, which follows the interface if its address has changed. */
     String advertiseNow() {
         if (device == null || deviceOf(advertise).isPresent()) {
-            return advertise; // given for another host that passes everything on, or still right
+            return advertise; // a NAT address, or still assigned to this host
         }
         return InterfaceAddress.find(device).map(IpAddress::toString).orElse(advertise);
     }
 
-    /** Where a manager listens now. One that was bound to the advertised address follows it to the next. */
+    /** Returns the manager's listen address. If it was the advertised address, it follows changes of that address. */
     HostPort listenNow() {
         HostPort given = HostPort.parse(listen, PORT);
         return given.host().equals(advertise) ? new HostPort(advertiseNow(), given.port()) : given;
     }
 
-    /** What the node's data path sits on: an interface where there is one, so that it is followed to its next address. */
+    /**
+     * Returns the data path's address or interface. An interface is preferred, so that the node follows address
+     * changes.
+     */
     String dataPathPlace() {
         if (dataPath != null && !dataPath.equals(advertise)) {
             return dataPath;
@@ -156,7 +161,7 @@ public record SwarmPlace(
                     .orElseThrow(() -> new IllegalArgumentException("it is missing"));
             SwarmPlace place = JSON.readValue(new String(kept, StandardCharsets.UTF_8), SwarmPlace.class);
             if (place == null) {
-                throw new IllegalArgumentException("it has nothing");
+                throw new IllegalArgumentException("it is empty");
             }
             place.check();
             return place;
@@ -170,19 +175,19 @@ public record SwarmPlace(
     private static IOException damaged(Path directory, String why, Exception cause) {
         return new IOException(
                 directory.resolve(FILE) + " is damaged (" + why
-                        + "): it says where this host is in its swarm. Put it back as it was, or write it again"
+                        + "): it holds this host's swarm addresses. Restore it, or recreate it"
                         + " with this host's address and interface: {\"version\":1,\"advertise\":\"192.168.99.101\","
                         + "\"device\":\"eth0\",\"listen\":\"0.0.0.0:2377\"}",
                 cause);
     }
 
-    /** Looks at what a file gave, which a person may have changed. */
+    /** Validates values read from the file, which a user may have edited. */
     private void check() {
         if (version != VERSION) {
-            throw new IllegalArgumentException("version " + version + ": this program knows " + VERSION);
+            throw new IllegalArgumentException("unsupported version " + version + ": expected " + VERSION);
         }
         if (advertise == null || listen == null) {
-            throw new IllegalArgumentException("\"advertise\" and \"listen\" are needed");
+            throw new IllegalArgumentException("\"advertise\" and \"listen\" are required");
         }
         var _ = IpAddress.parse(advertise);
         var _ = HostPort.parse(listen, PORT);
@@ -190,7 +195,7 @@ public record SwarmPlace(
             var _ = IpAddress.parse(dataPath);
         }
         if (dataPathPort < 0 || dataPathPort > MOST_PORT) {
-            throw new IllegalArgumentException("\"dataPathPort\" " + dataPathPort + ": allowed are 0 to " + MOST_PORT);
+            throw new IllegalArgumentException("\"dataPathPort\" " + dataPathPort + ": expected 0 to " + MOST_PORT);
         }
     }
 

@@ -11,11 +11,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** The plan of a node that has no file: what its host was told when it came into its swarm. */
+/** Builds the plan for a node without a configuration file from the options given when its host joined the swarm. */
 final class SwarmPlan {
     private SwarmPlan() {}
 
-    /** @throws BadInput if the interface that it sits on has no address now */
+    /** @throws BadInput if the data-path interface currently has no address */
     static NodePlan of(String name, SwarmMode node) {
         String place = node.place().dataPathPlace();
         String address = InterfaceAddress.isName(place)

@@ -200,13 +200,13 @@ class WantedTest {
                 "device a in the node's own namespace is taken by endpoint \"web.1\": give one of them another \"device\"");
         refuses(
                 () -> wanted.attach("back", EndpointSpec.named("db")),
-                "node \"host1\" is not part of network \"back\": it is of [backend, front]");
+                "node \"host1\" is not part of network \"back\": its networks are [backend, front]");
         refuses(
                 () -> wanted.create(NetworkSpec.named("lab").vni(7)),
                 "VNI 7 of network \"lab\" is taken by network \"front\": give each network its own");
         refuses(
                 () -> wanted.remove("backend"),
-                "network \"backend\" has endpoints here: web.1, web.2 (overlay-node endpoint detach takes them away)");
+                "network \"backend\" still has endpoints on this node: web.1, web.2 (detach them with overlay-node endpoint detach)");
         refuses(
                 () -> wanted.detach("front", "web.1"),
                 "network \"front\" has no endpoint \"web.1\" on this node: it has []");
@@ -219,8 +219,8 @@ class WantedTest {
                 wanted.attach("backend", EndpointSpec.named("db").device("d").address("10.1.0.200"));
         refusesFile(
                 () -> RULES.reload(withCommand, file(TWO_NETWORKS.replace("10.1.0.0/24", "10.1.0.0/25"))),
-                "made by a command: address 10.1.0.200 is outside the subnets [10.1.0.0/25] of network \"backend\""
-                        + " (overlay-node endpoint detach, network rm and service rm take away what commands made)");
+                "created by a command: address 10.1.0.200 is outside the subnets [10.1.0.0/25] of network \"backend\""
+                        + " (remove items created by commands with overlay-node endpoint detach, network rm or service rm)");
     }
 
     @Test
@@ -228,8 +228,8 @@ class WantedTest {
         var other = NodeFile.parse("node.yaml", "node: host2\ndataPath: {address: 192.168.39.1}\n");
         refusesFile(
                 () -> RULES.reload(wanted, other),
-                "node.yaml:1: node \"host2\" is another one than \"host1\", which runs: give that name back, or stop the"
-                        + " node and start it anew");
+                "node.yaml:1: node \"host2\" differs from the running node \"host1\": restore the old name, or"
+                        + " restart the node");
     }
 
     @Test

@@ -147,10 +147,10 @@ class DesiredStateRequestsTest extends NodeUnderControl {
                         "backend", 7, List.of("10.0.0.0/24"), 1450, false, true, 0, "command", null));
         refuses(
                 client -> client.sendAndWait(new CreateNetwork(NetworkJson.of(BACKEND))),
-                "network \"backend\" is already defined (made by a command): use a unique name");
+                "network \"backend\" is already defined (created by a command): use a unique name");
         refuses(
                 client -> client.send(new RemoveNetwork("front", false)),
-                "node \"n\" is not part of network \"front\": it is of [backend]");
+                "node \"n\" is not part of network \"front\": its networks are [backend]");
         assertThat(ask(client -> client.send(new RemoveNetwork("backend", false)))
                         .networks())
                 .hasSize(1);
@@ -171,7 +171,7 @@ class DesiredStateRequestsTest extends NodeUnderControl {
                 .address("10.0.0.9")
                 .namespace(namespace)
                 .service("web");
-        String reason = "namespace " + namespace + " does not exist: ip netns add db makes one";
+        String reason = "namespace " + namespace + " does not exist: ip netns add db creates it";
         var waiting = new EndpointsReply.Endpoint(
                 "backend", "db", List.of("10.0.0.9"), "dunlin0", namespace, null, "web", "command", reason);
         assertThat(ask(client -> client.sendAndWait(new AttachEndpoint(null, EndpointJson.of(db, false))))
@@ -183,7 +183,7 @@ class DesiredStateRequestsTest extends NodeUnderControl {
                 .isEmpty();
         refuses(
                 client -> client.send(new RemoveNetwork("backend", false)),
-                "network \"backend\" has endpoints here: db (overlay-node endpoint detach takes them away)");
+                "network \"backend\" still has endpoints on this node: db (detach them with overlay-node endpoint detach)");
         assertThat(ask(client -> client.send(new DetachEndpoint(null, "DB"))).endpoints())
                 .containsExactly(waiting);
         assertThat(ask(client -> client.send(new ListEndpoints(null))).endpoints())

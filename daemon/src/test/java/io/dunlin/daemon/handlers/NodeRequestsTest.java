@@ -88,7 +88,7 @@ class NodeRequestsTest extends NodeUnderControl {
         assertThat(status.waiting())
                 .containsExactly(new StatusReply.Waiting(
                         "endpoint late of backend",
-                        "namespace /run/netns/dunlin-none does not exist: ip netns add dunlin-none makes one"));
+                        "namespace /run/netns/dunlin-none does not exist: ip netns add dunlin-none creates it"));
         assertThat(status.networks())
                 .containsExactly(new StatusReply.Network(
                         "backend",

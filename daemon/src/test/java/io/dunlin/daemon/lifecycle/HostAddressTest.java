@@ -34,7 +34,7 @@ class HostAddressTest {
         assertThat(steps)
                 .singleElement()
                 .asString()
-                .startsWith("waits for the address 203.0.113.1, which no interface");
+                .startsWith("is waiting for the address 203.0.113.1, which no interface");
     }
 
     @Test

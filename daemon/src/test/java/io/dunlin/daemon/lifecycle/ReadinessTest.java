@@ -36,12 +36,13 @@ class ReadinessTest {
         await(() -> isPast(Duration.ofSeconds(9))
                 ? List.of()
                 : isPast(Duration.ofSeconds(5)) ? List.of("keys") : List.of("news", "keys"));
-        assertThat(lines).containsExactly("node h1 waits for news and keys", "node h1 waits for keys");
+        assertThat(lines).containsExactly("node h1 is waiting for news and keys", "node h1 is waiting for keys");
     }
 
     @Test
     void aPeerThatNeverAnswersDoesNotKeepTheNodeFromBeingReady() throws InterruptedException {
         assertThat(await(() -> List.of("keys with h2"))).isBetween(Duration.ofSeconds(15), Duration.ofSeconds(25));
-        assertThat(lines).containsExactly("node h1 waits for keys with h2", "node h1 goes on without keys with h2");
+        assertThat(lines)
+                .containsExactly("node h1 is waiting for keys with h2", "node h1 continues without keys with h2");
     }
 }

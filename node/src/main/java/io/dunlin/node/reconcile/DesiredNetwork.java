@@ -11,9 +11,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The desired state of one network: its local and remote endpoints, its services, and the host ports that lead to them.
+ * The desired state of one network: its local and remote endpoints, its services, and their published ports.
  *
- * @param hasGateway whether local endpoints reach the outside through the node, unless they already have a default route or override this setting
+ * @param hasGateway whether local endpoints use the node as their egress gateway, unless they already have a default
+ *     route or override this setting
  */
 public record DesiredNetwork(
         Origin origin,
@@ -99,7 +100,7 @@ public record DesiredNetwork(
     /**
      * An endpoint on this node.
      *
-     * @param gateway whether the endpoint reaches the outside through the node, or null to use the network's setting
+     * @param gateway whether the endpoint uses the node as its egress gateway, or null to use the network's setting
      */
     public record Endpoint(
             Origin origin, EndpointSpec spec, @Nullable Boolean gateway) implements Part {
@@ -129,7 +130,7 @@ public record DesiredNetwork(
         }
     }
 
-    /** A port of this host that leads to a service of the network. */
+    /** A host port that forwards to a service in the network. */
     public record Port(Origin origin, Publication spec) implements Part {
         public Port(Origin origin, String service, PublishedPort port) {
             this(origin, new Publication(service, port));
@@ -143,6 +144,6 @@ public record DesiredNetwork(
         }
     }
 
-    /** A published port and the name of the service behind it. */
+    /** A published port and the name of its target service. */
     public record Publication(String service, PublishedPort port) {}
 }

@@ -88,7 +88,10 @@ public record DesiredState(String node, List<DesiredNetwork> networks, Rules rul
                         inFile.ports(), byCommand(before.ports()).filter(each -> !published.contains(folded(each)))));
     }
 
-    /** Keeps what commands made in a network that the file does not have; nothing if they made nothing. */
+    /**
+     * Returns what remains of a network that the file omits: the items from other sources, or nothing if the network is
+     * no longer needed.
+     */
     private static Stream<DesiredNetwork> leftBehind(DesiredNetwork before) {
         boolean isOfSwarm = before.origin().equals(Origin.SWARM);
         var network = new DesiredNetwork(
@@ -114,24 +117,24 @@ public record DesiredState(String node, List<DesiredNetwork> networks, Rules rul
         return Stream.concat(first.stream(), second).toList();
     }
 
-    /** Names are unique without regard to case. */
+    /** Returns the name in lower case, because names are case-insensitive. */
     private static String folded(DesiredNetwork.Part part) {
         return part.name().toLowerCase(Locale.ROOT);
     }
 
     /**
-     * Wants a further network.
+     * Adds an empty network.
      *
-     * @throws RejectedStateException it cannot be made beside what there is
+     * @throws RejectedStateException if it conflicts with the current state
      */
     public DesiredState create(NetworkSpec network) {
         return create(network, false);
     }
 
     /**
-     * The same.
+     * Adds an empty network, optionally with an egress gateway.
      *
-     * @param hasGateway as of {@link DesiredNetwork}
+     * @param hasGateway see {@link DesiredNetwork}
      */
     public DesiredState create(NetworkSpec network, boolean hasGateway) {
         var created =
@@ -140,50 +143,54 @@ public record DesiredState(String node, List<DesiredNetwork> networks, Rules rul
     }
 
     /**
-     * Wants a further network, with all that a file has in it.
+     * Adds a network with all its items.
      *
-     * @throws RejectedStateException it does not go with what there is
+     * @throws RejectedStateException if it conflicts with the current state
      */
     public DesiredState with(DesiredNetwork network) {
         return checked(joined(networks(), Stream.of(network)));
     }
 
     /**
-     * Wants the services that the node's swarm has now and the ports that lead to them, and no more those that it had. What a file or a command has under such a name is passed over.
+     * Replaces the swarm's services and published ports. They override items of the same name from the file or from
+     * commands.
      *
-     * @param services by network
+     * @param services the swarm's services, keyed by network name
      */
     public DesiredState ofSwarm(Map<String, List<OfferedService>> services) {
         return checked(new OfSwarm(services).in(networks()));
     }
 
-    /** Wants no more what the node's swarm had, but for networks that endpoints are in: the next swarm, or the same, says it anew. */
+    /**
+     * Removes all items that came from the swarm, except networks that have endpoints. The swarm that the node joins
+     * next supplies its own.
+     */
     public DesiredState withoutSwarm() {
         return ofSwarm(Map.of());
     }
 
-    /** Returns the same with a network that stays also without ports of the swarm. */
+    /** Marks a network so that it is retained even if the swarm publishes no ports in it. */
     public DesiredState staying(String network) {
         return networks(changed(network, there -> there.origin(Origin.COMMAND)));
     }
 
     /**
-     * Wants a network no more.
+     * Removes a network.
      *
-     * @throws RejectedStateException there is no such network, or it has endpoints
+     * @throws RejectedStateException if the network does not exist or has endpoints
      */
     public DesiredState remove(String network) {
         DesiredNetwork there = require(network);
         if (!there.endpoints().isEmpty()) {
-            throw new RejectedStateException("network \"" + network + "\" has endpoints here: "
+            throw new RejectedStateException("network \"" + network + "\" still has endpoints on this node: "
                     + there.endpoints().stream().map(DesiredNetwork.Part::name).collect(Collectors.joining(", "))
-                    + " (overlay-node endpoint detach takes them away)");
+                    + " (detach them with overlay-node endpoint detach)");
         }
         return checked(
                 networks().stream().filter(each -> !each.name().equals(network)).toList());
     }
 
-    /** Wants a network no more that a command asked for and that has no endpoint, unless its swarm publishes services there. */
+    /** Removes a network that a command added, if it has no endpoints and no published ports. */
     public DesiredState release(String network) {
         boolean isUsed = network(network)
                 .filter(there -> there.origin().equals(Origin.COMMAND)
@@ -198,18 +205,18 @@ public record DesiredState(String node, List<DesiredNetwork> networks, Rules rul
     }
 
     /**
-     * Wants a further endpoint.
+     * Adds an endpoint.
      *
-     * @throws RejectedStateException there is no such network, or the endpoint does not fit into it
+     * @throws RejectedStateException if the network does not exist, or the endpoint conflicts with it
      */
     public DesiredState attach(String network, EndpointSpec endpoint) {
         return attach(network, endpoint, null);
     }
 
     /**
-     * The same.
+     * Adds an endpoint with its own gateway setting.
      *
-     * @param gateway as of {@link DesiredNetwork.Endpoint}
+     * @param gateway see {@link DesiredNetwork.Endpoint}
      */
     public DesiredState attach(String network, EndpointSpec endpoint, @Nullable Boolean gateway) {
         var attached = new DesiredNetwork.Endpoint(Origin.COMMAND, endpoint, gateway);
@@ -217,9 +224,9 @@ public record DesiredState(String node, List<DesiredNetwork> networks, Rules rul
     }
 
     /**
-     * Wants an endpoint no more.
+     * Removes an endpoint.
      *
-     * @throws RejectedStateException there is no such endpoint
+     * @throws RejectedStateException if the endpoint does not exist
      */
     public DesiredState detach(String network, String endpoint) {
         return checked(
@@ -227,10 +234,10 @@ public record DesiredState(String node, List<DesiredNetwork> networks, Rules rul
     }
 
     /**
-     * Wants a further service.
+     * Adds a service.
      *
-     * @param published the host's ports that lead to it
-     * @throws RejectedStateException there is no such network, or the service does not fit into it
+     * @param published the service's published ports
+     * @throws RejectedStateException if the network does not exist, or the service conflicts with it
      */
     public DesiredState offer(String network, ServiceSpec service, List<PublishedPort> published) {
         return asked(changed(
@@ -245,9 +252,9 @@ public record DesiredState(String node, List<DesiredNetwork> networks, Rules rul
     }
 
     /**
-     * Wants these ports of the host to lead to a service, and no others.
+     * Replaces the published ports of a service.
      *
-     * @throws RejectedStateException there is no such network, or a port is another service's
+     * @throws RejectedStateException if the network does not exist, or another service uses one of the ports
      */
     public DesiredState publish(String network, String service, List<PublishedPort> published) {
         return asked(changed(
@@ -255,7 +262,7 @@ public record DesiredState(String node, List<DesiredNetwork> networks, Rules rul
                 there -> there.ports(joined(withoutPorts(there, service).ports(), ports(service, published)))));
     }
 
-    /** The host's ports that are wanted to lead to a service. */
+    /** Returns the desired published ports of a service. */
     public List<PublishedPort> published(String network, String service) {
         return network(network).stream()
                 .flatMap(there -> there.ports().stream())
@@ -270,7 +277,7 @@ public record DesiredState(String node, List<DesiredNetwork> networks, Rules rul
                 .toList());
     }
 
-    /** Whether a service is wanted. */
+    /** Returns whether the desired state contains the service. */
     public boolean offers(String network, String service) {
         return network(network).stream()
                 .flatMap(there -> there.services().stream())
@@ -278,9 +285,9 @@ public record DesiredState(String node, List<DesiredNetwork> networks, Rules rul
     }
 
     /**
-     * Wants a service no more.
+     * Removes a service and its published ports.
      *
-     * @throws RejectedStateException there is no such service
+     * @throws RejectedStateException if the service does not exist
      */
     public DesiredState withdraw(String network, String service) {
         return checked(changed(
@@ -312,16 +319,19 @@ public record DesiredState(String node, List<DesiredNetwork> networks, Rules rul
     private DesiredNetwork require(String name) {
         return network(name)
                 .orElseThrow(() -> new RejectedStateException("node \"" + node + "\" is not part of network \"" + name
-                        + "\": it is of "
+                        + "\": its networks are "
                         + networks().stream().map(DesiredNetwork::name).toList()));
     }
 
-    /** Checks a change that a command asks for. A refusal does not tell the person who typed the command that it was one. */
+    /**
+     * Validates a change that a command requests. The error message omits the origin prefix, which the command's user
+     * does not need.
+     */
     private DesiredState asked(List<DesiredNetwork> networks) {
         try {
             DesiredState after = checked(networks);
             var deadEnds = new ArrayList<>(rules.deadEnds(after.networks()));
-            deadEnds.removeAll(rules.deadEnds(networks())); // those of the file are not this command's fault
+            deadEnds.removeAll(rules.deadEnds(networks())); // ignore problems that existed before this command
             if (!deadEnds.isEmpty()) {
                 throw new RejectedStateException(deadEnds.getFirst());
             }
@@ -331,7 +341,9 @@ public record DesiredState(String node, List<DesiredNetwork> networks, Rules rul
         }
     }
 
-    /** The same refusal for whoever gave the command, and knows that it is one. */
+    /**
+     * Returns the exception without the prefix that attributes it to a command, for reporting to that command's user.
+     */
     public static RejectedStateException toCommand(RejectedStateException refusal) {
         String message = String.valueOf(refusal.getMessage());
         String prefix = Origin.COMMAND.prefix();

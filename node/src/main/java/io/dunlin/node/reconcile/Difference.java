@@ -10,11 +10,11 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * What sets two wanted states apart. Whatever is in neither list stays up untouched.
+ * The diff between two desired states. Items in none of the lists are not affected.
  *
- * @param removed wanted no more
- * @param added wanted from now on
- * @param changed wanted otherwise, which takes it down and puts it up anew; so is all that stays in a network that changed
+ * @param removed the items that are only in the old state
+ * @param added the items that are only in the new state
+ * @param changed the items that must be recreated, because they or their network have changed
  */
 public record Difference(List<Item> removed, List<Item> added, List<Item> changed) {
     public Difference {
@@ -23,7 +23,7 @@ public record Difference(List<Item> removed, List<Item> added, List<Item> change
         changed = List.copyOf(changed);
     }
 
-    /** What can be wanted. */
+    /** The kinds of item in a desired state. */
     public enum Kind {
         NETWORK,
         REMOTE,
@@ -33,9 +33,9 @@ public record Difference(List<Item> removed, List<Item> added, List<Item> change
     }
 
     /**
-     * One thing that is wanted.
+     * Identifies an item in a desired state.
      *
-     * @param network the network it is in; of a network its own name
+     * @param network the name of the item's network, or its own name if the item is a network
      */
     public record Item(Kind kind, String network, String name) {
         static Item of(DesiredNetwork network) {
@@ -85,12 +85,12 @@ public record Difference(List<Item> removed, List<Item> added, List<Item> change
         return items;
     }
 
-    /** What goes, and what goes to come back otherwise. */
+    /** Returns the items to tear down: those removed or changed. */
     Set<Item> takenDown() {
         return union(removed, changed);
     }
 
-    /** What comes, and what comes back otherwise. */
+    /** Returns the items to create: those added or changed. */
     Set<Item> putUp() {
         return union(added, changed);
     }

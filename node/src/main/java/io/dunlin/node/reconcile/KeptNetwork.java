@@ -26,13 +26,15 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** A network that the node takes part in, and what is kept up in it. One thread at a time changes it. */
+/**
+ * A network that the node has joined, with the reconcilers of its resources. Only one thread at a time may change it.
+ */
 final class KeptNetwork {
-    // errno(3), the same on all architectures: whatever is missing, waiting does not bring it
+    // Permission errors, which retrying cannot fix. The errno(3) values are the same on all architectures.
     private static final int EPERM = 1;
     private static final int EACCES = 13;
 
-    /** Up to so many remotes are named in a line each. */
+    /** The maximum number of remotes to log individually. */
     private static final int NAMED = 100;
 
     private final OverlayNetwork network;
@@ -48,21 +50,23 @@ final class KeptNetwork {
     }
 
     /**
-     * Makes remotes known, and begins to keep endpoints and services, unless they are there.
+     * Adds the missing remotes, and starts reconciling the missing endpoints, services and ports.
      *
-     * @param isNew which of those that are wanted it is about
-     * @return how it goes, by thing
-     * @throws RejectedStateException a remote does not fit; nothing is begun then
+     * @param isNew selects the desired items to consider
+     * @return the progress of each started item
+     * @throws RejectedStateException if a remote is invalid, in which case nothing is started
      */
     Map<Difference.Item, Upkeep.Progress> putUp(DesiredNetwork wanted, Predicate<Difference.Item> isNew) {
         Predicate<DesiredNetwork.Part> isMissing =
                 part -> isNew.test(item(part)) && !kept.containsKey(item(part)) && !remotes.containsKey(item(part));
-        learn(wanted.remotes().stream().filter(isMissing).toList()); // first: a workload's first packet finds its way
+        // first, so that a workload's first packet can be forwarded
+        learn(wanted.remotes().stream().filter(isMissing).toList());
         var begun = new LinkedHashMap<Difference.Item, Upkeep.Progress>();
         List<DesiredNetwork.Endpoint> endpoints =
                 wanted.endpoints().stream().filter(isMissing).toList();
         endpoints.forEach(
-                each -> network.reserve(each.spec())); // before a service asks for one; a workload may come much later
+                // before a service can take the address; the workload may start much later
+                each -> network.reserve(each.spec()));
         for (var endpoint : endpoints) {
             var one = new KeptEndpoint(endpoint.spec(), () -> attach(endpoint, wanted.options(endpoint)), lines);
             begun.put(item(endpoint), keep(endpoint, one, "endpoint "));
@@ -138,7 +142,8 @@ final class KeptNetwork {
             }
             network.reserve(described.spec());
             throw e;
-        } catch (IllegalStateException | IOException e) { // an address is taken, or none is free: that changes
+            // the address is in use or the pool is exhausted, which may be temporary
+        } catch (IllegalStateException | IOException e) {
             network.reserve(described.spec());
             throw new IOException(e.getMessage(), e);
         }
@@ -155,7 +160,8 @@ final class KeptNetwork {
 
     private Attachment.Undo offer(DesiredNetwork.Service described, Origin ofNetwork) throws IOException {
         try {
-            // A command may have just created the service. One that the application has created is not ours to close.
+            // A command may have just created the service. A service that the application created must not be closed
+            // here.
             var own = network.services().own(described.name()).filter(_ -> !ofNetwork.equals(Origin.APPLICATION));
             var made = own.isPresent() ? own.get() : network.service(described.spec());
             lines.accept("service " + made.name() + ": "
@@ -172,10 +178,10 @@ final class KeptNetwork {
         DesiredNetwork.Publication spec = described.spec();
         try {
             var opened = new OpenedPort(network.ports().open(spec.service(), spec.port()));
-            lines.accept("port " + described.name() + " leads to service " + spec.service() + " of network "
+            lines.accept("port " + described.name() + " forwards to service " + spec.service() + " of network "
                     + network.spec().name());
             return opened;
-        } catch (IllegalStateException e) { // no address is free: that changes
+        } catch (IllegalStateException e) { // the address pool is exhausted, which may be temporary
             throw new IOException(e.getMessage(), e);
         }
     }
@@ -184,13 +190,13 @@ final class KeptNetwork {
         return network;
     }
 
-    /** Why an endpoint or a service is not up; empty if it is, or if it is not wanted. Any thread. */
+    /** Returns why an item is not up, or empty if it is up or unknown. Thread-safe. */
     Optional<String> waitsFor(Difference.Item item) {
         Kept one = kept.get(item);
         return one == null ? Optional.empty() : one.waitsFor();
     }
 
-    /** Takes down what is here of these, and returns when it is down. */
+    /** Removes the given items that belong to this network, and blocks until they are removed. */
     void takeDown(Collection<Difference.Item> gone) {
         upkeep.drop(gone.stream().map(kept::remove).filter(Objects::nonNull).toList());
         for (Difference.Item item : gone) {
@@ -201,7 +207,7 @@ final class KeptNetwork {
             RemoteEndpoint remote = remotes.remove(item);
             if (remote != null) {
                 remote.close();
-                lines.accept("remote " + item.name() + " is known no more");
+                lines.accept("remote " + item.name() + " is removed");
             }
         }
     }
@@ -222,18 +228,19 @@ final class KeptNetwork {
         upkeep.drop(kept.values());
     }
 
-    /** Takes everything down, and leaves the network. */
+    /** Removes all resources and leaves the network. */
     void close() {
         removeAll();
         kept.keySet().stream()
                 .filter(item -> item.kind() == Difference.Kind.ENDPOINT)
-                .forEach(endpoint -> network.unreserve(endpoint.name())); // managers would keep their addresses
+                // otherwise the managers would keep the addresses allocated
+                .forEach(endpoint -> network.unreserve(endpoint.name()));
         kept.clear();
         try {
             network.close();
-            lines.accept("network " + network.spec().name() + " is left");
+            lines.accept("left network " + network.spec().name());
         } catch (IOException e) {
-            lines.accept("network " + network.spec().name() + " left something behind: " + e.getMessage());
+            lines.accept("network " + network.spec().name() + " was not fully cleaned up: " + e.getMessage());
         }
     }
 }

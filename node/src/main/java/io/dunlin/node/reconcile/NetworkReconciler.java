@@ -17,8 +17,8 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 /**
- * A node's networks as they are {@link DesiredState}: when that changes, what sets the old and the new state apart is taken down and put up, and nothing
- * else is touched. Any thread; one change at a time.
+ * Reconciles a node's networks with their {@link DesiredState}. A change affects only the items that differ between the
+ * old and the new state. Thread-safe; changes are serialized.
  */
 public final class NetworkReconciler {
     private final OverlayNode node;
@@ -30,16 +30,16 @@ public final class NetworkReconciler {
     /** Whether the application opens, uses and closes networks on the node directly. */
     private final boolean isShared;
 
-    /** Networks that stay whatever a file or a command says. */
+    /** The networks that are retained even if the file or a command removes them. */
     private final Set<Hold> held = ConcurrentHashMap.newKeySet();
 
-    /** @param user for people: "Docker" */
+    /** A hold on a network. The user is a name for log lines, such as "Docker". */
     private record Hold(String network, String user) {}
 
     /**
-     * Something that was changed.
+     * The result of a change.
      *
-     * @param begun how putting up goes, by thing
+     * @param begun the progress of each item that is being created
      */
     public record Change(Difference difference, Map<Difference.Item, Upkeep.Progress> begun) {}
 
@@ -73,9 +73,10 @@ public final class NetworkReconciler {
     }
 
     /**
-     * Makes the node take part in its file's networks, and begins to keep up what is wanted there.
+     * Joins the networks of the initial state and starts reconciling their items.
      *
-     * @throws RejectedStateException a network or a remote cannot be had. What is there then goes with the node
+     * @throws RejectedStateException if a network or a remote cannot be created; closing the node removes whatever was
+     *     created
      */
     public synchronized void start() {
         List<DesiredNetwork> all = wanted.networks();
@@ -83,12 +84,12 @@ public final class NetworkReconciler {
         all.forEach(network -> kept(network).putUp(network, _ -> true));
     }
 
-    /** Returns the networks that the node is to have now, and what is to be in them. */
+    /** Returns the current desired state. */
     public DesiredState wanted() {
         return wanted;
     }
 
-    /** The network as it is; empty if it is not wanted, or is being made. */
+    /** Returns the open network, or empty if it is not in the desired state or is still being created. */
     public Optional<OverlayNetwork> network(String name) {
         return Optional.ofNullable(networks.get(name)).map(KeptNetwork::network);
     }
@@ -142,21 +143,21 @@ public final class NetworkReconciler {
         wanted = wanted.networks(desired);
     }
 
-    /** Lists what is not up, with the reason, in the order in which it was asked for. */
+    /** Returns the resources that are not up, with their reasons, in the order in which they were added. */
     public List<Upkeep.Waiting> waiting() {
         return upkeep.waiting();
     }
 
-    /** Why an endpoint or a service is not up; empty if it is, or if it is not wanted. */
+    /** Returns why an item is not up, or empty if it is up or not in the desired state. */
     public Optional<String> waitsFor(Difference.Item item) {
         return Optional.ofNullable(networks.get(item.network())).flatMap(network -> network.waitsFor(item));
     }
 
     /**
-     * Wants something else from now on. Returns when what is wanted no more is down; what is new is put up meanwhile.
+     * Changes the desired state. Blocks until obsolete items are removed; new items are created in the background.
      *
-     * @param step makes the new state of the present one
-     * @throws RejectedStateException it cannot be, and everything is wanted as before
+     * @param step derives the new state from the current one
+     * @throws RejectedStateException if the new state cannot be applied; the previous state is restored
      */
     public synchronized Change change(UnaryOperator<DesiredState> step) {
         adoptApplicationNetworks();
@@ -180,26 +181,30 @@ public final class NetworkReconciler {
     }
 
     /**
-     * Keeps a network for workloads that this object does not know, until {@link #letGo}.
+     * Retains a network for workloads that this reconciler does not manage, until {@link #letGo} is called.
      *
-     * @param user of the network, for people
+     * @param user the name of the network's user, for log lines
      */
     public void hold(String network, String user) {
         held.add(new Hold(network, user));
     }
 
-    /** A network goes again when nobody wants it. */
+    /** Releases a hold, so that a later change can remove the network. */
     public void letGo(String network, String user) {
         held.remove(new Hold(network, user));
     }
 
-    /** @param after what the step makes of {@code before} */
+    /**
+     * Adds back the held networks that a change would remove.
+     *
+     * @param after the result of applying the step to {@code before}
+     */
     private DesiredState withHeld(DesiredState before, DesiredState after, UnaryOperator<DesiredState> step) {
         DesiredState whole = after;
         for (DesiredNetwork network : before.networks()) {
             Optional<String> user = after.network(network.name()).isEmpty() ? holder(network) : Optional.empty();
             if (user.isPresent()) {
-                // what the step does to its services and ports counts all the same
+                // The step's changes to the network's services and ports still apply.
                 DesiredNetwork stays = step.apply(before.staying(network.name()))
                         .network(network.name())
                         .orElse(network.endpoints(List.of()));
@@ -223,10 +228,10 @@ public final class NetworkReconciler {
     }
 
     /**
-     * Does what a command asks for. Returns when everything that can be done at once has been done.
+     * Applies a command's change, and blocks until each new item has been attempted once.
      *
-     * @param back takes the step back, if waiting cannot mend what is wrong with it
-     * @throws RejectedStateException that is so
+     * @param back undoes the step if an item fails permanently
+     * @throws RejectedStateException if the change is rejected or fails permanently
      */
     public void ask(UnaryOperator<DesiredState> step, UnaryOperator<DesiredState> back) throws IOException {
         try {
@@ -243,7 +248,7 @@ public final class NetworkReconciler {
             throw DesiredState.toCommand(e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IOException("the node is ending", e);
+            throw new IOException("the node is shutting down", e);
         }
     }
 
@@ -258,7 +263,9 @@ public final class NetworkReconciler {
         networks.values().forEach(network -> network.takeDown(gone));
     }
 
-    /** Takes part in those of the networks that the node does not have yet. That takes no longer than one. */
+    /**
+     * Joins the given networks that the node has not joined yet, in one batch that takes no longer than joining one.
+     */
     private void open(List<DesiredNetwork> some) {
         List<DesiredNetwork> missing = some.stream()
                 .filter(network -> !networks.containsKey(network.name()))
@@ -290,7 +297,10 @@ public final class NetworkReconciler {
         return Objects.requireNonNull(networks.get(network.name()), network.name());
     }
 
-    /** Has everything as it was before a change that failed half-way. A network that cannot be had again is wanted no more, and the next reload wants it. */
+    /**
+     * Restores the previous state after a partly applied change. A network that cannot be rejoined is dropped from the
+     * desired state until the next reload.
+     */
     private void putBack(DesiredState before, Difference back) {
         takeDown(back);
         Set<Difference.Item> up = back.putUp();
@@ -301,7 +311,7 @@ public final class NetworkReconciler {
                 var _ = kept(network).putUp(network, up::contains);
                 there.add(network);
             } catch (RejectedStateException e) {
-                lines.accept("network " + network.name() + " cannot be put back: " + e.getMessage());
+                lines.accept("network " + network.name() + " cannot be restored: " + e.getMessage());
                 KeptNetwork left = networks.remove(network.name());
                 if (left != null) {
                     left.close();

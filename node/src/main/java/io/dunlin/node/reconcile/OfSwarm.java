@@ -11,10 +11,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Puts the services of the node's swarm, and the ports that lead to them, into the networks that are wanted. What a file or a command has under such a name is passed over. The node takes
- * part in a network with published services also without an endpoint there.
+ * Merges the swarm's services and published ports into the desired networks. They override items of the same name from
+ * the file or from commands. The node joins every network with published services, even if it has no endpoint there.
  *
- * @param services by network
+ * @param services the swarm's services, keyed by network name
  */
 record OfSwarm(Map<String, List<OfferedService>> services) {
 
@@ -37,7 +37,7 @@ record OfSwarm(Map<String, List<OfferedService>> services) {
             if (!isForPorts) {
                 all.add(now);
             } else if (!network.endpoints().isEmpty()) {
-                all.add(now.origin(Origin.COMMAND)); // it stays for those
+                all.add(now.origin(Origin.COMMAND)); // retained for its endpoints
             }
         }
         services.forEach((name, offered) -> {

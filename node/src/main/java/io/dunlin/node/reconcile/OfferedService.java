@@ -5,9 +5,9 @@ import io.dunlin.node.ServiceSpec;
 import java.util.List;
 
 /**
- * A service of a swarm as a node is to offer it.
+ * A swarm service that a node should provide.
  *
- * @param published ports of all hosts that lead to it
+ * @param published the ports that every host publishes for the service
  */
 public record OfferedService(ServiceSpec spec, List<PublishedPort> published) {
     public OfferedService {

@@ -5,7 +5,7 @@ import io.dunlin.node.upkeep.Attachment;
 import java.io.IOException;
 import java.util.Optional;
 
-/** A published port as something that is kept up. */
+/** The reconciler's handle for an open published port. */
 record OpenedPort(OpenPort port) implements Attachment.Undo {
     @Override
     public void close() throws IOException {

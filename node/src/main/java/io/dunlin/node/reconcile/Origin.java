@@ -7,8 +7,8 @@ package io.dunlin.node.reconcile;
  * @param prefix the text that starts an error message about the item, such as {@code "node.yaml:7: "}
  */
 public record Origin(Source source, String prefix) {
-    public static final Origin COMMAND = new Origin(Source.COMMAND, "made by a command: ");
-    public static final Origin SWARM = new Origin(Source.SWARM, "of the swarm: ");
+    public static final Origin COMMAND = new Origin(Source.COMMAND, "created by a command: ");
+    public static final Origin SWARM = new Origin(Source.SWARM, "from the swarm: ");
     public static final Origin APPLICATION = new Origin(Source.APPLICATION, "");
 
     /** The kinds of requester. */

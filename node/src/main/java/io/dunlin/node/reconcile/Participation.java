@@ -1,16 +1,16 @@
 package io.dunlin.node.reconcile;
 
-/** Which networks a node takes part in as its endpoints come and go. */
+/** Decides which networks a node joins and leaves as endpoints are attached and detached. */
 public interface Participation {
-    /** A node that stays in the networks it was told to be part of, and joins no others. */
+    /** The static policy: the node stays in its configured networks and joins no others. */
     Participation AS_TOLD = new Participation() {};
 
-    /** Adds the network that an endpoint is about to be attached to, where the node is not part of it yet. */
+    /** Adds the network that an endpoint is about to be attached to, if the node has not joined it yet. */
     default DesiredState joined(DesiredState wanted, String network) {
         return wanted;
     }
 
-    /** Leaves out the network that an endpoint was detached from, where the node has no more use for it. */
+    /** Removes the network that an endpoint was detached from, if the node no longer needs it. */
     default DesiredState left(DesiredState wanted, String network) {
         return wanted;
     }

@@ -5,11 +5,12 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * An endpoint that is attached, and keeps its addresses for the next time unless they are another's.
+ * The handle of an attached endpoint. Closing it keeps the addresses reserved for the next attachment, unless they now
+ * belong to another endpoint.
  *
- * @param suspend detaches it and keeps its addresses
- * @param end detaches it for good
- * @param refusal why its addresses are not its own; empty: they are
+ * @param suspend detaches the endpoint and keeps its addresses
+ * @param end detaches the endpoint and releases its addresses
+ * @param refusal returns why the endpoint has lost its addresses, or empty if it has not
  */
 public record AttachedEndpoint(Attachment.Undo suspend, Attachment.Undo end, Supplier<Optional<String>> refusal)
         implements Attachment.Undo {

@@ -3,25 +3,25 @@ package io.dunlin.node.upkeep;
 import java.io.IOException;
 import java.util.Optional;
 
-/** Puts something up on a node. */
+/** Creates a resource on a node: an endpoint, a service or a published port. */
 @FunctionalInterface
 public interface Attachment {
-    /** Takes down what was put up. */
+    /** A handle that removes the created resource. */
     @FunctionalInterface
     interface Undo {
         void close() throws IOException;
 
-        /** Why it has to be put up anew; empty if it has not. */
+        /** Returns why the resource must be recreated, or empty if it is still valid. */
         default Optional<String> outdated() {
             return Optional.empty();
         }
     }
 
     /**
-     * Puts it up, and tells people of it.
+     * Creates the resource and logs the result.
      *
-     * @throws IOException what may mend itself: nobody grants an address, or the system refuses for now
-     * @throws RuntimeException what waiting cannot mend
+     * @throws IOException if the failure may be temporary, for example when no address can be allocated
+     * @throws RuntimeException if the failure is permanent
      */
     Undo attach() throws IOException;
 }

@@ -3,22 +3,25 @@ package io.dunlin.node.upkeep;
 import java.time.Duration;
 import java.util.Optional;
 
-/** Something that is wanted for as long as the node runs, or until it is wanted no more. {@link Upkeep} works on it, one thread at a time. */
+/**
+ * Reconciles one resource with its desired state until the resource is removed or the node stops. {@link Upkeep} calls
+ * it from one thread at a time.
+ */
 public interface Kept {
     /**
-     * Compares what is wanted with what is there, and works on the difference. May wait.
+     * Compares the actual state with the desired state and corrects any difference. May block.
      *
-     * @return when to look again
-     * @throws RuntimeException if waiting cannot mend it
+     * @return the delay until the next pass
+     * @throws RuntimeException if the failure is permanent
      */
     Duration look();
 
-    /** Whether nothing more can be done for now: it is up, or its workload is not there. */
+    /** Returns whether nothing more can be done for now, because the resource is up or its workload is absent. */
     boolean isSettled();
 
-    /** What keeps it from being up, for people; empty if it is up. Any thread. */
+    /** Returns a human-readable reason why the resource is not up, or empty if it is. Thread-safe. */
     Optional<String> waitsFor();
 
-    /** Takes it down, if it is up. It is wanted no more, and not looked at again. */
+    /** Removes the resource if it is up. No further passes follow. */
     void takeDown();
 }

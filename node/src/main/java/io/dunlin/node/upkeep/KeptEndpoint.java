@@ -8,12 +8,15 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An endpoint that is attached while its workload is there. A namespace that comes late is waited for; one that goes takes the endpoint with it; one that is made
- * anew under the same name gets the endpoint again, with the addresses it had. Where two parts of a cluster granted an address twice before they met, one of
- * the two endpoints gets another.
+ * Keeps an endpoint attached while its workload exists. It waits for a missing namespace, detaches the endpoint when
+ * the namespace is deleted, and reattaches it with the same addresses when the namespace is recreated. If an address
+ * was allocated twice during a network partition, one of the two endpoints gets a new address.
  */
 public final class KeptEndpoint implements Kept {
-    /** Between two looks at a namespace, which cost two system calls: a workload that starts anew is reached within a second. */
+    /**
+     * The interval between namespace checks. Each costs two system calls, and a restarted workload is reachable within
+     * a second.
+     */
     static final Duration LOOK = Duration.ofMillis(200);
 
     private final String name;
@@ -21,13 +24,13 @@ public final class KeptEndpoint implements Kept {
     private final Retries retries;
     private final Consumer<String> lines;
 
-    /** The namespace that the endpoint was attached in; empty while it is not attached. */
+    /** The identity of the namespace that the endpoint is attached in, or empty while it is detached. */
     private Optional<Object> namespace = Optional.empty();
 
     private volatile Attachment.@Nullable Undo attached;
     private volatile boolean isAbsent;
 
-    /** @param lines gets one for each change, for people */
+    /** @param lines receives a log line for each change */
     public KeptEndpoint(EndpointSpec spec, Attachment attachment, Consumer<String> lines) {
         this(spec.name(), Workload.at(spec.place()), attachment, lines);
     }
@@ -44,9 +47,9 @@ public final class KeptEndpoint implements Kept {
         Optional<Object> now = workload.identity();
         if (attached != null && !now.equals(namespace)) {
             lines.accept(
-                    name + " is detached: " + (now.isEmpty() ? workload.absence() : "its namespace was made anew"));
+                    name + " is detached: " + (now.isEmpty() ? workload.absence() : "its namespace was recreated"));
             detach();
-            isAbsent = now.isEmpty(); // that has been said
+            isAbsent = now.isEmpty(); // the absence has just been logged
         }
         if (now.isEmpty()) {
             if (!isAbsent) {
@@ -74,11 +77,11 @@ public final class KeptEndpoint implements Kept {
     public void takeDown() {
         if (attached != null) {
             detach();
-            lines.accept(name + " is detached: it is wanted no more");
+            lines.accept(name + " is detached: it was removed");
         }
     }
 
-    /** Where the device went with its namespace, closing it may fail. */
+    /** Detaches the endpoint. This can fail if the device was deleted with its namespace. */
     private void detach() {
         Attachment.Undo undo = attached;
         attached = null;
@@ -87,7 +90,7 @@ public final class KeptEndpoint implements Kept {
             try {
                 undo.close();
             } catch (IOException e) {
-                lines.accept(name + " left something behind: " + e.getMessage());
+                lines.accept(name + " was not fully cleaned up: " + e.getMessage());
             }
         }
     }

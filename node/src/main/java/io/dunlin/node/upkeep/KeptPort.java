@@ -6,7 +6,10 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** A port of the host that leads to a service. One that another program has is tried again, and holds nothing else up. */
+/**
+ * Keeps a published port open. If another process has bound the port, opening is retried without blocking other
+ * resources.
+ */
 public final class KeptPort implements Kept {
     private static final Duration LOOK = Duration.ofSeconds(1);
 
@@ -16,10 +19,10 @@ public final class KeptPort implements Kept {
     private volatile Attachment.@Nullable Undo open;
 
     /**
-     * Describes a port that is not open yet.
+     * Creates the reconciler. The port is opened on the first pass.
      *
-     * @param name number and protocol
-     * @param lines gets one for each change, for people
+     * @param name the port number and protocol
+     * @param lines receives a log line for each change
      */
     public KeptPort(String name, Attachment attachment, Consumer<String> lines) {
         this.name = "port " + name;
@@ -63,7 +66,7 @@ public final class KeptPort implements Kept {
             try {
                 undo.close();
             } catch (IOException e) {
-                lines.accept(name + " left something behind: " + e.getMessage());
+                lines.accept(name + " was not fully cleaned up: " + e.getMessage());
             }
         }
     }

@@ -5,9 +5,12 @@ import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/** Puts back an endpoint's routes, which are gone after its workload has set the interface down and up. Works on a virtual thread until it is closed. */
+/**
+ * Restores an endpoint's routes, which the kernel deletes when the workload sets its interface down. Runs on a virtual
+ * thread until closed.
+ */
 public final class KeptRoutes implements AutoCloseable {
-    /** Between two looks, which cost a thread and some system calls in the workload's namespace. */
+    /** The interval between checks. Each costs a thread and a few system calls in the workload's namespace. */
     private static final Duration LOOK = Duration.ofSeconds(2);
 
     private final Restoring restoring;
@@ -24,9 +27,9 @@ public final class KeptRoutes implements AutoCloseable {
     }
 
     /**
-     * Begins to look after an endpoint's routes.
+     * Starts monitoring an endpoint's routes.
      *
-     * @param endpoint its name
+     * @param endpoint the name of the endpoint
      */
     public static KeptRoutes start(String endpoint, Restoring restoring) {
         var kept = new KeptRoutes(restoring);
@@ -40,7 +43,7 @@ public final class KeptRoutes implements AutoCloseable {
                 look();
             }
         } catch (InterruptedException e) {
-            // nobody interrupts it
+            // Nothing interrupts this thread; if it happens, just stop.
         }
     }
 
@@ -48,7 +51,7 @@ public final class KeptRoutes implements AutoCloseable {
         try {
             restoring.restore();
         } catch (IOException e) {
-            // the interface or its namespace is gone, and the endpoint soon
+            // The interface or its namespace was deleted, so the endpoint is about to be detached.
         }
     }
 

@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** A service that is offered as soon as its virtual IPs are granted. */
+/** Creates a service as soon as its virtual IPs can be allocated. */
 public final class KeptService implements Kept {
     private static final Duration REST = Duration.ofHours(1);
 
@@ -15,7 +15,7 @@ public final class KeptService implements Kept {
     private final Consumer<String> lines;
     private volatile Attachment.@Nullable Undo offered;
 
-    /** @param lines gets one for each change, for people */
+    /** @param lines receives a log line for each change */
     public KeptService(String name, Attachment attachment, Consumer<String> lines) {
         this.name = "service " + name;
         this.retries = new Retries(this.name, attachment, lines);
@@ -37,7 +37,7 @@ public final class KeptService implements Kept {
 
     @Override
     public Optional<String> waitsFor() {
-        return offered != null ? Optional.empty() : Optional.of(retries.reason().orElse("it is being made"));
+        return offered != null ? Optional.empty() : Optional.of(retries.reason().orElse("it is being created"));
     }
 
     @Override
@@ -47,9 +47,9 @@ public final class KeptService implements Kept {
         if (undo != null) {
             try {
                 undo.close();
-                lines.accept(name + " is offered no more");
+                lines.accept(name + " is removed");
             } catch (IOException e) {
-                lines.accept(name + " left something behind: " + e.getMessage());
+                lines.accept(name + " was not fully cleaned up: " + e.getMessage());
             }
         }
     }

@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Puts one thing up, and tries again with a growing pause where that fails. Each reason is said once. One thread at a time. */
+/** Creates one resource, retrying with exponential backoff. Each distinct failure is logged once. Not thread-safe. */
 final class Retries {
     static final Duration FIRST_PAUSE = Duration.ofMillis(250);
     static final Duration LONGEST_PAUSE = Duration.ofSeconds(15);
@@ -19,7 +19,7 @@ final class Retries {
     private @Nullable String loggedReason;
     private boolean isDecided;
 
-    /** @param what is put up, for people: {@code endpoint web.1} */
+    /** @param what the resource's name in log lines, such as {@code endpoint web.1} */
     Retries(String what, Attachment attachment, Consumer<String> lines) {
         this.what = what;
         this.attachment = attachment;
@@ -27,11 +27,11 @@ final class Retries {
     }
 
     /**
-     * Tries once.
+     * Makes one attempt.
      *
-     * @return null if it failed; {@link #pause} says when to try again
-     * @throws RuntimeException the first attempt showed that waiting cannot mend what is wrong. Later attempts fail like all others: something else may
-     *     have changed
+     * @return the resource's handle, or null if the attempt failed; {@link #pause} then returns the retry delay
+     * @throws RuntimeException if the first conclusive attempt fails permanently. Later failures are all treated as
+     *     temporary, because the circumstances may have changed
      */
     Attachment.@Nullable Undo attempt() {
         try {
@@ -57,7 +57,8 @@ final class Retries {
 
     private void failed(Exception why) {
         String now = String.valueOf(why.getMessage());
-        boolean isStopped = Thread.currentThread().isInterrupted(); // it is wanted no more, or the node ends
+        // the resource was removed, or the node is shutting down
+        boolean isStopped = Thread.currentThread().isInterrupted();
         if (!now.equals(loggedReason) && !isStopped) {
             loggedReason = now;
             lines.accept(what + " waits: " + now);
@@ -65,12 +66,12 @@ final class Retries {
         reason = now;
     }
 
-    /** Why the last attempt failed; empty if it did not. Any thread. */
+    /** Returns why the last attempt failed, or empty if it succeeded. Thread-safe. */
     Optional<String> reason() {
         return Optional.ofNullable(reason);
     }
 
-    /** Until the next attempt; twice as long each time. */
+    /** Returns the delay until the next attempt, and doubles it up to the maximum. */
     Duration pause() {
         Duration now = pause;
         Duration twice = pause.multipliedBy(2);

@@ -13,39 +13,40 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Works on everything that is kept, each thing on a virtual thread of its own, so that none holds up another. Any thread. */
+/** Runs each resource's reconciler on its own virtual thread, so that none blocks another. Thread-safe. */
 public final class Upkeep implements AutoCloseable {
     private static final Duration AFTER_FAILURE = Duration.ofSeconds(1);
 
     /**
-     * Something that is not up.
+     * A resource that is not up.
      *
-     * @param what as it was named when {@link Upkeep} began to keep it
-     * @param why for people
+     * @param what the name under which the resource was registered with {@link Upkeep}
+     * @param why the human-readable reason
      */
     public record Waiting(String what, String why) {}
 
     /**
-     * How the work on one thing goes. Both fail with what waiting cannot mend, if that is why it is not up. It is tried again all the same.
+     * The progress of one resource. If the resource fails permanently, both futures complete exceptionally, but it is
+     * still retried.
      *
-     * @param tried is completed when everything that can be done at once has been done
-     * @param settled is completed when it is settled for the first time
+     * @param tried completes after the first pass
+     * @param settled completes when the resource is settled for the first time
      */
     public record Progress(CompletableFuture<@Nullable Void> tried, CompletableFuture<@Nullable Void> settled) {}
 
-    /** In the order in which they were to be kept. */
+    /** The workers in registration order. */
     private final Map<Kept, Keeper> keepers = new LinkedHashMap<>();
 
-    private boolean isClosed; // under the lock of keepers
+    private boolean isClosed; // guarded by keepers
 
-    /** Works on one thing until it is interrupted. */
+    /** Reconciles one resource repeatedly until it is stopped. */
     private static final class Keeper {
         final String name;
         final Kept kept;
         final Progress progress = new Progress(new CompletableFuture<>(), new CompletableFuture<>());
         final Thread thread;
 
-        /** Counted down before the thread is interrupted: what it is working on may take the interrupt for its own. */
+        /** Signals the stop. An interrupt alone is not enough, because the reconciler may consume it. */
         final CountDownLatch closed = new CountDownLatch(1);
 
         /** The exception that the last pass threw, or null if it returned normally. */
@@ -78,7 +79,7 @@ public final class Upkeep implements AutoCloseable {
             return kept.waitsFor().or(() -> Optional.ofNullable(failure).map(Throwable::toString));
         }
 
-        /** Nobody is to wait for what is kept no more. */
+        /** Completes the futures, so that no caller keeps waiting for a removed resource. */
         void endProgress() {
             progress.tried().complete(null);
             progress.settled().complete(null);
@@ -91,12 +92,12 @@ public final class Upkeep implements AutoCloseable {
                     pause = look();
                 }
             } catch (InterruptedException e) {
-                // closed
+                // Interrupted by stop().
             }
         }
     }
 
-    /** Begins to keep something, unless everything is about to end. */
+    /** Starts reconciling a resource, unless this object is closed. */
     public Progress keep(Kept kept, String name) {
         var keeper = new Keeper(kept, name);
         synchronized (keepers) {
@@ -110,7 +111,7 @@ public final class Upkeep implements AutoCloseable {
         return keeper.progress;
     }
 
-    /** Keeps some things no more, and takes them down. Returns when they are down. */
+    /** Stops reconciling the resources and removes them. Blocks until they are removed. */
     public void drop(Collection<Kept> some) {
         var dropped = new ArrayList<Keeper>();
         synchronized (keepers) {
@@ -128,7 +129,7 @@ public final class Upkeep implements AutoCloseable {
         }
     }
 
-    /** Lists what is not up, with the reason, in the order in which it was asked for. */
+    /** Returns the resources that are not up, with their reasons, in registration order. */
     public List<Waiting> waiting() {
         List<Keeper> all;
         synchronized (keepers) {
@@ -140,9 +141,9 @@ public final class Upkeep implements AutoCloseable {
     }
 
     /**
-     * Waits until everything that is kept is settled, for as long as that takes.
+     * Waits without a timeout until all resources are settled.
      *
-     * @throws RuntimeException what one of them failed with, as soon as it does
+     * @throws RuntimeException as soon as one of them fails permanently
      */
     public void awaitSettled() throws InterruptedException {
         List<CompletableFuture<@Nullable Void>> all;
@@ -154,7 +155,7 @@ public final class Upkeep implements AutoCloseable {
         await(all);
     }
 
-    /** The same for some of them. */
+    /** Waits until all the futures have completed, or throws as soon as one of them fails. */
     public static void await(List<CompletableFuture<@Nullable Void>> some) throws InterruptedException {
         var failed = new CompletableFuture<@Nullable Void>();
         for (CompletableFuture<@Nullable Void> each : some) {
@@ -172,7 +173,10 @@ public final class Upkeep implements AutoCloseable {
         }
     }
 
-    /** Stops working, and ends all waiting for it. What is up stays up until the node ends, which keeps its addresses for the next start. */
+    /**
+     * Stops all reconcilers and releases waiting callers. Resources stay up until the node stops, which preserves their
+     * addresses for the next start.
+     */
     @Override
     public void close() {
         List<Keeper> all;

@@ -9,12 +9,15 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 
-/** What lives behind an endpoint: whether its network namespace is there, and whether it is still the same. */
+/** The workload behind an endpoint. Detects whether its network namespace exists and whether it has been recreated. */
 interface Workload {
-    /** What tells the namespace that is there now from one that was made anew under the same name; empty: there is none. */
+    /**
+     * Returns a value that distinguishes the current namespace from a recreated one of the same name, or empty if there
+     * is no namespace.
+     */
     Optional<Object> identity();
 
-    /** Why there is none, and what makes one. */
+    /** Returns a message that explains why the namespace is missing and how to create it. */
     String absence();
 
     static Workload at(EndpointSpec.Place place) {
@@ -26,11 +29,12 @@ interface Workload {
     }
 
     /**
-     * In the namespace that a file stands for.
+     * A workload whose namespace is identified by a file.
      *
-     * <p>The kernel gives a new namespace the inode number of one that has just gone (proc_alloc_inum in fs/proc/generic.c), so the inode's time counts
-     * as well. A bind mount, such as ip-netns(8) makes, keeps it; in /proc each look makes a new inode. Before the mount there is an ordinary file,
-     * on the device of its directory.
+     * <p>The kernel reuses the inode number of a deleted namespace (proc_alloc_inum in fs/proc/generic.c), so the
+     * inode's modification time is compared too. That time is stable for a bind mount, as created by ip-netns(8), but
+     * not in /proc, where each lookup creates a new inode. Until it is mounted, the path is a regular file on the same
+     * device as its directory.
      */
     record InFile(Path path) implements Workload {
         private static final Path PROC = Path.of("/proc");
@@ -47,19 +51,19 @@ interface Workload {
                         && !Objects.equals(file.get("dev"), Files.getAttribute(directory, "unix:dev"));
                 return isMounted ? Optional.of(file) : Optional.empty();
             } catch (IOException e) {
-                return Optional.empty(); // gone, also between the two looks
+                return Optional.empty(); // deleted, possibly between the two lookups
             }
         }
 
         @Override
         public String absence() {
             return Files.exists(path)
-                    ? path + " is no network namespace"
-                    : "namespace " + path + " does not exist: ip netns add " + path.getFileName() + " makes one";
+                    ? path + " is not a network namespace"
+                    : "namespace " + path + " does not exist: ip netns add " + path.getFileName() + " creates it";
         }
     }
 
-    /** In the namespace of a process, which may enter another one. */
+    /** A workload in the current namespace of a process, which may switch namespaces. */
     record InProcess(long pid) implements Workload {
         @Override
         public Optional<Object> identity() {
@@ -75,7 +79,7 @@ interface Workload {
         }
     }
 
-    /** In the node's own namespace, or in its memory: there as long as the node is. */
+    /** A workload in the node's own namespace or in memory, which exists as long as the node does. */
     record InNode() implements Workload {
         @Override
         public Optional<Object> identity() {

@@ -1,7 +1,8 @@
 /**
- * A loop that keeps things up: endpoints whose workloads come, go and come back, and services whose addresses somebody else grants.
+ * Reconciliation loops for individual resources: endpoints whose workloads start, stop and restart, published ports,
+ * and services that wait for address allocation.
  *
- * <p>Only {@code io.dunlin.node} is exported. Here {@code public} means for the node and for the program, and may change with any version.
+ * <p>This package is internal and may change in any version.
  */
 @NullMarked
 package io.dunlin.node.upkeep;

@@ -98,7 +98,7 @@ class KeptEndpointTest {
         namespace = "second";
         endpoint.look();
         assertThat(attached).isEqualTo(1);
-        assertThat(lines).containsExactly("endpoint web.1 is detached: its namespace was made anew");
+        assertThat(lines).containsExactly("endpoint web.1 is detached: its namespace was recreated");
     }
 
     @Test

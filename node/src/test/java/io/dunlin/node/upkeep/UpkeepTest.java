@@ -82,7 +82,7 @@ class UpkeepTest {
                     }),
                     "slow");
             hasBegun.await();
-            assertThat(upkeep.waiting()).containsExactly(new Upkeep.Waiting("slow", "it is being made"));
+            assertThat(upkeep.waiting()).containsExactly(new Upkeep.Waiting("slow", "it is being created"));
         }
     }
 
