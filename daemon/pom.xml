@@ -111,19 +111,4 @@
       </plugin>
     </plugins>
   </build>
-  <profiles>
-    <profile>
-      <!-- The long simulation has 10,000 members, each with a list of 10,000 members. -->
-      <id>long</id>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-surefire-plugin</artifactId>
-            <configuration>
-              <argLine>--enable-native-access=ALL-UNNAMED -Xmx8g</argLine>
-            </configuration>
-          </plugin>
-        </plugins>
-      </build>
 </project>
