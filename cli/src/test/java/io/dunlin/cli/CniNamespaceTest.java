@@ -24,8 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The plugin as container runtimes call it, for two containers on two hosts:
- *
+ * Calls the CNI plugin as a container runtime does, for two containers on two hosts:
  * <pre>
  * h1 node, container web   h2 node, container db
  *    └────── 192.168.39.0/24 ──────┘
@@ -63,7 +62,11 @@ class CniNamespaceTest {
         return startNode(number, log, "");
     }
 
-    /** @param more lines of the node's file */
+    /**
+     * Starts a node and waits until it is ready.
+     *
+     * @param more additional lines for the configuration file
+     */
     private Process startNode(int number, String log, String more) throws IOException {
         Path file = Files.writeString(
                 directory.resolve("h" + number + ".yaml"), """
@@ -98,7 +101,9 @@ class CniNamespaceTest {
         return directory.resolve("h" + number + ".sock");
     }
 
-    /** What a runtime gives and gets. An answer without a line is an empty object. */
+    /**
+     * Calls the plugin for the network "backend" and returns its response. Empty output is returned as an empty object.
+     */
     private JsonNode call(int host, String command, String container, String more, boolean isFine) throws IOException {
         return call("backend", host, command, container, more, isFine);
     }
@@ -150,14 +155,14 @@ class CniNamespaceTest {
         assertThat(call(1, "CHECK", "web", ",\"prevResult\":" + web, true)).isEmpty();
         assertThat(call(1, "STATUS", "web", "", true)).isEmpty();
 
-        // the container outlives its node, and has its interface again with the next one
+        // The container outlives its node, and gets its interface back when the node restarts.
         first.destroyForcibly().waitFor();
         assertThat(call(1, "STATUS", "web", "", false).path("code").asInt()).isEqualTo(50);
         startNode(1, "h1-again.log");
         assertThat(call(1, "CHECK", "web", "", true)).isEmpty();
         reaches("db", address);
 
-        // the runtime has lost sight of it
+        // GC removes an attachment that the runtime does not list.
         assertThat(call(1, "GC", "web", "", false).path("msg").asText()).contains("valid-attachments");
         call(
                 1,
@@ -170,7 +175,7 @@ class CniNamespaceTest {
         assertThat(call(1, "CHECK", "web", "", false).path("code").asInt()).isEqualTo(100);
         assertThat(lab.run("web", "ip", "link", "show", "eth0").status()).isNotZero();
         call(2, "DEL", "db", "", true);
-        call(2, "DEL", "db", "", true); // runtimes say it again
+        call(2, "DEL", "db", "", true); // runtimes may repeat DEL
         assertThat(lab.run("db", "ip", "link", "show", "eth0").status()).isNotZero();
     }
 
@@ -207,7 +212,7 @@ class CniNamespaceTest {
         assertThat(db.path("ips")).hasSize(1);
         assertThat(db.path("routes")).isEmpty();
         call("control", 2, "DEL", "db", "", true);
-        // the node was in the network for its containers alone
+        // The node leaves the network with its last container.
         assertThat(Program.run(
                                 Duration.ofSeconds(20),
                                 List.of(

@@ -19,7 +19,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Does what docs/docker.md tells a newcomer to do, on three {@linkplain DockerHost hosts}: its Compose file, its commands, and what they print. */
+/**
+ * Runs the Compose example of docs/docker.md on three {@linkplain DockerHost hosts}, and checks the output that the
+ * page shows.
+ */
 @Tag("slow")
 class ComposeNamespaceTest {
     private static final Path PAGE = Path.of("..", "docs", "docker.md");
@@ -60,7 +63,10 @@ class ComposeNamespaceTest {
         return found.group(1);
     }
 
-    /** Gives the page's commands, and returns what the last one says. Services take a moment to start, so that one is given until it succeeds. */
+    /**
+     * Runs the page's commands and returns the last line of output. Each command is retried until it succeeds, because
+     * services take a moment to start.
+     */
     private static String follow(String page, Path file, List<DockerHost> hosts) {
         var last = new AtomicReference<Program.Result>();
         Matcher command = COMMAND.matcher(page);

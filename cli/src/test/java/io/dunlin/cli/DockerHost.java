@@ -17,9 +17,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A host with a Docker daemon and a node that serves it, as people run both. It has network, processes and /run of its own, so all paths are the usual ones; when its first process ends, so does
- * everything on it.
- *
+ * A host that runs a Docker daemon and a node as its network plugin. It has its own network and PID namespaces and its
+ * own /run, so all default paths apply. When its init process exits, all its processes are killed.
  * <pre>
  * container eth0 ─ TUN ─ node ─ u0 192.168.39.N ─┬─ other hosts
  *                         ↑
@@ -30,10 +29,10 @@ final class DockerHost implements AutoCloseable {
     static final String EXTERNAL_NAME = "outside.example";
     static final String EXTERNAL_ADDRESS = "192.0.2.80";
 
-    /** A daemon that starts, or a container, on a machine where several do. */
+    /** The timeout for a command, long enough to start a daemon or a container on a busy machine. */
     private static final Duration LIMIT = Duration.ofSeconds(60);
 
-    /** The shell stays, as somebody has to bury processes whose parents were killed. */
+    /** The host's init script. The shell keeps running to reap orphaned processes. */
     private static final String OWN_RUN = "mount -t tmpfs tmpfs /run && echo ready && while :; do sleep 1000; done";
 
     private final int number;
@@ -47,10 +46,10 @@ final class DockerHost implements AutoCloseable {
     private List<String> client = List.of("docker");
 
     /**
-     * Makes the host. Nothing runs there yet.
+     * Creates the host without starting a node or a daemon.
      *
-     * @param directory of all hosts of the test
-     * @param number of the host: its name and its address follow from it
+     * @param directory the directory that all hosts of the test share
+     * @param number the host number, which determines the host's name and address
      */
     DockerHost(NamespaceLab lab, Path directory, int number) throws IOException {
         this.number = number;
@@ -79,12 +78,12 @@ final class DockerHost implements AutoCloseable {
                 .start();
         if (!"ready".equals(world.inputReader().readLine())) {
             world.destroyForcibly().onExit().join();
-            throw new IOException("no host of its own: " + Files.readString(log("world")));
+            throw new IOException("cannot create the host's namespaces: " + Files.readString(log("world")));
         }
         this.first = world.children().findFirst().orElseThrow().pid();
     }
 
-    /** Why there can be no such host here; for a test's assumption. */
+    /** Returns the reason why this machine cannot run such a host, if any, for use in a test assumption. */
     static Optional<String> obstacle(String... programs) {
         return NamespaceLab.obstacle(
                 Stream.concat(Stream.of("dockerd", "docker", "nsenter", "busybox"), Stream.of(programs))
@@ -117,14 +116,15 @@ final class DockerHost implements AutoCloseable {
         }
     }
 
-    /** Gives the host a resolv.conf of its own. Call it before the node and the daemon start. */
+    /** Gives the host its own resolv.conf. Must be called before the node and the daemon start. */
     void useNameServer(String server) throws IOException {
         Path file = Files.writeString(disk.resolve("resolv.conf"), "nameserver " + server + "\n");
         run("mount", "--bind", file.toString(), "/etc/resolv.conf").orFail();
     }
 
     /**
-     * Sets the host up as systemd-resolved does, with dnsmasq in the place of the stub resolver. It knows one name, {@link #EXTERNAL_NAME}, and also serves other hosts at {@link #address}.
+     * Configures the host as systemd-resolved does, with dnsmasq as the stub resolver. It resolves only
+     * {@link #EXTERNAL_NAME}, and also serves other hosts at {@link #address}.
      */
     void useStubResolver() throws IOException {
         useNameServer("127.0.0.53");
@@ -155,7 +155,7 @@ final class DockerHost implements AutoCloseable {
         return said("dnsmasq");
     }
 
-    /** Starts the node, which joins the first host's. Returns when it is ready. */
+    /** Starts the node, which joins the first host's node, and waits until it is ready. */
     void startNode() throws IOException {
         Path file = Files.writeString(disk.resolve("node.yaml"), """
                 node: h%d
@@ -166,18 +166,24 @@ final class DockerHost implements AutoCloseable {
         startNode("is ready", "--config", file.toString());
     }
 
-    /** Adds something to the node's file, and has the node read it again. */
+    /** Appends text to the configuration file and reloads it. */
     void reload(String more) throws IOException {
         Files.writeString(disk.resolve("node.yaml"), more + "\n", StandardOpenOption.APPEND);
         overlay("reload");
     }
 
-    /** Starts a node without a file, which has its place in a swarm, or waits for one. */
+    /**
+     * Starts a node without a configuration file, and waits until its log contains the given text. The node rejoins its
+     * swarm, or waits for one.
+     */
     void startNodeOfSwarm(String sign) throws IOException {
         startNode(sign, "--docker", "--name", "h" + number);
     }
 
-    /** Starts an application that embeds a node, in place of {@code overlay-node run}. Returns its process once it has printed the sign. */
+    /**
+     * Starts an application that embeds a node, instead of {@code overlay-node run}. Returns its process once it has
+     * printed the given text.
+     */
     Process startEmbeddedNode(String sign, Class<?> main, String... arguments) {
         Process started = start("node", OwnProgram.of(main, arguments));
         node = started;
@@ -194,20 +200,20 @@ final class DockerHost implements AutoCloseable {
         Await.await(this::lastWords, () -> said("node").contains(sign));
     }
 
-    /** Gives a command to the node, and returns what it says. */
+    /** Runs an overlay-node command on the host and returns its output. */
     String overlay(String... arguments) {
         return run(OwnProgram.command(arguments).toArray(String[]::new))
                 .orFail()
                 .output();
     }
 
-    /** Ends the node as a power cut does. */
+    /** Kills the node with SIGKILL, as in a power failure. */
     void killNode() {
         kill(node);
         node = null;
     }
 
-    /** Starts Docker's daemon. Containers outlive it. Returns when it can be asked. */
+    /** Starts the Docker daemon with live restore, and waits until it accepts requests. */
     void startDaemon() {
         daemon = start(
                 "dockerd",
@@ -224,7 +230,7 @@ final class DockerHost implements AutoCloseable {
         Await.await(this::lastWords, () -> run("docker", "info").status() == 0);
     }
 
-    /** Starts Podman's service in place of Docker's daemon. {@link #docker} speaks to it from then on. */
+    /** Starts Podman's service instead of the Docker daemon. Later calls to {@link #docker} use Podman. */
     void startPodman() throws IOException {
         Path settings = Files.writeString(disk.resolve("containers.conf"), """
                 [containers]
@@ -259,13 +265,14 @@ final class DockerHost implements AutoCloseable {
     }
 
     private static void kill(@Nullable Process process) {
-        if (process != null) { // nsenter with --pid has a child, which is the program; what that has started runs on
+        // With --pid, nsenter runs the program as its child. The program's own children keep running.
+        if (process != null) {
             process.children().forEach(ProcessHandle::destroyForcibly);
             process.destroyForcibly().onExit().join();
         }
     }
 
-    /** Makes the image busybox, as there is no registry. */
+    /** Builds and imports a busybox image, since no registry is available. */
     void importBusybox() throws IOException {
         Path root = disk.resolve("image");
         Path programs = Files.createDirectories(root.resolve("bin"));
@@ -285,19 +292,19 @@ final class DockerHost implements AutoCloseable {
         return Program.run(LIMIT, inside(List.of(command)));
     }
 
-    /** Gives a command to Docker, and returns what it says. */
+    /** Runs a Docker command and returns its output. */
     String docker(String... arguments) {
         var command = new ArrayList<>(client);
         command.addAll(List.of(arguments));
         Program.Result result = run(command.toArray(String[]::new));
         if (result.status() != 0) {
-            throw new AssertionError(
-                    String.join(" ", command) + " ends with " + result.status() + ": " + result.output() + lastWords());
+            throw new AssertionError(String.join(" ", command) + " exited with " + result.status() + ": "
+                    + result.output() + lastWords());
         }
         return result.output().strip();
     }
 
-    /** Starts a container that answers at port 80 with its name. */
+    /** Starts a container that serves its own name over HTTP on port 80. */
     void serve(String network, String name, String... options) {
         var command = new ArrayList<>(List.of("run", "--detach", "--network", network, "--name", name));
         command.addAll(List.of(options));
@@ -306,7 +313,7 @@ final class DockerHost implements AutoCloseable {
         docker(command.toArray(String[]::new));
     }
 
-    /** Runs a shell's command in a container, and returns what it says, whether or not it succeeds. */
+    /** Runs a shell command in a container and returns its output, whether or not it succeeds. */
     String exec(String container, String command) {
         return run("docker", "exec", container, "timeout", "5", "sh", "-c", command)
                 .output()
@@ -325,7 +332,7 @@ final class DockerHost implements AutoCloseable {
         }
     }
 
-    /** The last lines that the node and the daemon have said. */
+    /** Returns the last lines of the node's log and the daemon's log. */
     String lastWords() {
         var words = new StringBuilder();
         for (String program : List.of("node", "dockerd")) {
@@ -336,10 +343,10 @@ final class DockerHost implements AutoCloseable {
         return words.toString();
     }
 
-    /** Ends everything on the host, and removes the control groups of its containers. */
+    /** Kills all processes on the host, and removes the control groups of its containers. */
     @Override
     public void close() {
-        world.descendants().forEach(ProcessHandle::destroyForcibly); // with the first process all others end
+        world.descendants().forEach(ProcessHandle::destroyForcibly); // killing init kills all other processes
         world.destroyForcibly().onExit().join();
         for (Process process : Stream.of(node, daemon).toList()) {
             if (process != null) {

@@ -22,8 +22,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Containers of two {@linkplain DockerHost hosts} in one overlay network. Each test has containers of its own.
- * The first host has an ordinary resolv.conf, and the second one that of systemd-resolved.
+ * Tests containers on two {@linkplain DockerHost hosts} in one overlay network. Each test uses its own containers. The
+ * first host has an ordinary resolv.conf, and the second is configured as with systemd-resolved.
  */
 @Tag("slow")
 class DockerNamespaceTest {
@@ -67,7 +67,10 @@ class DockerNamespaceTest {
         return HOSTS.getLast();
     }
 
-    /** Makes a network on both hosts, once they see each other: a test before may have had a node start anew, and hosts apart give out addresses apart. */
+    /**
+     * Creates a network on both hosts once they see each other. An earlier test may have restarted a node, and
+     * partitioned hosts would allocate addresses independently.
+     */
     private static void create(String network, String... options) {
         await(() -> HOSTS.stream().allMatch(host -> host.overlay("status").contains(" alive ")));
         var command = new ArrayList<>(List.of("network", "create", "--driver", "dunlin", "--ipam-driver", "dunlin"));
@@ -301,7 +304,7 @@ class DockerNamespaceTest {
 
     @Test
     void haveTheirDefaultRouteInTheSameNetworkWhenTheNodeHasStartedAnew() throws IOException {
-        create("alpha"); // which Docker prefers to "backend", as it comes first
+        create("alpha"); // sorts before "backend", so Docker prefers it
         one().serve("backend", "twofold");
         one().docker("network", "connect", "alpha", "twofold");
         String route = "ip route | grep default";
@@ -311,7 +314,7 @@ class DockerNamespaceTest {
         one().startNode();
         await(
                 () -> one().exec("twofold", "ip address; " + route),
-                () -> one().exec("twofold", "ip address show eth0").contains("inet ") // it comes back after eth1
+                () -> one().exec("twofold", "ip address show eth0").contains("inet ") // eth0 is reattached after eth1
                         && one().exec("twofold", route).contains("dev eth1"));
     }
 

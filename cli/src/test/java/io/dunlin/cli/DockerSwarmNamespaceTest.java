@@ -12,7 +12,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Containers on a {@linkplain DockerHost host} whose node is in a swarm: the managers grant their addresses. */
+/**
+ * Tests containers on a {@linkplain DockerHost host} whose node is in a swarm, where the managers allocate their
+ * addresses.
+ */
 @Tag("slow")
 class DockerSwarmNamespaceTest {
     @Test
@@ -82,7 +85,10 @@ class DockerSwarmNamespaceTest {
                 .contains("overlay-node service create");
     }
 
-    /** By the node's own names, as Docker would answer for containers of this host. */
+    /**
+     * Waits until the caller reaches the web container, and the node's own DNS server resolves its alias. The query
+     * goes directly to that server, because Docker would answer for containers on the same host.
+     */
     private static void awaitAnswer(DockerHost host) {
         String gateway = host.exec("caller", "ip route | grep default");
         await(

@@ -20,8 +20,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Programs reach the outside by what a node's file says, and by what a command says.
- *
+ * Tests that workloads reach external hosts through a gateway enabled in the configuration file or on the command line.
  * <pre>
  *   w1, exec's program ── node on h1, 203.0.113.1 ── switch ── out: socat, 203.0.113.10
  * </pre>
@@ -60,7 +59,7 @@ class ExecGatewayNamespaceTest {
             assertThat(lab.run("w1", HEAR).orFail().output()).isEqualTo("welcome\n");
             assertThat(exec(socket, "other", "--gateway", HEAR)).isZero();
             assertThat(exec(socket, "backend", "--debug", HEAR))
-                    .as("as its network says")
+                    .as("the network enables the gateway")
                     .isZero();
             assertThat(exec(socket, "other", "--debug", HEAR)).isNotZero();
         }

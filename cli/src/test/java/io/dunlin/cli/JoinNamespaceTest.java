@@ -24,8 +24,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A host where no node runs, and an ordinary user who wants to reach workloads of a cluster with a key and an encrypted network:
- *
+ * Tests that an unprivileged user on a host without a node reaches workloads in a cluster with a gossip key and an
+ * encrypted network:
  * <pre>
  * h1 node, workload web   h2 node, workload dns   laptop: forward, proxy and connect with --join
  *    └───────────────────── 192.168.39.0/24 ─────────────────────┘
@@ -38,7 +38,10 @@ class JoinNamespaceTest {
     @TempDir
     private Path directory;
 
-    /** What the user without rights can read: JUnit's directories are closed to others, and so may the build's be. */
+    /**
+     * A directory that the unprivileged user can read. JUnit's directories are private, and the build directory may be
+     * too.
+     */
     @TempDir
     private Path usersDirectory;
 
@@ -66,7 +69,7 @@ class JoinNamespaceTest {
         }
     }
 
-    /** Writes the cluster's key for one user alone. */
+    /** Writes the cluster key to a file that only the given user can read. */
     private static Path keyOf(Path directory, String user) throws IOException {
         Path file =
                 Files.writeString(directory.resolve("cluster.keys"), "bm9ib2R5IGhhcyB0aGlzIGtleSBidXQgdGhlIHRlc3Q=");
@@ -75,14 +78,17 @@ class JoinNamespaceTest {
                 file, file.getFileSystem().getUserPrincipalLookupService().lookupPrincipalByName(user));
     }
 
-    /** Starts a program whose output goes to a file, so that it is never held up. The process is the program itself. */
+    /**
+     * Starts a program with its output redirected to a file, so that it never blocks on a pipe. The returned process is
+     * the program itself, not a shell.
+     */
     private Process start(String host, Path log, List<String> command) {
         var all = new ArrayList<>(List.of("bash", "-c", "exec \"$@\" > " + log + " 2>&1", "bash"));
         all.addAll(command);
         return lab.start(host, all.toArray(String[]::new));
     }
 
-    /** The same program, as a user without any right. */
+    /** Returns the command line that runs an overlay-node command with {@code --join} as an unprivileged user. */
     private List<String> asNobody(String command, String... arguments) {
         var all = new ArrayList<>(OrdinaryUser.prefix());
         all.addAll(
@@ -141,7 +147,7 @@ class JoinNamespaceTest {
         return out.toString();
     }
 
-    /** Real servers: the JDK's for the web, and dnsmasq for names. */
+    /** Starts two nodes with real servers as workloads: the JDK's web server and dnsmasq. */
     private void startWorkloads() throws IOException {
         startNode(1, "web");
         startNode(2, "dns");
@@ -167,15 +173,15 @@ class JoinNamespaceTest {
 
         Path log = directory.resolve("forward.log");
         Process forward = start("laptop", log, asNobody("forward", "8080", "web:80"));
-        awaitLine(log, "127.0.0.1:8080 leads to web:80 in network backend");
+        awaitLine(log, "127.0.0.1:8080 forwards to web:80 in network backend");
         await(() -> read(log), () -> fetch("http://127.0.0.1:8080/index.html").equals(SERVED));
         assertThat(ask(2, "status")).contains("192.168.39.3");
 
-        // beside it, on an address of its own: the data path's port is the first one's
+        // A second forwarder needs its own address, because the first one has bound the data path port.
         lab.ip("laptop", "address", "add", "192.168.39.4/24", "dev", NamespaceLab.UNDERLAY);
         Path names = directory.resolve("udp.log");
         start("laptop", names, asNobody("forward", "--data-path-addr", "192.168.39.4", "--udp", "5353", "dns:53"));
-        awaitLine(names, "127.0.0.1:5353 leads to dns:53 in network backend");
+        awaitLine(names, "127.0.0.1:5353 forwards to dns:53 in network backend");
         await(
                 () -> read(names),
                 () -> lab.run(
@@ -194,7 +200,7 @@ class JoinNamespaceTest {
         assertThat(lab.run("laptop", asNobody("connect", "web:80").toArray(String[]::new)))
                 .satisfies(refused -> assertThat(refused.status()).isEqualTo(2))
                 .satisfies(refused -> assertThat(refused.output())
-                        .startsWith("the cluster's data path needs UDP port 4789 of 192.168.39.3"));
+                        .startsWith("the cluster's data path needs UDP port 4789 on 192.168.39.3"));
 
         forward.destroy(); // SIGTERM
         assertThat(forward.waitFor()).isEqualTo(128 + 15);

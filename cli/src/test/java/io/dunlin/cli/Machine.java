@@ -12,14 +12,21 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A host that runs a node without a file, as people run it, and has one workload. Its disk outlives its node. */
+/**
+ * A host with one workload namespace that runs {@code overlay-node run} without a configuration file. Its state
+ * directory survives restarts of the node.
+ */
 final class Machine {
     private final NamespaceLab lab;
     private final Path disk;
     private final String name;
     private @Nullable Process node;
 
-    /** @param number of the host: its name, its workload's and its address follow from it */
+    /**
+     * Creates the host without starting its node.
+     *
+     * @param number the host number, which determines the host's name and address and the workload's name
+     */
     Machine(NamespaceLab lab, Path directory, int number) throws IOException {
         this.lab = lab;
         this.name = "h" + number;
@@ -39,7 +46,7 @@ final class Machine {
         return "w" + name;
     }
 
-    /** Returns when the node can be asked. */
+    /** Starts the node and waits until its control socket accepts requests. */
     void start() {
         var command = new ArrayList<>(
                 List.of("ip", "netns", "exec", lab.path(name).getFileName().toString()));
@@ -58,7 +65,7 @@ final class Machine {
                         || said().contains("waits: no node runs here yet"));
     }
 
-    /** Ends the node as a power cut does. */
+    /** Kills the node with SIGKILL, as in a power failure. */
     void kill() {
         Process running = node;
         if (running != null) {
@@ -76,7 +83,7 @@ final class Machine {
         return Main.run(silent, silent, arguments) == 0;
     }
 
-    /** Gives a command on this host, and returns what it says. */
+    /** Runs an overlay-node command against this host's node and returns its standard output. */
     String command(String... arguments) {
         var all = new ArrayList<>(List.of(arguments));
         int end = all.contains("--") ? all.indexOf("--") : all.size();
@@ -86,7 +93,7 @@ final class Machine {
         int code = Main.run(new PrintWriter(out, true), new PrintWriter(err, true), all.toArray(String[]::new));
         if (code != 0) {
             throw new AssertionError(
-                    name + ": " + List.of(arguments) + " ends with " + code + ": " + err + lastWords());
+                    name + ": " + List.of(arguments) + " exited with " + code + ": " + err + lastWords());
         }
         return out.toString();
     }
@@ -103,7 +110,7 @@ final class Machine {
         }
     }
 
-    /** The last lines that its node has said. */
+    /** Returns the last lines of the node's log. */
     String lastWords() {
         List<String> lines = said().lines().toList();
         return "\n" + name + ": " + String.join("\n    ", lines.subList(Math.max(0, lines.size() - 12), lines.size()));

@@ -18,11 +18,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code run --ui} as a person sees it, in Chromium. Node and browser are in one namespace, which leads nowhere. */
+/**
+ * Tests the web page of {@code run --ui} in Chromium. The node and the browser share a namespace without external
+ * connectivity.
+ */
 @Timeout(180)
 @Tag("slow")
 class PageNamespaceTest {
-    /** A path that is a namespace's as well as any other, and would run a script as markup. */
+    /** A valid namespace path that would run a script if it were interpreted as HTML. */
     private static final String MARKUP = "/run/netns/<img src=x onerror=document.title=1>";
 
     @BeforeEach

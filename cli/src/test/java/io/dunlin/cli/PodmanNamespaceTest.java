@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Podman's containers on two hosts find each other by name, in a network that nobody has made before them. */
+/** Tests that Podman containers on two hosts find each other by name, in a network that is created on demand. */
 @Tag("slow")
 class PodmanNamespaceTest {
     private static final Duration LIMIT = Duration.ofMinutes(1);
@@ -96,7 +96,10 @@ class PodmanNamespaceTest {
         }
     }
 
-    /** Podman of one host. It keeps everything in that host's directory, and only the plugin's node knows which host it is. */
+    /**
+     * Returns a Podman command line for one host. Podman keeps all its state in that host's directory; only the node
+     * that the plugin calls runs in the host's namespace.
+     */
     private List<String> podman(int host, String... arguments) {
         Path home = directory.resolve("h" + host);
         var command = new ArrayList<>(List.of("env", "CONTAINERS_CONF=" + home + "/containers.conf", "podman"));
@@ -106,7 +109,10 @@ class PodmanNamespaceTest {
         return command;
     }
 
-    /** An image of what the host has, since there is no registry. Debian's busybox is static, and crashes where it looks up names. */
+    /**
+     * Builds an image from the host's programs, since no registry is available. It includes socat because Debian's
+     * static busybox crashes on name lookups.
+     */
     private void importImage(int host) {
         Program.run(
                         LIMIT,
@@ -152,7 +158,7 @@ class PodmanNamespaceTest {
                                 "-h",
                                 "/www"))
                 .orFail();
-        // the name reaches the other host within a second
+        // The name propagates to the other host within a second.
         String ask = "printf 'GET / HTTP/1.0\\r\\n\\r\\n' | /usr/bin/socat -t 10 - TCP:web:80,retry=20";
         var answer = Program.run(
                 LIMIT, podman(2, "run", "--rm", "--name", "client", "--network", "backend", "box", "sh", "-c", ask));

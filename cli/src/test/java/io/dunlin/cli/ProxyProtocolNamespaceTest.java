@@ -16,10 +16,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * HAProxy in front of a published port, nginx behind it, and a client who calls either the balancer or the port:
- *
+ * Tests the PROXY protocol with HAProxy in front of a published port and nginx behind it. The client connects either to
+ * HAProxy or directly to the port:
  * <pre>
- * h1 manager, nginx   h2 no workload, called   balancer 203.0.113.20, HAProxy   client 203.0.113.10
+ * h1 manager, nginx   h2 no workload, ingress  balancer 203.0.113.20, HAProxy   client 203.0.113.10
  *      └── 192.168.39.0/24 ──┴─────────────────────────┴───────────────────────────────┘
  * </pre>
  */
@@ -50,7 +50,10 @@ class ProxyProtocolNamespaceTest {
         }
     }
 
-    /** Starts nginx as a backend that wants PROXY headers at port 80 and none at port 81. It answers whom the header names, and who has dialled. */
+    /**
+     * Starts nginx as a backend that expects a PROXY header on port 80 and none on port 81. It responds with the
+     * addresses in the header and the address of its TCP peer.
+     */
     private void serve() throws IOException {
         Path configuration =
                 Files.writeString(directory.resolve("nginx.conf"), """
@@ -78,7 +81,10 @@ class ProxyProtocolNamespaceTest {
         swarm.attach(1, "web.1", "web");
     }
 
-    /** Starts HAProxy, whose ports 8001 and 8002 lead to ports of the second host with a header of version 1 and 2. */
+    /**
+     * Starts HAProxy, which forwards ports 8001 and 8002 to the given ports of the second host, with a PROXY header of
+     * version 1 and 2 respectively.
+     */
     private void balance(int first, int second) throws IOException {
         Path configuration = Files.writeString(
                 directory.resolve("haproxy.cfg"), """
@@ -134,7 +140,9 @@ class ProxyProtocolNamespaceTest {
         assertThat(answer(BALANCER_ADDRESS, 8002))
                 .isEqualTo(SwarmLab.CLIENT_ADDRESS + " " + BALANCER_ADDRESS + ":8002 " + SwarmLab.CLIENT_ADDRESS);
         assertThat(Files.readAllLines(directory.resolve("access"))).contains(SwarmLab.CLIENT_ADDRESS);
-        assertThat(answer(node, 8083)).as("not by the balancer").isEqualTo(SwarmLab.CLIENT_ADDRESS);
+        assertThat(answer(node, 8083))
+                .as("a direct connection that bypasses the balancer")
+                .isEqualTo(SwarmLab.CLIENT_ADDRESS);
         assertThat(curl(BALANCER, node, 8083).status())
                 .as("a balancer without a header")
                 .isEqualTo(RESET);

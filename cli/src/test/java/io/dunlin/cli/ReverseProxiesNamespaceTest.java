@@ -19,9 +19,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs the configurations and commands of {@code docs/reverse-proxies.md} as they stand there. A block that is run has a name behind its
- * language.
- *
+ * Runs the configurations and commands of {@code docs/reverse-proxies.md} verbatim. Each code block that is run has a
+ * name after its language.
  * <pre>
  * h1 nginx web.1   h2 nginx web.2   h3 a proxy, edge.1   front HAProxy, no node   client 203.0.113.10
  *       └────────────────┴───── 192.168.39.0/24 ─┴─────────────────┴────────────────────┘
@@ -56,7 +55,7 @@ class ReverseProxiesNamespaceTest {
         }
     }
 
-    /** The text of one block of the page, such as {@code ```haproxy front}. */
+    /** Returns the text of one code block of the page, such as {@code ```haproxy front}. */
     private static String block(String heading) throws IOException {
         Matcher block = Pattern.compile("^```" + heading + "\n(.*?)^```$", Pattern.MULTILINE | Pattern.DOTALL)
                 .matcher(Files.readString(PAGE));
@@ -64,7 +63,7 @@ class ReverseProxiesNamespaceTest {
         return block.group(1);
     }
 
-    /** Gives the commands of a block of the page on the hosts that it names. */
+    /** Runs each command of a code block on the host that its prompt names. */
     private void command(String heading) throws IOException {
         String edge = lab.path(swarm.host(3).workload()).toString();
         for (String line : block(heading).lines().toList()) {
@@ -79,7 +78,7 @@ class ReverseProxiesNamespaceTest {
         return Files.writeString(directory.resolve(file), text);
     }
 
-    /** Starts a program whose output goes to a file, so that it is never held up. */
+    /** Starts a program with its output redirected to a file, so that it never blocks on a pipe. */
     private Process start(String namespace, Path log, String... command) {
         String[] all = {"bash", "-c", "exec \"$@\" > " + log + " 2>&1", "bash"};
         String[] whole = Arrays.copyOf(all, all.length + command.length);
@@ -99,7 +98,9 @@ class ReverseProxiesNamespaceTest {
         await(swarm::lastWords, () -> swarm.answers(url).equals(backends));
     }
 
-    /** Backends are told of the client by the proxy, whatever the client says. */
+    /**
+     * Asserts that the proxy passes the real client address to the backend, even if the client sends a forged header.
+     */
     private void assertForwarded(String url, String proxy) {
         assertThat(swarm.curl(url, "--header", "X-Forwarded-For: 192.0.2.66")
                         .orFail()
@@ -107,15 +108,15 @@ class ReverseProxiesNamespaceTest {
                 .matches("web\\.[12] for=" + Pattern.quote(SwarmLab.CLIENT_ADDRESS + " " + proxy) + ".*\n");
     }
 
-    /** Twenty requests are under way at any time, and each is answered although something fails meanwhile. */
+    /** Injects a failure while 20 requests are in flight at all times, and asserts that every request is answered. */
     private void assertNoneIsLost(String url, String host, Runnable failure) throws InterruptedException {
         Path answers = directory.resolve(host);
-        // parallel requests have curl print its progress, silent or not
+        // With --parallel, curl prints its progress despite --silent.
         String curl = "exec curl --silent --max-time 40 --parallel --parallel-max 20 \"$0\" 2> /dev/null";
         Process load = start(SwarmLab.CLIENT, answers, "bash", "-c", curl, url + "?[1-" + REQUESTS + "]");
         await(() -> read(answers).contains("web.2"));
         failure.run();
-        assertThat(load.isAlive()).as("requests go on after the failure").isTrue();
+        assertThat(load.isAlive()).as("requests continue after the failure").isTrue();
         load.waitFor();
         assertThat(read(answers).lines()).hasSize(REQUESTS).allMatch(line -> line.startsWith("web."));
     }
@@ -196,7 +197,10 @@ class ReverseProxiesNamespaceTest {
         followsAService("env", data, state, "caddy", "run", "--config", caddy.toString());
     }
 
-    /** A proxy starts before the service that it leads to, and finds it again at another address. */
+    /**
+     * Asserts that a proxy that starts before its upstream service finds that service, and finds it again when its
+     * address changes.
+     */
     private void followsAService(String... proxy) throws Exception {
         Process running = start(swarm.host(3).workload(), directory.resolve("proxy.log"), proxy);
         String url = "http://" + Machine.address(1) + "/";
@@ -207,7 +211,8 @@ class ReverseProxiesNamespaceTest {
         assertForwarded(url, "10.1.0.");
 
         swarm.host(1).command("service", "rm", "web");
-        swarm.host(1).command("service", "create", "--network", "backend", "web"); // its old address rests for a minute
+        // gets a new address, because the old one is quarantined for a minute
+        swarm.host(1).command("service", "create", "--network", "backend", "web");
         awaitAnswers(url, BOTH);
 
         swarm.host(1).command("service", "rm", "web");

@@ -19,10 +19,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A swarm of three hosts, of which two have a backend, and somebody outside who calls any of them:
- *
+ * Tests the ingress routing mesh in a swarm of three hosts, two of which run a backend. An external client connects to
+ * each host:
  * <pre>
- * h1 manager, nginx web.1   h2 nginx web.2   h3 no workload   client 203.0.113.10, which is no node
+ * h1 manager, nginx web.1   h2 nginx web.2   h3 no workload   client 203.0.113.10, not a node
  *      └────────────────────────┴── 192.168.39.0/24 ──┴──────────────────┘
  * </pre>
  */
@@ -66,7 +66,7 @@ class RoutingMeshNamespaceTest {
         return swarm.curl(url(number, port));
     }
 
-    /** Returns the backends that answer at a host's port. */
+    /** Returns the names of the backends that respond through a host's published port. */
     private String answers(int number, int port) {
         return String.join(" ", swarm.answers(url(number, port)));
     }
@@ -89,7 +89,9 @@ class RoutingMeshNamespaceTest {
             await(this::lastWords, () -> answers(number, 8080).equals("web.1 web.2"));
         }
         for (int i = 1; i <= 3; i++) {
-            assertThat(curl(i, 8080).orFail().output()).as("who calls").endsWith(" " + SwarmLab.CLIENT_ADDRESS + "\n");
+            assertThat(curl(i, 8080).orFail().output())
+                    .as("the client address that the backend sees")
+                    .endsWith(" " + SwarmLab.CLIENT_ADDRESS + "\n");
         }
         assertThat(host(1).command("service", "inspect", "--format", "json", "web"))
                 .contains("\"Endpoint\":{\"Ports\":[{\"Protocol\":\"tcp\",\"TargetPort\":80,\"PublishedPort\":8080,"
@@ -102,7 +104,8 @@ class RoutingMeshNamespaceTest {
         assertThat(answers(3, 30_000)).isEqualTo("web.1 web.2");
         await(
                 this::lastWords,
-                () -> host(2).command("status").contains("port 8081/tcp: another program on this host listens there"));
+                () -> host(2).command("status")
+                        .contains("port 8081/tcp: the port is in use by another program on this host"));
         other.descendants().forEach(ProcessHandle::destroyForcibly);
         other.destroyForcibly();
         assertThat(answers(2, 8081)).isEqualTo("web.1 web.2");
@@ -118,7 +121,7 @@ class RoutingMeshNamespaceTest {
 
         host(3).kill();
         host(3).start();
-        assertThat(answers(3, 8080)).as("after a start").isEqualTo("web.1 web.2");
+        assertThat(answers(3, 8080)).as("after a restart").isEqualTo("web.1 web.2");
 
         host(1).command("endpoint", "detach", "web.1");
         host(2).command("endpoint", "detach", "web.2");
@@ -182,7 +185,10 @@ class RoutingMeshNamespaceTest {
         assertThat(answers(3, 8080)).isEqualTo("web.1");
     }
 
-    /** Sends SYNs from many ports for some seconds, and answers nothing: the client's own TCP resets what it did not begin, so they come from addresses that nobody has. */
+    /**
+     * A script that sends SYNs from many ports for five seconds and completes no handshake. It uses unassigned source
+     * addresses, because the client's own TCP stack would reset connections that it did not open.
+     */
     private static final String FLOOD = """
             import os, random, socket, struct, sys, time
             def checksum(data):
@@ -229,7 +235,7 @@ class RoutingMeshNamespaceTest {
         swarm.attach(2, "web.2", "web");
         await(this::lastWords, () -> answers(3, 8080).equals("web.1 web.2"));
         host(2).kill();
-        await( // until the others hold it for dead, some callers are led there
+        await( // some requests go to the killed node until it is declared dead
                 this::lastWords,
                 () -> IntStream.range(0, 10).allMatch(_ -> curl(3, 8080).status() == 0));
         assertThat(answers(3, 8080)).isEqualTo("web.1");
@@ -275,9 +281,9 @@ class RoutingMeshNamespaceTest {
         awaitAnswer("UDP6:[2001:db8::3]:53", "who.1 [2001:0db8:0000:0000:0000:0000:0000:0010]");
         awaitAnswer("UDP:" + Machine.address(2) + ":54", "who.2 [0000:0000:0000:0000:0000:ffff:cb00:710a]");
         assertThat(ask("UDP:" + Machine.address(3) + ":54"))
-                .as("which has no backend")
+                .as("a host without a backend")
                 .doesNotContain("who");
-        for (int bytes : new int[] {4000, 20_000}) { // more than any packet carries here
+        for (int bytes : new int[] {4000, 20_000}) { // larger than the MTU, so the datagrams are fragmented
             awaitEcho("UDP:" + Machine.address(3) + ":7", bytes);
             awaitEcho("UDP6:[2001:db8::3]:7", bytes);
             awaitEcho("UDP:" + Machine.address(2) + ":8", bytes);

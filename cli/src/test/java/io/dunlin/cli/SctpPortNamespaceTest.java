@@ -23,8 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * SCTP ports of a swarm, between programs on usrsctp, which has SCTP in user space and raw sockets below:
- *
+ * Tests published SCTP ports in a swarm. The programs use usrsctp, a user-space SCTP stack on raw sockets:
  * <pre>
  * h1 manager, sctp one   h2 sctp two   h3 no workload   client 203.0.113.10 and 203.0.113.11
  *      └──────────────────────┴── 192.168.39.0/24 ──┴──────────────────┘
@@ -67,7 +66,10 @@ class SctpPortNamespaceTest {
         }
     }
 
-    /** Raw sockets have no address when the kernel looks for a route, so these servers want one to their clients. */
+    /**
+     * Starts an SCTP server as a backend. It needs a default route, because a raw socket has no source address when the
+     * kernel looks up the route to a client.
+     */
     private void serve(int number) {
         String workload = swarm.host(number).workload();
         String name = NAMES.get(number - 1);
@@ -80,7 +82,10 @@ class SctpPortNamespaceTest {
         lab.start(workload, program, "serve", "5001", name);
     }
 
-    /** Returns what the server says about two messages of one association; nothing if there is none. */
+    /**
+     * Sends two messages on one association and returns the server's replies, or an empty list if the association
+     * fails.
+     */
     private List<String> call(String address, int port, int bytes) {
         return lab.run(
                         SwarmLab.CLIENT,
@@ -111,7 +116,10 @@ class SctpPortNamespaceTest {
         assertThat(seen).containsExactlyElementsOf(servers);
     }
 
-    /** Sends INITs from more addresses and ports than a node keeps for those who only begin. Nobody takes the answers. */
+    /**
+     * A script that sends INITs from more addresses and ports than a node tracks for half-open associations. It ignores
+     * the replies.
+     */
     private static final String FLOOD = """
             import socket, struct, sys
             table = []
@@ -135,7 +143,10 @@ class SctpPortNamespaceTest {
                 raw.sendto(ip + init, (sys.argv[1], 0))
             """;
 
-    /** An association stays where it is while many others begin and its backend is drained. New ones go to the other backend. */
+    /**
+     * Asserts that an established association keeps its backend during an INIT flood and while that backend drains, and
+     * that new associations go to the other backend.
+     */
     private void holdAndDrain(String address, int port) throws IOException {
         Process held = lab.start(SwarmLab.CLIENT, program, "hold", address, String.valueOf(port), "10");
         try (BufferedReader answers = held.inputReader();

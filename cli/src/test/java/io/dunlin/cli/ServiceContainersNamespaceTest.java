@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The introduction to services with images, as Docker's users know it. */
+/** Tests services that run container images, with the commands that Docker users know. */
 @Tag("slow")
 class ServiceContainersNamespaceTest {
     @ParameterizedTest
@@ -61,11 +61,12 @@ class ServiceContainersNamespaceTest {
                     serve);
             await(
                     host::lastWords,
-                    () -> host.overlay("service", "ps", "web").contains("not able to run its kind of tasks (image)"));
+                    () -> host.overlay("service", "ps", "web").contains("unable to run tasks of this kind (image)"));
             await(
                     host::lastWords,
-                    () -> host.lastWords().contains("neither /run/docker.sock nor /run/podman/podman.sock"));
-            host.overlay("service", "scale", "web=0"); // until the image is there, as no registry is to be asked
+                    () -> host.lastWords()
+                            .contains("no container engine socket at /run/docker.sock or /run/podman/podman.sock"));
+            host.overlay("service", "scale", "web=0"); // until the image is imported, so that no registry is contacted
             if (engine.equals("podman")) {
                 host.startPodman();
             } else {

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Services that run programs on three hosts, as people type them. */
+/** Tests services that run host programs on three hosts, through the command line. */
 @Tag("slow")
 class ServiceTasksNamespaceTest {
     @TempDir
@@ -37,7 +37,7 @@ class ServiceTasksNamespaceTest {
     void end() {
         if (swarm != null) {
             swarm.close();
-            processes().forEach(ProcessHandle::destroyForcibly); // killed nodes leave them
+            processes().forEach(ProcessHandle::destroyForcibly); // tasks outlive a killed node
             namespaces().forEach(name -> Program.run(Duration.ofSeconds(9), List.of("ip", "netns", "del", name)));
         }
     }
@@ -122,7 +122,7 @@ class ServiceTasksNamespaceTest {
                 .hasSize(1);
     }
 
-    /** Each request has a connection of its own. */
+    /** Each request uses a new connection. */
     @Test
     void anExchangeOfAllTasksLosesNoRequest() throws IOException {
         create("--replicas", "4", "--workdir", directory.toString(), "--update-order", "start-first");
@@ -169,7 +169,7 @@ class ServiceTasksNamespaceTest {
         assertThat(programs()).doesNotContainAnyElementsOf(before);
     }
 
-    /** The servers that run now, as {@code PID COMMAND}. */
+    /** Returns the running servers, each as {@code PID COMMAND}. */
     private static List<String> programs() {
         return processes()
                 .map(process ->
@@ -186,7 +186,7 @@ class ServiceTasksNamespaceTest {
                         .isPresent());
     }
 
-    /** The names of tasks' namespaces that are left. */
+    /** Returns the names of the remaining task namespaces. */
     private static List<String> namespaces() {
         try (Stream<Path> all = Files.list(Path.of("/run/netns"))) {
             return all.map(each -> each.getFileName().toString())

@@ -43,8 +43,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * tshark reads an encrypted network along, over a turn of its keys, by what {@code overlay-node keys wireshark} prints. Two nodes on loopback, port 4500,
- * endpoints in memory.
+ * Tests that tshark decrypts an encrypted network across a key rotation, using the output of {@code overlay-node keys
+ * wireshark}. The two nodes run on loopback, port 4500, with in-memory endpoints.
  */
 @Timeout(120)
 @Tag("slow")
@@ -57,7 +57,7 @@ class ShownKeysLiveTest {
     private static final NetworkSpec SECRET =
             NetworkSpec.named("secret").vni(4096).subnet("10.0.0.0/24").encrypted();
 
-    /** As by default, with shorter waits. */
+    /** The default key configuration with shorter delays. */
     private static final KeysConfig KEYS = new KeysConfig(
             RotationConfig.DEFAULT.waiting(Duration.ofSeconds(2), Duration.ofMillis(300), Duration.ofSeconds(1)), null);
 
@@ -164,11 +164,11 @@ class ShownKeysLiveTest {
                 tcpdump.onExit().join();
             }
         }
-        assertThat(lines).as("each direction's, of both epochs").hasSizeBetween(4, 6);
+        assertThat(lines).as("the keys of both directions in both epochs").hasSizeBetween(4, 6);
         assertThat(tshark(capture, lines)).containsExactlyElementsOf(carried);
     }
 
-    /** To nobody: for who reads along. */
+    /** Sends a cleartext datagram to the discard port, as a marker in the capture. */
     private static void say(String text) throws IOException {
         try (var socket = new DatagramSocket(new InetSocketAddress(A, 0))) {
             byte[] bytes = text.getBytes(US_ASCII);
@@ -184,7 +184,10 @@ class ShownKeysLiveTest {
         }
     }
 
-    /** What is in each ESP packet, in hexadecimal digits: an empty line where it cannot be read. */
+    /**
+     * Returns the decrypted payload of each ESP packet in hexadecimal, or an empty line for a packet that cannot be
+     * decrypted.
+     */
     private static List<String> tshark(Path capture, Iterable<String> lines) {
         var command =
                 new ArrayList<>(List.of("tshark", "-r", capture.toString(), "-o", "esp.enable_encryption_decode:TRUE"));
@@ -192,13 +195,13 @@ class ShownKeysLiveTest {
             command.add("-o");
             command.add("uat:esp_sa:" + line);
         }
-        // Probes of the data path are VXLAN in the clear, whose first word tshark takes for an SPI on this port.
+        // Data path probes are unencrypted VXLAN, and on this port tshark interprets their first word as an SPI.
         command.addAll(List.of("-Y", "esp.spi != 0x08000000", "-T", "fields", "-e", "data.data"));
         return Program.run(Duration.ofMinutes(1), command)
                 .orFail()
                 .output()
                 .lines()
-                .filter(line -> !line.startsWith("Running as user")) // tshark's advice to root
+                .filter(line -> !line.startsWith("Running as user")) // tshark's warning when run as root
                 .toList();
     }
 }

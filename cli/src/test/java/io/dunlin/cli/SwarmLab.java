@@ -16,10 +16,9 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Assumptions;
 
 /**
- * Three hosts joined to a swarm, each with a namespace for a workload, and somebody outside who calls them:
- *
+ * A swarm of three hosts, each with a namespace for a workload, and an external client:
  * <pre>
- * h1 manager   h2 worker   h3 worker   client 203.0.113.10, which is no node
+ * h1 manager   h2 worker   h3 worker   client 203.0.113.10, not a node
  *     └────────────┴─ 192.168.39.0/24 ─┴──────────────┘
  * </pre>
  */
@@ -36,10 +35,11 @@ final class SwarmLab implements AutoCloseable {
     }
 
     /**
-     * Returns when all three hosts are in the swarm. Has the test skipped, with the reason, where that cannot be.
+     * Starts the hosts and waits until all three are in the swarm. Skips the test, with the reason, if this machine
+     * cannot run them.
      *
-     * @param directory for what the hosts and their workloads keep on disk
-     * @param programs that the test needs
+     * @param directory the directory for the files of the hosts and their workloads
+     * @param programs the programs that the test requires
      */
     static SwarmLab start(Path directory, String... programs) throws IOException {
         Optional<String> obstacle = NamespaceLab.obstacle(programs);
@@ -69,7 +69,7 @@ final class SwarmLab implements AutoCloseable {
         host(3).command("swarm", "join", "--token-file", token.toString(), Machine.address(1));
     }
 
-    /** Makes the network backend, with addresses of both IP versions. */
+    /** Creates the dual-stack network "backend". */
     void createNetwork(String... more) {
         var command = new ArrayList<>(
                 List.of("network", "create", "--attachable", "--subnet", "10.1.0.0/24", "--subnet", "fd00:1::/64"));
@@ -78,7 +78,7 @@ final class SwarmLab implements AutoCloseable {
         host(1).command(command.toArray(String[]::new));
     }
 
-    /** Lets a host of the underlay answer the client. */
+    /** Adds a route from an underlay host to the client. */
     void routeToClient(String host) {
         namespaces.ip(host, "route", "add", "203.0.113.0/24", "dev", NamespaceLab.UNDERLAY);
     }
@@ -91,12 +91,12 @@ final class SwarmLab implements AutoCloseable {
         return hosts.get(number - 1);
     }
 
-    /** The last lines that all nodes have said. */
+    /** Returns the last lines of every node's log. */
     String lastWords() {
         return hosts.stream().map(Machine::lastWords).collect(Collectors.joining());
     }
 
-    /** Attaches a host's workload to the network backend, as a backend of a service. */
+    /** Attaches a host's workload to the network "backend", as a backend of a service. */
     void attach(int number, String endpoint, String service) {
         host(number)
                 .command(
@@ -113,10 +113,10 @@ final class SwarmLab implements AutoCloseable {
     }
 
     /**
-     * Starts nginx where a host's workload is, and attaches that as a backend of the service web. It answers with its name, for
-     * whom the caller says that it calls ({@code X-Forwarded-For}), and the caller's address.
+     * Starts nginx in a host's workload namespace, and attaches it as a backend of the service "web". It responds with
+     * its name, the {@code X-Forwarded-For} header, and the address of its TCP peer.
      *
-     * @return the directory whose file {@code big} it serves
+     * @return the directory from which it serves the file {@code big}
      */
     Path serve(int number) throws IOException {
         String name = "web." + number;
@@ -147,7 +147,7 @@ final class SwarmLab implements AutoCloseable {
         return files;
     }
 
-    /** Has the client call a URL. */
+    /** Requests a URL from the client's namespace. */
     Program.Result curl(String url, String... more) {
         var command = new ArrayList<>(List.of("curl", "--silent", "--show-error", "--fail", "--max-time", "15"));
         command.addAll(List.of(more));
@@ -155,7 +155,7 @@ final class SwarmLab implements AutoCloseable {
         return namespaces.run(CLIENT, command.toArray(String[]::new));
     }
 
-    /** Has the client call a URL ten times after the first call that gets through, and returns the names of the backends that answered. */
+    /** Waits until a URL responds, requests it ten more times, and returns the names of the backends that responded. */
     Set<String> answers(String url) {
         await(this::lastWords, () -> curl(url).status() == 0);
         var names = new TreeSet<String>();
@@ -165,7 +165,7 @@ final class SwarmLab implements AutoCloseable {
         return names;
     }
 
-    /** Ends the nodes and all that was started here, and removes the namespaces. */
+    /** Stops the nodes and all other processes of the lab, and removes the namespaces. */
     @Override
     public void close() {
         hosts.forEach(Machine::kill);

@@ -19,8 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A swarm as people make it, by commands, of nodes in processes of their own:
- *
+ * Tests a swarm that is set up through the command line, with each node in its own process:
  * <pre>
  * h1 manager   h2 manager, workload web   h3 manager   h4 worker, workload db
  *     └────────────┴──── 192.168.39.0/24 ────┴─────────────┘
@@ -78,7 +77,7 @@ class SwarmNamespaceTest {
         host(number).command(arguments.toArray(String[]::new));
     }
 
-    /** Starts the JDK's web server where the endpoint web is. */
+    /** Starts the JDK's web server in the namespace of the endpoint "web". */
     private Process serve() throws IOException {
         Files.writeString(directory.resolve("index.html"), SERVED);
         return lab.start(
@@ -113,7 +112,7 @@ class SwarmNamespaceTest {
                 .orElse("none");
     }
 
-    /** A name as it stands in a table: an ID may contain the same letters. */
+    /** Pads a name with spaces so that it matches a whole table cell, since an ID may contain the same letters. */
     private static String column(String name) {
         return " " + name + " ";
     }
@@ -139,7 +138,7 @@ class SwarmNamespaceTest {
                 .findFirst()
                 .orElseThrow();
         Machine other = leader == host(1) ? host(3) : host(1);
-        if (leader != host(2)) { // which has the workload
+        if (leader != host(2)) { // h2 runs the workload
             leader.kill();
         }
         other.command("network", "create", "--attachable", "other");
@@ -157,7 +156,7 @@ class SwarmNamespaceTest {
         awaitFetch(host(4).workload());
         assertThat(host(1).command("network", "ls")).contains("backend", "other", "ingress");
 
-        host(4).command("endpoint", "detach", "db"); // the node's last one in the network, which it leaves with that
+        host(4).command("endpoint", "detach", "db"); // the node leaves the network with its last endpoint
         await(
                 this::lastWords,
                 () -> !host(1).command("network", "inspect", "backend").contains(" db "));

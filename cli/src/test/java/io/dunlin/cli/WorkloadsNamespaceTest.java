@@ -22,8 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A node whose workloads come late, end, and come back under the same name.
- *
+ * Tests a node whose workloads start late, stop, and return under the same name.
  * <pre>
  *   namespace client ─ eth0 ─┐
  *                            ├─ node on 127.0.61.1
@@ -61,7 +60,7 @@ class WorkloadsNamespaceTest {
         }
     }
 
-    /** The node is ready before the web's namespace is there. */
+    /** Starts the node, and creates the namespace "web" only after the node is ready. */
     private RunningNode start(NamespaceLab lab, Path directory) throws IOException, InterruptedException {
         Path file =
                 Files.writeString(directory.resolve("node.yaml"), """
@@ -104,7 +103,10 @@ class WorkloadsNamespaceTest {
         return line.substring(line.indexOf('[') + 1, line.indexOf(']'));
     }
 
-    /** Whether the other workload's kernel refuses a connection to a port where nobody listens. */
+    /**
+     * Returns whether the client reaches the address, that is, whether the kernel there refuses a connection to a
+     * closed port.
+     */
     private static boolean reaches(NamespaceLab lab, String address) {
         return lab.run("client", "timeout", "2", "bash", "-c", "exec 3<>/dev/tcp/" + address + "/9")
                 .output()

@@ -6,7 +6,10 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
-/** A host whose node has no file, and is in no swarm at first: what {@code overlay-node run} runs, for tests in other packages. */
+/**
+ * Runs what {@code overlay-node run} runs without a configuration file, for tests in other packages. The host is
+ * initially in no swarm.
+ */
 public final class ExampleHost implements AutoCloseable {
     private final NodeHost process;
     private final Path socket;

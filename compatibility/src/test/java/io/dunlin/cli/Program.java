@@ -4,14 +4,14 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import picocli.CommandLine;
 
-/** The program overlay-node, for tests in other packages. */
+/** Gives tests in other packages access to the overlay-node command line. */
 public final class Program {
     private Program() {}
 
     /**
-     * What a command left behind.
+     * The result of a command.
      *
-     * @param exitCode as a shell sees it
+     * @param exitCode the exit code that a shell would see
      */
     public record Outcome(int exitCode, String out, String err) {}
 

@@ -1,4 +1,4 @@
-/** Opens the program to the tests of this module. */
+/** Gives this module's tests access to package-private parts of the command line. */
 @NullMarked
 package io.dunlin.cli;
 

@@ -7,8 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Changes that were made on purpose though a program could break: {@code accepted.txt}, a line each, with the reason behind " # ". A line has to
- * match what is reported letter by letter, and one that matches nothing is reported itself.
+ * The deliberate incompatible changes listed in {@code accepted.txt}, one per line, with the reason after " # ". A line
+ * must match a reported change exactly, and a line that matches nothing is itself reported.
  */
 public final class Accepted {
     private static final String REASON = " # ";
@@ -30,9 +30,9 @@ public final class Accepted {
     }
 
     /**
-     * What is left to complain of.
+     * Returns the changes that are not accepted, and an error for each invalid or unused line.
      *
-     * @param subject what all changes begin with, and the lines that are looked at
+     * @param subject the prefix that is added to every change, and that selects the lines to consider
      */
     public List<String> without(String subject, List<String> changes) {
         var left = new ArrayList<String>();

@@ -15,7 +15,10 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
-/** A Java program in a process of its own, asked and answering by lines. It ends with the test at the latest, also with one that is interrupted. */
+/**
+ * A Java program in a child process, controlled through lines on its standard input and output. It is killed when the
+ * test JVM exits, even if the test is interrupted.
+ */
 public final class ChildJvm implements AutoCloseable {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final int LAST_LINES = 30;
@@ -33,12 +36,12 @@ public final class ChildJvm implements AutoCloseable {
         Thread.ofVirtual().start(this::read);
     }
 
-    /** Starts a program; what it logs comes among what it prints. */
+    /** Starts a program, with its standard error merged into its standard output. */
     public static ChildJvm start(Collection<Path> classPath, String program, String... arguments) throws IOException {
         return start(Map.of(), classPath, program, arguments);
     }
 
-    /** The same with variables in its environment. */
+    /** Starts a program with additional environment variables. */
     public static ChildJvm start(
             Map<String, String> environment, Collection<Path> classPath, String program, String... arguments)
             throws IOException {
@@ -46,7 +49,7 @@ public final class ChildJvm implements AutoCloseable {
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "--enable-native-access=ALL-UNNAMED",
                 "-Xmx128m",
-                "-XX:TieredStopAtLevel=1", // it lives for seconds
+                "-XX:TieredStopAtLevel=1", // the process runs for only a few seconds
                 "-XX:+UseSerialGC",
                 "-cp",
                 classPath.stream().map(Path::toString).collect(Collectors.joining(File.pathSeparator)),
@@ -73,9 +76,9 @@ public final class ChildJvm implements AutoCloseable {
     }
 
     /**
-     * The rest of the next line that begins so; lines before are passed over.
+     * Waits for the next line that starts with the prefix, skipping other lines, and returns the text after the prefix.
      *
-     * @throws AssertionError if there is none within a minute, with the last lines
+     * @throws AssertionError if no such line arrives within a minute; the message contains the last lines
      */
     public String await(String prefix) throws InterruptedException {
         var before = new ArrayList<String>();
@@ -93,23 +96,23 @@ public final class ChildJvm implements AutoCloseable {
         }
     }
 
-    /** Asks for its end, as kill does; the exit code. */
+    /** Sends SIGTERM, waits for the process to exit, and returns its exit code. */
     public int terminate() throws InterruptedException {
         process.toHandle().destroy(); // process.destroy() would close its output, too
         if (!process.waitFor(LIMIT.toSeconds(), TimeUnit.SECONDS)) {
-            throw new AssertionError("it did not end within " + LIMIT.toSeconds() + " s");
+            throw new AssertionError("the process did not exit within " + LIMIT.toSeconds() + " s");
         }
         return process.exitValue();
     }
 
-    /** Ends it at once, as kill -9 does. */
+    /** Kills the process with SIGKILL. */
     @Override
     public void close() {
         process.destroyForcibly().onExit().join();
         try {
             Runtime.getRuntime().removeShutdownHook(atExit);
         } catch (IllegalStateException e) {
-            // the hook runs already
+            // the JVM is already shutting down
         }
         input.close();
     }

@@ -9,26 +9,26 @@ import java.util.List;
 import java.util.jar.JarFile;
 import java.util.stream.Stream;
 
-/** This build's class path: modules of ours are jars or, in a build that stops at the tests, directories. */
+/** The class path of this build. Dunlin's modules are jars, or directories if the build stops before packaging. */
 public final class ClassPath {
     private static final String OURS = "io/dunlin/";
     private static final String MODULE = "module-info.class";
 
     private ClassPath() {}
 
-    /** The library's modules. */
+    /** Returns Dunlin's modules. */
     public static List<Path> modules() {
         return entries()
                 .filter(entry -> contains(entry, OURS) && contains(entry, MODULE))
                 .toList();
     }
 
-    /** Other people's jars. */
+    /** Returns the third-party jars. */
     public static List<Path> libraries() {
         return entries().filter(entry -> !contains(entry, OURS)).toList();
     }
 
-    /** Everything, the program too. */
+    /** Returns all entries, including the command line. */
     public static List<Path> all() {
         return entries().toList();
     }

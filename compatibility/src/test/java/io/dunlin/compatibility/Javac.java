@@ -21,8 +21,8 @@ public final class Javac {
     /**
      * Compiles sources into a directory.
      *
-     * @param sources text by path, as {@code sample/A.java}
-     * @throws AssertionError with the compiler's messages, if it does not compile
+     * @param sources the source text by path, such as {@code sample/A.java}
+     * @throws AssertionError with the compiler's messages, if compilation fails
      */
     public static void compile(Map<String, String> sources, Collection<Path> classPath, Path output) {
         JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();

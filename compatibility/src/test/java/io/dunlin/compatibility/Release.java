@@ -8,19 +8,18 @@ import java.util.List;
 
 /**
  * A release, as archived in {@code released/VERSION}. The files of a release never change ({@link ReleaseTest}).
- *
  * <pre>
  * jars/         the library's modules
- * state/        what two of its nodes stored
- * state/swarm/  what the nodes of a swarm stored, and its backup; swarm.txt says what is in there
- * typed.txt     what people type and scripts read, as far as no earlier release had it
- * SHA256SUMS    of all the others
+ * state/        the state files of two nodes
+ * state/swarm/  the state files and backup of a swarm; swarm.txt lists their contents
+ * typed.txt     the commands, keys and output fields that this release introduced
+ * SHA256SUMS    the checksums of all other files
  * </pre>
  */
 public record Release(Path folder) {
     private static final Path ALL = Path.of("released");
 
-    /** All releases, each of which today's build is compared with. */
+    /** Returns all archived releases. The current build is compared with each of them. */
     public static List<Release> all() {
         return entries(ALL).stream().map(Release::new).toList();
     }

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What is kept of a release stays as it is: nobody shortens a list in passing. */
+/** Checks that the archived files of the releases are not modified or removed by accident. */
 class ReleaseTest {
     private static final String SUMS = "SHA256SUMS";
 

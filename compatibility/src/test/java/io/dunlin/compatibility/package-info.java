@@ -1,4 +1,7 @@
-/** Compares today's build with each release: what programs call, what people type, what nodes stored, and nodes of both in one cluster. */
+/**
+ * Compares the current build with each release: the Java API, the user interface, stored state, and mixed-version
+ * clusters.
+ */
 @NullMarked
 package io.dunlin.compatibility;
 

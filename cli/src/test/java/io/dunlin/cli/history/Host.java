@@ -12,7 +12,10 @@ import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
-/** A host with a node, which runs as people run it, and one workload. Both may be gone for a while; its files and its disk stay. */
+/**
+ * A host with one workload and a node in its own process. Both can be stopped and restarted; the host's files and disk
+ * persist.
+ */
 final class Host {
     private final NamespaceLab lab;
     private final Path disk;
@@ -22,10 +25,10 @@ final class Host {
     private @Nullable Process node;
 
     /**
-     * Makes the host. Its node is not started yet.
+     * Creates the host without starting its node.
      *
-     * @param disk for its state, whose size is limited
-     * @param number of the host: its name, its workload's and its address follow from it
+     * @param disk the state directory, on a file system of limited size
+     * @param number the host number, which determines the host's name and address and the workload's name
      */
     Host(NamespaceLab lab, Path disk, int number) {
         this.lab = lab;
@@ -91,7 +94,7 @@ final class Host {
         }
     }
 
-    /** One key for all hosts, as administrators copy it. */
+    /** Returns the gossip key file that all hosts share, creating it if necessary. */
     private Path keyFile() throws IOException {
         Path file = disk.resolveSibling("gossip.key");
         if (!Files.exists(file)) {
@@ -101,7 +104,7 @@ final class Host {
         return file;
     }
 
-    /** Ends the node as an administrator does, or as a power cut does. */
+    /** Stops the node, either gracefully with SIGTERM or abruptly with SIGKILL. */
     void stop(boolean isOrderly) {
         Process running = node;
         if (running == null) {
@@ -116,7 +119,7 @@ final class Host {
         node = null;
     }
 
-    /** The host gets another address, and its node has to find that out. */
+    /** Changes the host's address. The node has to detect the change itself. */
     void move(String to) {
         lab.ip(
                 name,
@@ -124,7 +127,7 @@ final class Host {
                 "del",
                 address + "/24",
                 "dev",
-                NamespaceLab.UNDERLAY); // takes others of its subnet along
+                NamespaceLab.UNDERLAY); // first, because this also removes secondary addresses in the subnet
         lab.ip(name, "address", "add", to + "/24", "dev", NamespaceLab.UNDERLAY);
         address = to;
     }
@@ -133,7 +136,7 @@ final class Host {
         lab.ip(name, "link", "set", NamespaceLab.UNDERLAY, isIn ? "up" : "down");
     }
 
-    /** The workload ends, and another one of its name begins. */
+    /** Replaces the workload's namespace with a new one of the same name. */
     void replaceWorkload() {
         lab.remove(workload);
         lab.namespace(workload);
@@ -146,7 +149,7 @@ final class Host {
                 file.write(block);
             }
         } catch (IOException e) {
-            // full, as it should be
+            // expected: the disk is full
         }
     }
 
@@ -158,7 +161,7 @@ final class Host {
         }
     }
 
-    /** Returns whether its node says this in time. */
+    /** Returns whether the node logs the text within the time limit. */
     boolean says(String text, Duration limit) throws IOException {
         long end = System.nanoTime() + limit.toNanos();
         while (!Files.readString(log()).contains(text)) {
@@ -174,7 +177,7 @@ final class Host {
         return disk.resolveSibling(name + ".log");
     }
 
-    /** The last lines that its node has said. */
+    /** Returns the last lines of the node's log. */
     String lastWords() {
         try {
             List<String> lines = Files.readAllLines(log());

@@ -13,7 +13,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A host whose address changes again while its node is still on its way to the last one, as where DHCP servers disagree. */
+/**
+ * Tests a host whose address changes again while its node is still moving to the previous one, as when DHCP servers
+ * disagree.
+ */
 @Tag("slow")
 class MovingHostNamespaceTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);

@@ -16,15 +16,19 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Five hosts to which things happen at random: nodes are stopped and killed, one by one and all at once, cables are pulled, disks fill up, addresses
- * change, workloads end and begin anew. Whenever it has been quiet for {@link #QUIET} at most, every workload finds every other by its name, at the
- * address that it had at first, and the service has its virtual IP.
+ * Injects random faults into five hosts: nodes are stopped and killed, singly and all at once, links go down, disks
+ * fill up, addresses change, and workloads restart. Within {@link #QUIET} after each round of faults, every workload
+ * must reach every other by name at its original address, and the service must keep its virtual IP.
  *
- * <p>With {@code -Plong} it takes an hour. {@code -Ddunlin.seed} repeats what a failure prints, {@code -Ddunlin.rounds} makes it shorter or longer.
+ * <p>With {@code -Plong} the test takes an hour. {@code -Ddunlin.seed} reproduces a failure from its printed seed, and
+ * {@code -Ddunlin.rounds} sets the number of rounds.
  */
 @Tag("slow")
 class RandomHistoryNamespaceTest {
-    /** Beside other tests five nodes take longer to start than on hosts of their own. */
+    /**
+     * The time allowed for recovery. It is longer in the regular suite, where the five nodes compete with other tests
+     * for CPU.
+     */
     private static final Duration QUIET = Duration.ofSeconds(Boolean.getBoolean("dunlin.long") ? 30 : 120);
 
     private static final int HOSTS = 5;
@@ -72,16 +76,18 @@ class RandomHistoryNamespaceTest {
                 int events = 1 + random.nextInt(3);
                 for (int i = 0; i < events; i++) {
                     Event event = Event.values()[random.nextInt(Event.values().length)];
-                    int first = event == Event.ADDRESS ? SEEDS : 0; // the others' files name these
+                    // seeds keep their addresses, which are in the configuration files
+                    int first = event == Event.ADDRESS ? SEEDS : 0;
                     happen(event, hosts.get(first + random.nextInt(HOSTS - first)));
                     LockSupport.parkNanos(
-                            Duration.ofMillis(random.nextInt(3000)).toNanos()); // part of the history
+                            // the random delay is part of the scenario
+                            Duration.ofMillis(random.nextInt(3000)).toNanos());
                 }
                 repair();
                 long quiet = System.nanoTime();
                 workloads.await(QUIET, "seed " + seed + ", " + String.join(" ", history));
                 System.out.printf(
-                        "%s there again after %.1f s (%.1f s in all)%n",
+                        "%s recovered after %.1f s (%.1f s in total)%n",
                         String.join(" ", history),
                         (System.nanoTime() - quiet) / 1e9,
                         (System.nanoTime() - begin) / 1e9);

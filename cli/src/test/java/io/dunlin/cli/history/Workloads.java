@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.locks.LockSupport;
 
-/** The workloads of some hosts, and whether each finds every other by its name, and their service, at the address that it had at first. */
+/** Checks that the workloads of some hosts reach each other and their service by name, at their original addresses. */
 final class Workloads {
     private static final String SERVICE = "web";
 
@@ -23,7 +23,10 @@ final class Workloads {
         this.hosts = hosts;
     }
 
-    /** Fails, with what each node said last, if something is still missing after this time. */
+    /**
+     * Waits until all workloads reach each other. Fails with the last lines of each node's log if the time limit
+     * expires.
+     */
     void await(Duration limit, String history) {
         long end = System.nanoTime() + limit.toNanos();
         while (true) {
@@ -34,13 +37,17 @@ final class Workloads {
             if (System.nanoTime() > end) {
                 var words = new StringBuilder();
                 hosts.forEach(host -> words.append(host.lastWords()));
-                throw new AssertionError("not there after " + limit + " of quiet: " + missing + "\n" + history + words);
+                throw new AssertionError(
+                        "not recovered after " + limit + " without faults: " + missing + "\n" + history + words);
             }
             LockSupport.parkNanos(Duration.ofMillis(200).toNanos());
         }
     }
 
-    /** The first thing that is wanted and not there; remembers addresses that are seen for the first time. */
+    /**
+     * Describes the first failed check, or returns an empty string if all pass. The first complete run records the
+     * expected addresses.
+     */
     private String missing() {
         var seen = new HashMap<String, String>();
         for (Host from : hosts) {
@@ -61,10 +68,13 @@ final class Workloads {
         if (addresses.isEmpty()) {
             addresses.putAll(seen);
         }
-        return seen.equals(addresses) ? "" : "other addresses than " + addresses + ": " + seen;
+        return seen.equals(addresses) ? "" : "the addresses changed from " + addresses + " to " + seen;
     }
 
-    /** Prints name and address of each that answers: its kernel refuses connections to a port where nobody listens. */
+    /**
+     * Returns a script that prints the name and address of each reachable peer. A peer is reachable if its kernel
+     * refuses a connection to a closed port.
+     */
     private static String look(List<String> names) {
         return """
                 for name in %s; do (

@@ -1,4 +1,4 @@
-/** A cluster that things happen to, at random and for long. */
+/** Long-running tests that inject random faults into a cluster. */
 @NullMarked
 package io.dunlin.cli.history;
 

@@ -6,7 +6,9 @@ import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 
-/** What {@code overlay-node demo --json FILE} writes, without the minute that the demo takes. */
+/**
+ * Writes a file in the format of {@code overlay-node demo --json FILE} without running the demo, which takes a minute.
+ */
 public final class DemoResults {
     private DemoResults() {}
 

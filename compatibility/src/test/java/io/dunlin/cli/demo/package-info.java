@@ -1,4 +1,4 @@
-/** Opens the demo to the tests of this module. */
+/** Gives this module's tests access to package-private parts of the demo. */
 @NullMarked
 package io.dunlin.cli.demo;
 

@@ -4,15 +4,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
 
-/** Compares two versions of the library: which changes break a program that was written against the earlier one. */
+/** Compares two versions of the library, and finds the changes that break programs written against the earlier one. */
 final class ApiChanges {
     private ApiChanges() {}
 
-    /** The changes, one a line; empty if every such program still compiles, links and finds what it called. */
+    /**
+     * Returns one line for each breaking change. The list is empty if the versions are source and binary compatible.
+     */
     static List<String> between(ApiSurface before, ApiSurface after) {
         var changes = new ArrayList<String>();
         for (Fact promised : new TreeSet<>(before.promises())) {
-            // Where a type is gone, its members are not told one by one.
+            // The members of a removed type are not reported individually.
             boolean isImplied = !after.offers().contains(promised.general()) && !promised.equals(promised.general());
             if (!after.offers().contains(promised) && !isImplied) {
                 changes.add("gone: " + promised);

@@ -17,15 +17,15 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Shows the check failing: each kind of change, made to a small class, is reported, and a change that breaks nobody is not. */
+/** Applies each kind of change to a small class, and checks that only the breaking changes are reported. */
 @TestInstance(Lifecycle.PER_CLASS)
 class ApiChangesTest {
     private List<String> changes = List.of();
 
     /**
-     * A class A as it was and as it is.
+     * Two versions of a class A.
      *
-     * @param reported what the check has to say, without the package; none: the change is compatible
+     * @param reported the expected report without the package name, or an empty list if the change is compatible
      */
     record Change(String name, String before, String after, List<String> reported) {
         @Override
@@ -226,7 +226,7 @@ class ApiChangesTest {
                         "public record A(int x) { public A() { this(0); } public A y(int y) { return this; } }"));
     }
 
-    /** All classes at once, each in a package of its own: two runs of the compiler are quicker than eighty. */
+    /** Compiles all classes at once, each in its own package, because two compiler runs are faster than eighty. */
     @BeforeAll
     void compile(@TempDir Path directory) throws IOException {
         changes = ApiChanges.between(

@@ -21,11 +21,12 @@ import java.util.stream.Stream;
 /**
  * The exported types of some modules, as {@link Fact}s.
  *
- * <p>Facts are text, so that two versions of a class can be compared without being in one class loader. Rules are few: a promise has to hold in
- * each later version, and a new {@link Demand} breaks whoever it is made of. Class files are loaded and never initialized.
+ * <p>Facts are text, so that two versions of a class can be compared without sharing a class loader. There are two
+ * rules: a promise must hold in every later version, and a new {@link Demand} breaks the programs that it applies to.
+ * Classes are loaded but never initialized.
  *
- * @param promises what the modules' own types declare
- * @param offers the same with all that a type inherits: a method may move to a supertype
+ * @param promises the facts that the modules' own types declare
+ * @param offers the promises plus everything that the types inherit, since a method may move to a supertype
  */
 record ApiSurface(Set<Fact> promises, Set<Fact> offers, Set<Demand> demands) {
     static final String EXTENSIBLE = "can be extended";
@@ -36,7 +37,7 @@ record ApiSurface(Set<Fact> promises, Set<Fact> offers, Set<Demand> demands) {
      * Reads the API of modules.
      *
      * @param modules jars or directories with a module-info
-     * @param libraries what they need
+     * @param libraries the dependencies of the modules
      */
     static ApiSurface of(Collection<Path> modules, Collection<Path> libraries) throws IOException {
         var urls = new ArrayList<URL>();
@@ -149,7 +150,7 @@ record ApiSurface(Set<Fact> promises, Set<Fact> offers, Set<Demand> demands) {
                                 : type.isEnum() ? ENUM : type.isRecord() ? "is a record" : "is a class");
         details.add("has type parameters " + TypeText.parameters(type));
         if (type.isRecord()) {
-            // A record pattern names all components, in their order.
+            // A record pattern lists all components in order.
             details.add("is taken apart as "
                     + Stream.of(type.getRecordComponents())
                             .map(component -> TypeText.of(component.getGenericType()) + " " + component.getName())

@@ -10,7 +10,7 @@ import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** A program that was written against a release compiles, links and runs with today's library. */
+/** Checks that a program written against a release compiles, links and runs with the current library. */
 class ApiTest {
     static List<Release> releases() {
         return Release.all();
@@ -21,12 +21,12 @@ class ApiTest {
     void hasAllThatAProgramWrittenAgainstAReleaseUses(Release release) throws IOException {
         ApiSurface before = ApiSurface.of(release.jars(), ClassPath.libraries());
         ApiSurface today = ApiSurface.of(ClassPath.modules(), ClassPath.libraries());
-        assertThat(before.promises()).hasSizeGreaterThan(1000); // that there was something to compare
+        assertThat(before.promises()).hasSizeGreaterThan(1000); // guards against an empty comparison
         List<String> changes = ApiChanges.between(before, today);
         assertThat(Accepted.read().without(release + " api", changes))
                 .as(
-                        "Programs written against %s break. CONTRIBUTING.md says how to add without breaking, and accepted.txt"
-                                + " takes lines that have a good reason",
+                        "Programs written against %s would break. See CONTRIBUTING.md for compatible ways to extend the API,"
+                                + " or list a deliberate change with its reason in accepted.txt",
                         release)
                 .isEmpty();
     }

@@ -1,9 +1,9 @@
 package io.dunlin.compatibility.api;
 
 /**
- * Something that a program has to deal with: a method to implement, a case to switch over. A new one breaks the programs for which the premise
- * held.
+ * An obligation of a client program, such as a method to implement or a case to handle in a switch. A new obligation
+ * breaks the programs for which its premise held.
  *
- * @param premise what the program relied on when it was written
+ * @param premise the fact that the program relied on when it was written
  */
 record Demand(Fact fact, Fact premise) {}

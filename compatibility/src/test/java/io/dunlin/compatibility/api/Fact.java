@@ -3,11 +3,11 @@ package io.dunlin.compatibility.api;
 import java.util.Comparator;
 
 /**
- * One thing that a program can rely on.
+ * One property of the API that a program can rely on.
  *
- * @param type a class's name, or "module" and a module's
- * @param member a constructor, method or field of the type; empty: the fact is about the type
- * @param detail something about the member or the type; empty: that it is there
+ * @param type a class name, or "module" followed by a module name
+ * @param member a constructor, method or field of the type, or empty if the fact is about the type
+ * @param detail a property of the member or type, or empty if the fact is only that it exists
  */
 record Fact(String type, String member, String detail) implements Comparable<Fact> {
     private static final Comparator<Fact> ORDER =
@@ -17,7 +17,7 @@ record Fact(String type, String member, String detail) implements Comparable<Fac
         return new Fact(type, "", detail);
     }
 
-    /** The member without the detail, or the type without the member. */
+    /** Returns the enclosing fact: the member without the detail, or the type without the member. */
     Fact general() {
         return new Fact(type, detail.isEmpty() ? "" : member, "");
     }

@@ -18,13 +18,13 @@ import java.util.Map;
 /**
  * A constructor, method or field that programs outside the module can use.
  *
- * @param name with everything that a compiled program names it by
- * @param details what a compiler looks at beside that, and what a subtype may do with it
- * @param isOwn declared by the type itself, or by a supertype that programs cannot see
- * @param isToImplement abstract
+ * @param name the signature by which compiled code refers to the member
+ * @param details the other properties that matter to a compiler or a subtype
+ * @param isOwn whether the type itself, or an inaccessible supertype, declares the member
+ * @param isToImplement whether the member is abstract
  */
 record Member(String name, List<String> details, boolean isOwn, boolean isToImplement, boolean isEnumConstant) {
-    /** All members of a type, inherited ones too. */
+    /** Returns all members of a type, including inherited ones. */
     static Collection<Member> all(Class<?> type, VisibleTypes types) throws IOException {
         var members = new LinkedHashMap<String, Member>();
         boolean isExtensible = VisibleTypes.isExtensible(type);
@@ -34,7 +34,7 @@ record Member(String name, List<String> details, boolean isOwn, boolean isToImpl
             }
         }
         addMethods(members, type, types, false);
-        addMethods(members, type, types, true); // a compiler's, which say less, where nothing else has their name
+        addMethods(members, type, types, true); // bridge methods count only if no other method has their signature
         for (Class<?> declaring : VisibleTypes.lineage(type)) {
             boolean isOwn = isOwn(declaring, type, types);
             Map<String, String> constants = isOwn ? constants(declaring) : Map.of();
@@ -84,7 +84,7 @@ record Member(String name, List<String> details, boolean isOwn, boolean isToImpl
         int modifiers = method.getModifiers();
         var details = new ArrayList<String>();
         details.add(Modifier.isStatic(modifiers) ? "is static" : "is no static method");
-        if (!method.isBridge()) { // of which compilers know nothing
+        if (!method.isBridge()) { // bridge methods are invisible to source code
             details.add("is " + TypeText.parameters(method) + TypeText.of(method.getGenericReturnType()) + " "
                     + TypeText.arguments(method));
             details.add("throws " + TypeText.thrown(method));
@@ -113,7 +113,7 @@ record Member(String name, List<String> details, boolean isOwn, boolean isToImpl
             details.add("can be set");
         }
         if (!constant.isEmpty()) {
-            details.add("is the constant " + constant); // which compilers copy into programs
+            details.add("is the constant " + constant); // compilers inline constants into programs
         }
         return new Member("field " + field.getName(), details, isOwn, false, field.isEnumConstant());
     }
@@ -124,7 +124,10 @@ record Member(String name, List<String> details, boolean isOwn, boolean isToImpl
         }
     }
 
-    /** Values that stand in the class file, by field: to read them through reflection would run the class. */
+    /**
+     * Returns the constant values by field name. They are read from the class file, because reflection would initialize
+     * the class.
+     */
     private static Map<String, String> constants(Class<?> type) throws IOException {
         var constants = new HashMap<String, String>();
         try (InputStream in = type.getResourceAsStream("/" + type.getName().replace('.', '/') + ".class")) {

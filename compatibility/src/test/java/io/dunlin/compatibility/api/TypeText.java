@@ -13,7 +13,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Types as text. A type variable is named by its place, so that another name for it is no change. */
+/** Formats types as text. A type variable is identified by its position, so that renaming it is not a change. */
 final class TypeText {
     private TypeText() {}
 
@@ -28,7 +28,7 @@ final class TypeText {
                 wildcard.getLowerBounds().length > 0
                         ? "? super " + all(wildcard.getLowerBounds())
                         : "? extends " + all(wildcard.getUpperBounds());
-            default -> throw new IllegalArgumentException("a kind of type that this JDK did not have: " + type);
+            default -> throw new IllegalArgumentException("unknown kind of type: " + type);
         };
     }
 
@@ -42,7 +42,10 @@ final class TypeText {
         return Stream.of(types).map(TypeText::of).collect(joining(", "));
     }
 
-    /** The type parameters with their bounds, as {@code <T0 extends java.lang.Object>}; empty if there are none. */
+    /**
+     * Returns the type parameters with their bounds, such as {@code <T0 extends java.lang.Object>}, or an empty string
+     * if there are none.
+     */
     static String parameters(GenericDeclaration owner) {
         String parameters = Stream.of(owner.getTypeParameters())
                 .map(variable -> of(variable) + " extends "
@@ -51,13 +54,13 @@ final class TypeText {
         return parameters.isEmpty() ? "" : "<" + parameters + ">";
     }
 
-    /** What a compiler sees of the arguments. */
+    /** Returns the generic parameter types, with varargs written as in source code. */
     static String arguments(Executable member) {
         String arguments = all(member.getGenericParameterTypes());
         return "(" + (member.isVarArgs() ? arguments.replaceAll("\\[]$", "...") : arguments) + ")";
     }
 
-    /** The checked exceptions, which a caller has to handle, and may only catch as long as they are declared. */
+    /** Returns the checked exceptions. A caller must handle them, and may catch them only while they are declared. */
     static String thrown(Executable member) {
         return Arrays.stream(member.getExceptionTypes())
                 .filter(type -> !RuntimeException.class.isAssignableFrom(type) && !Error.class.isAssignableFrom(type))

@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * What programs outside the modules can reach of a type.
+ * Determines which types, and which uses of them, are available to programs outside the modules.
  *
  * @param hidden the modules' packages that are not exported
  */
@@ -25,12 +25,15 @@ record VisibleTypes(Set<String> hidden) {
                 && (outer == null || isVisible(outer));
     }
 
-    /** Whether a program can switch over all cases: it has to see each of them. */
+    /**
+     * Returns whether a program can switch exhaustively over the type, which requires all permitted subtypes to be
+     * visible.
+     */
     boolean isSealedInSight(Class<?> type) {
         return type.isSealed() && Stream.of(type.getPermittedSubclasses()).allMatch(this::isVisible);
     }
 
-    /** Whether programs can have subtypes of their own. */
+    /** Returns whether programs can declare subtypes of the type. */
     static boolean isExtensible(Class<?> type) {
         boolean isOpen = !Modifier.isFinal(type.getModifiers()) && !type.isSealed() && !type.isEnum();
         return isOpen
@@ -54,7 +57,7 @@ record VisibleTypes(Set<String> hidden) {
         return Modifier.isStatic(modifiers);
     }
 
-    /** The direct supertypes. */
+    /** Returns the direct supertypes. */
     static List<Type> parents(Class<?> type) {
         var parents = new ArrayList<Type>();
         if (type.getGenericSuperclass() != null) {
@@ -64,7 +67,10 @@ record VisibleTypes(Set<String> hidden) {
         return parents;
     }
 
-    /** The type, its superclasses, then their interfaces: where a method is in several, the first one counts. */
+    /**
+     * Returns the type, its superclasses, and then their interfaces. If several declare a method, the first one takes
+     * precedence.
+     */
     static List<Class<?>> lineage(Class<?> type) {
         var lineage = new ArrayList<Class<?>>();
         for (Class<?> each = type; each != null; each = each.getSuperclass()) {
@@ -74,7 +80,7 @@ record VisibleTypes(Set<String> hidden) {
         lineage.forEach(each -> addInterfaces(each, interfaces));
         lineage.addAll(interfaces);
         if (type.isInterface()) {
-            lineage.add(Object.class); // whose methods each implementation has
+            lineage.add(Object.class); // every implementation inherits the methods of Object
         }
         return lineage;
     }

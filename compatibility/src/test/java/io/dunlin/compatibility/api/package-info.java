@@ -1,4 +1,7 @@
-/** The library as programs see it: {@link io.dunlin.compatibility.api.ApiSurface} reads it, {@link io.dunlin.compatibility.api.ApiChanges} compares. */
+/**
+ * Checks the exported Java API: {@link io.dunlin.compatibility.api.ApiSurface} reads it, and
+ * {@link io.dunlin.compatibility.api.ApiChanges} compares two versions.
+ */
 @NullMarked
 package io.dunlin.compatibility.api;
 

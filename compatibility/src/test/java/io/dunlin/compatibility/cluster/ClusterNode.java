@@ -29,11 +29,11 @@ import java.util.HexFormat;
 import java.util.stream.Collectors;
 
 /**
- * A program that embeds a node, as a user of a release wrote it: {@code MixedClusterTest} compiles it against that release, and runs it with the
- * release's jars and with today's. So it may use nothing that the first release did not have. {@code add-release} makes the files of a new release
- * with it.
+ * A program that embeds a node, as a user of a release would write it. {@code MixedClusterTest} compiles it against
+ * that release, and runs it with both the release's jars and the current ones, so it may use only the API of the first
+ * release. {@code add-release} uses it to create the state files of a new release.
  *
- * <p>It is asked by lines, answers with one line each, and ends with its input.
+ * <p>The program reads one command per line, responds with one line each, and exits at the end of its input.
  */
 final class ClusterNode {
     private static final RotationConfig QUICK =
@@ -42,9 +42,9 @@ final class ClusterNode {
     private ClusterNode() {}
 
     /**
-     * Runs a node until its input ends.
+     * Runs a node until the end of the standard input.
      *
-     * @param arguments name, address, seed or "none", a directory with gossip.key and for the files that it stores
+     * @param arguments the name, the address, a seed or "none", and the directory for gossip.key and the state files
      */
     public static void main(String[] arguments) throws Exception {
         String name = arguments[0];

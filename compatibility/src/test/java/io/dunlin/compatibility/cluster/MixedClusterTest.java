@@ -20,8 +20,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * A node of a release and one of today are one cluster, and the release's node can be replaced by today's while the other runs. Both run the same
- * program, which was compiled against the release: on loopback, with endpoints in memory.
+ * Checks that a released node and a current node form one cluster, and that the released node can be upgraded while the
+ * other keeps running. Both run the same program, compiled against the release, on loopback with in-memory endpoints.
  */
 @Timeout(180)
 @Tag("slow")
@@ -37,7 +37,7 @@ class MixedClusterTest {
         return Release.all();
     }
 
-    /** The program's classes, these modules, and today's third-party jars. */
+    /** Returns a class path of the program's classes, the given modules, and the current third-party jars. */
     private static List<Path> classPath(Path program, Collection<Path> modules) {
         var all = new ArrayList<Path>(List.of(program));
         all.addAll(modules);
@@ -63,7 +63,7 @@ class MixedClusterTest {
             turnKeys(old, old, second);
             turnKeys(second, old, second);
 
-            // Today's library takes the place of the release's, with what that stored until it was killed.
+            // Upgrade: the current library starts from the state that the released one stored before it was killed.
             String address = old.ask("address");
             long epoch = old.epoch();
             old.kill();
@@ -88,7 +88,7 @@ class MixedClusterTest {
         exchange(first, second);
     }
 
-    /** Packets pass both ways all the while. */
+    /** Rotates the keys, and checks that packets pass in both directions throughout. */
     private void turnKeys(RunningNode asked, RunningNode first, RunningNode second) {
         long next = asked.epoch() + 1;
         asked.ask("rotate");

@@ -10,11 +10,11 @@ import java.nio.file.Path;
 import java.util.Collection;
 import java.util.HexFormat;
 
-/** A {@link ClusterNode} in a process of its own. */
+/** A {@link ClusterNode} in a child process. */
 final class RunningNode implements AutoCloseable {
     private static final String ANSWER = "> ";
 
-    /** Within which a packet arrives that is not lost. */
+    /** The time to wait for a packet before it counts as lost, in seconds. */
     private static final int SECONDS = 20;
 
     private final ChildJvm program;
@@ -24,11 +24,11 @@ final class RunningNode implements AutoCloseable {
     }
 
     /**
-     * Starts a node, and returns when it has its endpoint and its service.
+     * Starts a node, and waits until it has created its endpoint and its service.
      *
-     * @param host its number: it has the same address whenever it starts
-     * @param seed the number of a host that it joins; 0: none
-     * @param state the directory with the key for gossip, and the files of all nodes
+     * @param host the host number, which determines the node's address
+     * @param seed the number of the host to join, or 0 for none
+     * @param state the directory with the gossip key and the state files of all nodes
      */
     static RunningNode start(Collection<Path> classPath, int host, int seed, Path state)
             throws IOException, InterruptedException {
@@ -55,11 +55,14 @@ final class RunningNode implements AutoCloseable {
             return program.await(ANSWER);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted while it waited for an answer to " + question, e);
+            throw new IllegalStateException("interrupted while waiting for the response to " + question, e);
         }
     }
 
-    /** Whether it sends by this key or a later one, to so many others, and waits for none of them. */
+    /**
+     * Returns whether the node sends with a key of at least this epoch, has the given number of peers, and waits for
+     * none of them.
+     */
     boolean hasTurnedTo(long epoch, int peers) {
         String[] keys = ask("keys").split(" ", -1);
         return Long.parseLong(keys[0]) >= epoch && keys[1].equals(String.valueOf(peers)) && keys[2].equals("[]");
@@ -69,7 +72,7 @@ final class RunningNode implements AutoCloseable {
         return Long.parseLong(ask("keys").split(" ", -1)[0]);
     }
 
-    /** Sends a packet to another node's endpoint; what arrived there, and what was sent, as text. */
+    /** Sends a packet to another node's endpoint, and returns the sent and received bytes in hexadecimal. */
     Delivery send(RunningNode to, int number) {
         String packet = HexFormat.of()
                 .formatHex(Ipv4Packet.of(ask("address"), to.ask("address"))
@@ -81,7 +84,7 @@ final class RunningNode implements AutoCloseable {
 
     record Delivery(String sent, String received) {}
 
-    /** As kill -9. */
+    /** Kills the node with SIGKILL. */
     void kill() {
         program.close();
     }

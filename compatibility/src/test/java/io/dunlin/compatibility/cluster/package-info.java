@@ -1,4 +1,4 @@
-/** Nodes of a release and of today in one cluster. */
+/** Tests clusters that mix released nodes with current ones. */
 @NullMarked
 package io.dunlin.compatibility.cluster;
 

@@ -26,8 +26,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Files that nodes of a release stored open with everything in them. What that is stands in the release's {@code state.txt}, whose first line has
- * the time when the nodes stopped.
+ * Checks that the state files of each release can be read completely. The release's {@code state.txt} lists the
+ * expected contents; its first line is the time when the nodes stopped.
  */
 class StoredFilesTest {
     private static final String TIME = "stopped at ";
@@ -57,14 +57,14 @@ class StoredFilesTest {
                     .lines()
                     .forEach(line -> found.add("  " + line));
         }
-        if (lines.size() == 1) { // add-release wrote the time alone; its sum keeps anybody else from doing so
+        if (lines.size() == 1) { // add-release wrote only the time; afterwards the checksum protects the file
             Files.write(expected, found);
             return;
         }
         assertThat(found).as("files of %s", release).isEqualTo(lines);
     }
 
-    /** As both nodes had them; a node's own address on the underlay is none of the overlay's. */
+    /** Returns the pools that both nodes used. A node's own underlay address is excluded from them. */
     private static IpamConfig ranges(int host) {
         return IpamConfig.of()
                 .pool("10.20.0.0/16", 26)
@@ -72,7 +72,10 @@ class StoredFilesTest {
                 .exclude(Subnet.parse("127.0.77." + host + "/32"));
     }
 
-    /** A node reads nothing that others could have changed, and Git keeps no such mode. */
+    /**
+     * Copies a state file with mode 600. A node rejects files that others could modify, and Git does not preserve that
+     * mode.
+     */
     private Path copy(Release release, String name) throws IOException {
         Path copy = Files.copy(release.state().resolve(name), directory.resolve(name));
         return Files.setPosixFilePermissions(copy, PosixFilePermissions.fromString("rw-------"));

@@ -25,12 +25,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Nodes of today go on with the swarm that nodes of a release had: its manager, a worker, and a new host that has the backup. What was in it stands in the release's
- * {@code swarm.txt}.
+ * Checks that current nodes resume a stored swarm: as its manager, as a worker, and as a new host that restores the
+ * backup. The archive's {@code swarm.txt} lists the expected contents.
  */
 @Tag("slow")
 class StoredSwarmTest {
-    /** The node that manages the swarm, and whose backup is kept. */
+    /** The swarm's manager, which also wrote the backup. */
     private static final String MANAGER = "host1";
 
     private static final String WORKER = "host2";
@@ -58,13 +58,14 @@ class StoredSwarmTest {
         }
         found.addAll(restored());
         Path expected = stored.contents();
-        if (!Files.exists(expected)) { // add-release has just kept it; its sum keeps anybody else from doing so
+        // add-release has just archived the swarm; afterwards the checksum protects the file
+        if (!Files.exists(expected)) {
             Files.write(expected, found);
         }
         assertThat(found).as("swarm of %s", stored).isEqualTo(Files.readAllLines(expected));
     }
 
-    /** What a new host has that begins again with the backup. */
+    /** Restores the backup on a new host, and returns a description of the restored swarm. */
     private List<String> restored() throws IOException, InterruptedException {
         try (var manager = start("host3")) {
             manager.await("control socket ");
@@ -80,7 +81,10 @@ class StoredSwarmTest {
         }
     }
 
-    /** Their addresses are loopback ones of this run, as if the hosts had moved. */
+    /**
+     * Copies the stored files, and replaces the nodes' addresses with this run's loopback addresses, as if the hosts
+     * had moved.
+     */
     private void copy(StoredSwarm stored) throws IOException {
         try (var files = Files.walk(stored.files())) {
             for (Path file : files.filter(Files::isRegularFile).toList()) {
@@ -122,7 +126,7 @@ class StoredSwarmTest {
         }
     }
 
-    /** What its manager has, for people. */
+    /** Returns a human-readable description of the manager's state. */
     private List<String> swarm() throws IOException {
         var lines = new ArrayList<String>();
         lines.add("swarm " + ask(MANAGER, about("swarm")).path("swarm"));
@@ -139,7 +143,7 @@ class StoredSwarmTest {
             lines.add("service " + service.path("network") + " " + service.path("name") + " " + service.path("vips")
                     + " " + service.path("ports"));
         }
-        lines.sort(null); // in whatever order they come
+        lines.sort(null); // the order of the responses is unspecified
         return lines;
     }
 

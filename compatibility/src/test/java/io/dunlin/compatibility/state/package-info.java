@@ -1,4 +1,4 @@
-/** What nodes of each release stored, opened by today's. */
+/** Tests that the current build reads the state that each release stored. */
 @NullMarked
 package io.dunlin.compatibility.state;
 

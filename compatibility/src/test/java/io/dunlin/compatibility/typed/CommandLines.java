@@ -11,8 +11,7 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
 /**
- * Commands, flags and arguments, from the program's own model of them:
- *
+ * Lists the commands, flags and arguments in the program's picocli model:
  * <pre>
  * command overlay-node gossip
  * command overlay-node gossip --join VALUE...
@@ -62,7 +61,7 @@ final class CommandLines {
         return option.arity().max() == 0 ? "" : option.isMultiValue() ? " VALUE..." : " VALUE";
     }
 
-    /** Those of an enum: the program takes no others. */
+    /** Returns the accepted values of an enum option, or an empty set for any other option. */
     private static Set<String> values(ArgSpec option) {
         var values = new TreeSet<String>();
         if (option.completionCandidates() != null && option.type().isEnum()) {

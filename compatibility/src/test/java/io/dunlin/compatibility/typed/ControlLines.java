@@ -12,8 +12,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Requests of the control socket, each tried on a real one, and the names in its answers:
- *
+ * Sends each listed request to a real control socket, and lists the fields of the requests and responses:
  * <pre>
  * request {"ask":"drain","service":"web","backend":"web.1","millis":5000}
  * request field drain millis
@@ -34,7 +33,11 @@ final class ControlLines {
         this.node = node;
     }
 
-    /** @param listed tried in their order; a request that is refused is not among today's lines */
+    /**
+     * Returns the lines that describe the current control API.
+     *
+     * @param listed the lines whose requests are sent, in order; a rejected request is omitted from the result
+     */
     static Set<String> today(ExampleNode node, Collection<String> listed) throws IOException {
         var control = new ControlLines(node);
         var known = new HashSet<String>();
@@ -43,7 +46,7 @@ final class ControlLines {
                 known.add(control.attempt(line));
             }
         }
-        // The answer to a request that it does not know names all that it knows.
+        // The error for an unknown request lists all known requests.
         List<String> asks = ASKS.matcher(control.refusal("{}"))
                 .results()
                 .flatMap(found -> Stream.of(found.group(1).split(", ", -1)))

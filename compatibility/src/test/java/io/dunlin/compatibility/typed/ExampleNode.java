@@ -41,8 +41,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A node with its control socket, for the lines of {@code typed.txt} to be tried on: node host1, encrypted network backend with the endpoint web.1
- * (10.0.0.2) behind the service web, which a line makes.
+ * A node with a control socket, against which the lines of {@code typed.txt} are run. It is named host1 and has the
+ * encrypted network "backend". Its endpoint web.1 (10.0.0.2) is a backend of the service "web", which one of the lines
+ * creates.
  */
 final class ExampleNode implements AutoCloseable {
     private static final JsonMapper JSON = JsonMapper.builder().build();
@@ -108,7 +109,9 @@ final class ExampleNode implements AutoCloseable {
         return socket;
     }
 
-    /** The lines that answer a request. Packets pass meanwhile, for those that wait for one. */
+    /**
+     * Sends a request and returns the response lines. Packets are sent meanwhile, because some requests wait for one.
+     */
     List<JsonNode> ask(String request) {
         var answer = new CompletableFuture<List<JsonNode>>();
         Thread.ofVirtual().start(() -> {
@@ -126,7 +129,7 @@ final class ExampleNode implements AutoCloseable {
             return answer.isDone();
         });
         await(
-                () -> request + " has ended",
+                () -> request + " has finished",
                 () -> node.networks().stream()
                         .flatMap(network -> network.endpoints().stream())
                         .noneMatch(endpoint -> endpoint.spec().name().startsWith("forward-")));
@@ -142,7 +145,7 @@ final class ExampleNode implements AutoCloseable {
             for (String line = text.readLine(); line != null; line = text.readLine()) {
                 answers.add(JSON.readTree(line));
                 if (answers.getLast().has("listens")) {
-                    break; // this answer lasts as long as the connection
+                    break; // this response stays open until the connection closes
                 }
             }
             return answers;

@@ -24,8 +24,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What {@code overlay-node gossip} prints and takes while it runs, seen on a process of it, which a signal ends:
- *
+ * Runs {@code overlay-node gossip} in a child process until SIGTERM, and lists the events that it prints and the
+ * commands that it accepts:
  * <pre>
  * event join name
  * gossip takes send NAME TEXT
@@ -34,7 +34,7 @@ import java.util.regex.Pattern;
 final class GossipLines {
     private static final String START = "{\"ev\":";
     private static final JsonMapper JSON = JsonMapper.builder().build();
-    private static final Pattern TAKES = Pattern.compile(".*allowed are (.*)");
+    private static final Pattern TAKES = Pattern.compile(".*expected one of (.*)");
 
     private final Set<String> lines = new TreeSet<>();
     private final ChildJvm program;
@@ -83,7 +83,7 @@ final class GossipLines {
         see("leaving");
     }
 
-    /** Waits for events of all these kinds, and notes what each event tells. */
+    /** Waits for an event of each given kind, and records the fields of every event. */
     private void see(String... kinds) throws IOException, InterruptedException {
         var missing = new TreeSet<>(List.of(kinds));
         while (!missing.isEmpty()) {

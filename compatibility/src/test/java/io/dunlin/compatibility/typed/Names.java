@@ -4,9 +4,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** The names in a JSON document, as scripts write them: {@code networks[].name}. */
+/** Lists the field paths in a JSON document, such as {@code networks[].name}. */
 final class Names {
-    /** Objects whose names are data: a reason or a text, with how often. */
+    /** The objects whose keys are data rather than field names: each maps a reason or message to a count. */
     private static final Set<String> COUNTS = Set.of("counters", "drops", "errors", "refused", "transport");
 
     private Names() {}

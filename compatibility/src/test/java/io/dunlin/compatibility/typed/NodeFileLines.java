@@ -15,21 +15,22 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The keys of node.yaml, and the values where only some words are allowed:
- *
+ * Lists the keys of node.yaml, and the values of the keys that accept a fixed set:
  * <pre>
  * node.yaml gossip.profile
  * node.yaml gossip.profile: lan
  * </pre>
  *
- * <p>The program's own reader tells them: it is given a file that has every key, with one thing in it that cannot be, and answers what can.
+ * <p>The lines are taken from the program's own error messages. The parser is given a file that has every key and one
+ * invalid entry, and it reports the valid alternatives.
  */
 final class NodeFileLines {
     static final String KIND = "node.yaml ";
 
     private static final String WRONG = "no-such-thing";
     private static final Pattern KEYS = Pattern.compile("unknown key .* allowed here: (.*)");
-    private static final Pattern WORDS = Pattern.compile(".*: allowed are ([\\w:-]+(?:(?:, | and )[\\w:-]+)+)$");
+    private static final Pattern WORDS =
+            Pattern.compile(".*: expected (?:one of )?([\\w:-]+(?:(?:, | or )[\\w:-]+)+)$");
 
     private final YAMLMapper yaml = new YAMLMapper();
     private final Set<String> lines = new TreeSet<>();
@@ -39,7 +40,11 @@ final class NodeFileLines {
         document = yaml.readTree(file);
     }
 
-    /** @param file the text of a node's file that is right and has every key */
+    /**
+     * Returns the lines that describe the current configuration format.
+     *
+     * @param file the text of a valid configuration file that has every key
+     */
     static Set<String> today(String file) throws IOException {
         NodeFile.parse("node.yaml", file);
         var reading = new NodeFileLines(file);
@@ -47,7 +52,7 @@ final class NodeFileLines {
         return reading.lines;
     }
 
-    /** The keys that a file has, as lines. */
+    /** Returns one line for each key in a file. */
     static Set<String> in(String file) throws IOException {
         var keys = new TreeSet<String>();
         Names.in(new YAMLMapper().readTree(file)).forEach(name -> keys.add(KIND + name));
@@ -76,13 +81,15 @@ final class NodeFileLines {
         }
     }
 
-    /** What the reader names where it complains so. */
+    /**
+     * Parses the modified document, and returns the alternatives listed in the error message if it matches the pattern.
+     */
     private Stream<String> allowed(Pattern complaint) throws IOException {
         try {
             NodeFile.parse("node.yaml", yaml.writeValueAsString(document));
         } catch (BadInput e) {
             Matcher found = complaint.matcher(String.valueOf(e.getMessage()));
-            return found.find() ? Stream.of(found.group(1).split(", | and ", -1)) : Stream.empty();
+            return found.find() ? Stream.of(found.group(1).split(", | or ", -1)) : Stream.empty();
         }
         return Stream.empty();
     }

@@ -16,8 +16,7 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Commands as a person types them, each run, with its exit code, and the names in what it prints as JSON:
- *
+ * Runs command lines, and lists their exit codes and the fields of their JSON output:
  * <pre>
  * exit 0 overlay-node keys ls --json
  * prints keys ls epoch
@@ -36,10 +35,11 @@ final class PrintedLines {
     private PrintedLines() {}
 
     /**
-     * Runs what is listed, and tells what came of it.
+     * Runs the listed commands and returns the lines that describe their results.
      *
-     * @param listed run in their order. Those about swarms ask a host that can begin one, and have {@value #HOST} for its address and {@value #DIRECTORY} for a directory
-     * @param node asked by all others
+     * @param listed the lines to run, in order. Swarm commands go to a host that can initialize a swarm, and use the
+     *     placeholders {@value #HOST} for its address and {@value #DIRECTORY} for a directory
+     * @param node the node that receives all other commands
      */
     static Set<String> today(ExampleNode node, Collection<String> listed, Path directory) throws IOException {
         try (var host = ExampleHost.start(directory.resolve("host9"))) {
@@ -66,7 +66,7 @@ final class PrintedLines {
             if (command.endsWith(JSON)) {
                 String name =
                         command.substring((CommandLines.KIND + PROGRAM).length(), command.length() - JSON.length());
-                // some are refused by a host that is alone, and tried all the same
+                // Any exit code counts, because some commands fail on a single host.
                 if (lines.stream().noneMatch(line -> line.startsWith(KIND) && line.contains(PROGRAM + name + " "))) {
                     lines.add(KIND + "0 " + PROGRAM + name + JSON);
                 }
@@ -78,7 +78,10 @@ final class PrintedLines {
         return lines;
     }
 
-    /** Has the line that begins a swarm before those that ask one, and secrets before it is left: releases are read in the order of their names, not of their age. */
+    /**
+     * Orders the lines so that {@code swarm init} runs first, and the secret commands run before the host leaves the
+     * swarm. This is needed because releases are read in order of name, not of age.
+     */
     private static List<String> inOrder(Collection<String> listed) {
         return listed.stream()
                 .sorted(Comparator.comparing((String line) -> !line.contains(BEGINNING))
@@ -103,7 +106,7 @@ final class PrintedLines {
         return Program.run(arguments.toArray(String[]::new));
     }
 
-    /** The words in front of flags and arguments. */
+    /** Returns the command name, that is, the words before the flags and arguments. */
     private static String nameOf(String command) {
         String name = "";
         for (String word : command.split(" ", -1)) {

@@ -11,10 +11,11 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The lists {@code typed.txt}: each release's has what was new in it, and the one beside them what is new since.
+ * The {@code typed.txt} lists. Each release's list has the lines that it introduced, and the module's own list has the
+ * unreleased ones.
  *
- * @param released lines of all releases: none of them may ever go
- * @param sinceThen today's additions
+ * @param released the lines of all releases, none of which may ever be removed
+ * @param sinceThen the lines added since the last release
  */
 record TypedLists(List<String> released, List<String> sinceThen) {
     static final String FILE = "typed.txt";
@@ -40,20 +41,21 @@ record TypedLists(List<String> released, List<String> sinceThen) {
     }
 
     /**
-     * Why the program and the lists do not go together, a line each.
+     * Returns one line for each difference between the program and the lists.
      *
-     * @param today all that the program has
+     * @param today the lines that the current program produces
      */
     List<String> changes(Set<String> today) {
         var changes = new ArrayList<String>();
         for (String line : released) {
-            if (!today.contains(line) && !line.contains(CommandLines.NEEDS)) { // to need less breaks nobody
+            // making an argument optional is compatible
+            if (!today.contains(line) && !line.contains(CommandLines.NEEDS)) {
                 changes.add("gone: " + line);
             }
         }
         for (String line : sinceThen) {
             if (!today.contains(line)) {
-                changes.add("no release has it, and today's program does not: take it out of typed.txt: " + line);
+                changes.add("neither released nor in the current program, remove it from typed.txt: " + line);
             }
         }
         var known = new HashSet<>(all());
@@ -62,7 +64,7 @@ record TypedLists(List<String> released, List<String> sinceThen) {
             if (!known.contains(line)) {
                 changes.add(
                         needs > 0 && released.contains(line.substring(0, needs))
-                                ? "breaks those who leave it out, as they could: " + line
+                                ? "was optional and is now required: " + line
                                 : "new, add it to typed.txt: " + line);
             }
         }

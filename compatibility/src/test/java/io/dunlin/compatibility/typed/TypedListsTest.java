@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Shows the comparison failing, for each reason that it can have. */
+/** Checks that the comparison reports each kind of difference. */
 class TypedListsTest {
     private static final String RUN = "command overlay-node run";
     private static final String NEEDS = RUN + " needs --config";
@@ -32,13 +32,13 @@ class TypedListsTest {
     void saysWhichLineToTakeOutWhereNoReleaseHadIt() {
         assertThat(LISTS.changes(Set.of(RUN, NEEDS)))
                 .containsExactly(
-                        "no release has it, and today's program does not: take it out of typed.txt: " + RUN + " --new");
+                        "neither released nor in the current program, remove it from typed.txt: " + RUN + " --new");
     }
 
     @Test
     void reportsAFlagThatACommandNeedsAllOfASudden() {
         assertThat(LISTS.changes(Set.of(RUN, NEEDS, RUN + " --new", RUN + " needs --new")))
-                .containsExactly("breaks those who leave it out, as they could: " + RUN + " needs --new");
+                .containsExactly("was optional and is now required: " + RUN + " needs --new");
     }
 
     @Test

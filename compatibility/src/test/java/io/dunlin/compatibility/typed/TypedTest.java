@@ -16,12 +16,12 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A command, a script or a node.yaml of a release still works: the program has every line of {@code typed.txt}, and every line that the program has
- * stands there.
+ * Checks that commands, scripts and configuration files written for a release still work. The program must support
+ * every line of {@code typed.txt}, and everything that it supports must be listed there.
  */
 @Timeout(180)
 class TypedTest {
-    /** Where node.yaml has its key files. */
+    /** The directory in which node.yaml expects its key files. */
     private static final String KEYS = "/etc/dunlin/";
 
     private static final String SA_KEY = "00112233445566778899aabbccddeeff01020304";
@@ -54,7 +54,7 @@ class TypedTest {
         }
         today.addAll(GossipLines.today(directory));
         assertThat(Accepted.read().without("typed", lists.changes(today)))
-                .as("What people type, or scripts read, and the lists of it differ")
+                .as("The program's commands, keys and output fields differ from those in typed.txt")
                 .isEmpty();
     }
 
@@ -63,7 +63,7 @@ class TypedTest {
         Set<String> keys = new TreeSet<>(NodeFileLines.today(nodeFile));
         keys.removeIf(line -> line.contains(": "));
         assertThat(NodeFileLines.in(nodeFile))
-                .as("node.yaml has to have each key, so that those below it are found")
+                .as("node.yaml must contain every key, so that nested keys are discovered")
                 .containsExactlyElementsOf(keys);
     }
 }

@@ -1,6 +1,6 @@
 /**
- * What people type and what scripts read: {@code typed.txt} has it line by line, {@link io.dunlin.compatibility.typed.TypedTest} asks the real
- * program for each.
+ * Checks the interface that users and scripts depend on. {@code typed.txt} lists it line by line, and
+ * {@link io.dunlin.compatibility.typed.TypedTest} verifies each line against the real program.
  */
 @NullMarked
 package io.dunlin.compatibility.typed;

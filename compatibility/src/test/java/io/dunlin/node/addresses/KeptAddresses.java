@@ -13,12 +13,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Everything that a node has in its pools file, as text. The file is opened as the node opens it.
+ * Describes the contents of a node's pools file as text. The file is opened in the same way as the node opens it.
  *
- * @param file of mode 600
- * @param node whose file it is
- * @param ranges the pools that it was written with
- * @param timeMillis the moment to open it at: what is in quarantine depends on it
+ * @param file the pools file, with mode 600
+ * @param node the name of the node that wrote the file
+ * @param ranges the pools that the file was written with
+ * @param timeMillis the simulated current time, which determines the addresses in quarantine
  */
 public record KeptAddresses(Path file, String node, IpamConfig ranges, long timeMillis) {
     private static final Holder STRANGER = new Holder("stranger", "stranger");
@@ -45,7 +45,7 @@ public record KeptAddresses(Path file, String node, IpamConfig ranges, long time
             for (Cidr subnet : record.subnets()) {
                 ledger.usage(subnet).ifPresent(usage -> lines.add("  " + text(usage)));
                 for (IpAddress address : addresses(subnet)) {
-                    // A ledger for each, as one that has granted something is another.
+                    // Each probe opens a new ledger, because a successful allocation changes it.
                     if (open().request(name, STRANGER, 1, List.of(address)) instanceof AllocationResult.Quarantined) {
                         lines.add("  " + address + " is in quarantine");
                     }

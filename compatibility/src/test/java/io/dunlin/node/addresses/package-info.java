@@ -1,4 +1,4 @@
-/** Opens what a node keeps to the tests of this module. */
+/** Gives this module's tests access to a node's stored address state. */
 @NullMarked
 package io.dunlin.node.addresses;
 

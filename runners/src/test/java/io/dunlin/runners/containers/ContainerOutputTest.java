@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class ContainerOutputTest {
     private static final int LIMIT = 256 << 10;
 
-    /** A log as engines keep it: long lines are split into entries with one timestamp. */
+    /** A log in the format of container engines, which split a long line into entries with the same timestamp. */
     private static final class FakeLog implements ContainerOutput.Log {
         private static final int MAX_ENTRY = 16 << 10;
 

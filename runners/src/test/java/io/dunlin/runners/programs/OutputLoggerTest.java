@@ -21,7 +21,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The logger bounds a task's output by itself: no node runs in these tests. */
+/** Tests that the logger limits a task's output on its own, without a running node. */
 @EnabledOnOs(OS.LINUX)
 class OutputLoggerTest {
     private static final int KIB = 1024;

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Nothing that a task's user controls takes effect while the helpers still run as root. */
+/** Tests that no setting controlled by a task's user takes effect while the helper programs still run as root. */
 class ProgramLauncherNamespaceTest {
     private static final Path ROOT = Path.of("/");
     private static final String AWKWARD = "it's \"$(id)\" `id` ${PATH} \\ #\n\tnext line ";
