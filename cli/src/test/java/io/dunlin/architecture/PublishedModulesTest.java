@@ -19,13 +19,13 @@ import org.w3c.dom.NodeList;
 import org.xml.sax.InputSource;
 
 /**
- * Every module that is published has what Maven Central asks of a POM. Sources and Javadoc come with the profile {@code release}, which fails where Javadoc
- * has anything to warn of.
+ * Checks that the POM of every published module has the elements that Maven Central requires. The {@code release}
+ * profile adds sources and Javadoc, and fails on any Javadoc warning.
  */
 class PublishedModulesTest {
     private static final Path ROOT = Path.of("..");
 
-    /** What a module has from its parent, unless it has none. */
+    /** The elements that a module inherits from its parent, if it has one. */
     private static final List<String> INHERITED = List.of(
             "url",
             "licenses/license/name",

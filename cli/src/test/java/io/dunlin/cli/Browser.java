@@ -13,11 +13,12 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 
 /**
- * Headless Chromium in a network namespace, where it reaches nobody but the test's own programs. It is driven by its DevTools protocol over its standard input and output: each message ends with
- * a zero byte. One thread.
+ * Headless Chromium in a network namespace, from which it can reach only the test's own programs. It is controlled
+ * through the DevTools protocol on its standard input and output, where each message ends with a zero byte. Not
+ * thread-safe.
  */
 final class Browser {
-    /** What Chromium answers between two pages. */
+    /** The error that Chromium returns while it navigates between pages. */
     private static final String NO_PAGE = "Cannot find default execution context";
 
     private static final JsonMapper JSON = JsonMapper.builder().build();
@@ -28,9 +29,9 @@ final class Browser {
     private int number;
 
     /**
-     * Opens a page.
+     * Starts the browser and opens a page.
      *
-     * @param profile a directory that the browser may fill
+     * @param profile the directory for the browser's profile
      */
     Browser(NamespaceLab lab, String host, Path profile, int width, int height, String url) {
         Process process = lab.start(
@@ -55,7 +56,10 @@ final class Browser {
                 .asText();
     }
 
-    /** The value of an expression in the page, or of its promise, as text; empty while the page is not there yet. */
+    /**
+     * Evaluates an expression in the page, awaiting it if it is a promise. Returns the value as text, or an empty
+     * string if the page has not loaded yet.
+     */
     String evaluate(String expression) {
         JsonNode answer = call(
                 session,

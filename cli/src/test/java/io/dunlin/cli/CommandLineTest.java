@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
-/** Exit codes, and what is said on which stream. */
+/** Tests the exit codes, and which output goes to standard output and standard error. */
 class CommandLineTest {
     private final StringWriter out = new StringWriter();
     private final StringWriter err = new StringWriter();
@@ -226,7 +226,7 @@ class CommandLineTest {
         assertThat(out.toString()).isEmpty();
     }
 
-    /** No node runs here, which would be said instead. */
+    /** No node is running, so a command that contacted one would report a different error. */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             create w@b | invalid service name "w@b": expected 1 to 63 letters, digits, dots, underscores or hyphens, starting with a letter or digit, with no consecutive or trailing dots
@@ -261,7 +261,7 @@ class CommandLineTest {
         assertThat(out.toString()).isEmpty();
     }
 
-    /** No node runs here, which would be said instead. */
+    /** No node is running, so a command that contacted one would report a different error. */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             network create back@end | invalid network name "back@end": expected 1 to 63 letters, digits, dots, underscores or hyphens, starting with a letter or digit, with no consecutive or trailing dots

@@ -21,10 +21,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Completion in the real shells, with each script in the place that its shell takes it from. */
+/** Tests completion in real shells, with each script installed where its shell looks for it. */
 @Tag("slow")
 class CompletionLiveTest {
-    /** Sets what bash sets when somebody types Tab, and says what the function answers. */
+    /**
+     * A script that sets the variables that bash sets on Tab, calls the completion function, and prints its results.
+     */
     private static final String ASK_BASH = """
             . /usr/share/bash-completion/bash_completion
             _completion_loader overlay-node
@@ -34,7 +36,10 @@ class CompletionLiveTest {
             printf '%s\\n' "${COMPREPLY[@]}"
             """;
 
-    /** Types the line and Tab into a zsh with a terminal. {@code compadd} keeps the words that it is given in "offered"; "shown" is what the terminal shows. */
+    /**
+     * A script that types the line and Tab into zsh on a pseudo-terminal. {@code compadd} records its candidates in
+     * "offered", and "shown" receives the terminal's output.
+     */
     private static final String ASK_ZSH = """
             zmodload zsh/zpty
             zpty z "TERM=dumb COLUMNS=200 HOME=${(q)1} OUT=${(q)1}/offered zsh -f -i"
@@ -60,7 +65,7 @@ class CompletionLiveTest {
     }
 
     private List<String> run(String... command) throws IOException {
-        Path program = home.resolve("overlay-node"); // fish completes no command that is not there
+        Path program = home.resolve("overlay-node"); // fish completes only commands that exist
         if (!Files.exists(program)) {
             Files.createFile(
                     program, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
@@ -85,7 +90,7 @@ class CompletionLiveTest {
                 Files.exists(Path.of("/usr/share/bash-completion/bash_completion")),
                 "needs bash-completion: apt-get install bash-completion");
         var command = new ArrayList<>(List.of("bash", "--norc", "-c", ASK_BASH, "bash"));
-        command.addAll(List.of(line.replace("=", " = ").split(" ", -1))); // readline makes words of their own of these
+        command.addAll(List.of(line.replace("=", " = ").split(" ", -1))); // readline treats "=" as a separate word
         return run(command.toArray(String[]::new));
     }
 
@@ -99,7 +104,7 @@ class CompletionLiveTest {
         return run("fish", "-c", "complete -C$argv[1]", line);
     }
 
-    /** Leaves out what shells say beside the words. */
+    /** Returns the candidates without their descriptions and option prefixes. */
     private static Stream<String> words(List<String> said) {
         return said.stream()
                 .map(line -> line.replaceFirst("\t.*", "").replaceFirst("^--.*=", ""))
@@ -132,7 +137,7 @@ class CompletionLiveTest {
     void offersFiles() throws IOException {
         Files.writeString(home.resolve("node.yaml"), "");
         String line = "overlay-node run --config " + home + "/node.y";
-        assertThat(askBash(line)).contains("file"); // readline completes them itself
+        assertThat(askBash(line)).contains("file"); // readline completes file names itself
         assertThat(askFish(line)).containsExactly(home + "/node.yaml");
         assertThat(askZsh(line)).contains("node.yaml");
     }

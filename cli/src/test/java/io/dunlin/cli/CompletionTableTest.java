@@ -10,7 +10,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
-/** What shells are told of the program's commands. */
+/** Tests the table of commands from which the completion scripts are generated. */
 class CompletionTableTest {
     private static final CommandSpec PROGRAM = new CommandLine(new OverlayNodeCommand()).getCommandSpec();
     private static final Map<String, List<String>> TABLE = CompletionTable.of(PROGRAM);
@@ -46,7 +46,7 @@ class CompletionTableTest {
         assertThat(TABLE.get("swarm join-token")).contains(":worker manager:The role that the token grants");
     }
 
-    /** Shells know enums by the labels alone. */
+    /** The scripts learn an enum's values only from its parameter label. */
     @Test
     void everyEnumNamesItsValuesInItsLabel() {
         assertThat(CommandLineTest.commands()
@@ -59,7 +59,7 @@ class CompletionTableTest {
                                 .toArray(String[]::new)));
     }
 
-    /** The scripts find a command by skipping what is none, which may not be an option's value. */
+    /** The scripts find a subcommand by skipping other words, so they could mistake an option's value for one. */
     @Test
     void noCommandTakesAValueInFrontOfASubcommand() {
         assertThat(CommandLineTest.commands()
@@ -69,7 +69,7 @@ class CompletionTableTest {
                                 argument -> assertThat(argument.arity().max()).isZero()));
     }
 
-    /** Within single quotes these would mean something to one shell or another. */
+    /** Some shells interpret these characters even within single quotes. */
     @Test
     void noLineHasWhatAShellWouldReadOtherwise() {
         assertThat(TABLE.values().stream().flatMap(List::stream))

@@ -10,8 +10,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * An application that embeds a swarm worker through the exported API alone. It runs as a process of its own, because a node that is started inside a
- * network namespace takes the JVM's virtual threads there. It closes the node at the end of its standard input.
+ * An application that embeds a swarm worker using only the exported API. It runs in its own process, because a node
+ * that is started inside a network namespace moves the JVM's virtual threads into that namespace. It closes the node at
+ * the end of its standard input.
  */
 public final class EmbeddedWorker {
     static final String JOINED = "the embedded worker has joined";

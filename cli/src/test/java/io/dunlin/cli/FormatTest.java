@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What commands print in each of their forms. The node that they ask has its answers ready. */
+/** Tests the output formats of the commands, against a stub node with canned responses. */
 @Timeout(60)
 class FormatTest {
     private static final JsonMapper JSON = JsonMapper.builder().build();
@@ -111,7 +111,7 @@ class FormatTest {
         assertThat(printed("service inspect --format=JSON web")).isEqualTo(SERVICE + "\n");
     }
 
-    /** Scripts read it so since the first release. */
+    /** Scripts have relied on this format since the first release. */
     @Test
     void theFlagJsonPrintsTheWholeAnswer() throws IOException {
         for (String what : new String[] {"node", "network", "endpoint", "service"}) {

@@ -15,7 +15,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
-/** {@code status} and the metrics show the node's one list of problems. */
+/** Tests that {@code status} and the metrics report the same list of problems. */
 class HealthReportTest extends NodeUnderControl {
     private record Result(int exitCode, String output) {}
 

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The first class under a Java that is too old for the others. */
+/** Tests the launcher class on an unsupported Java version, and which classes a node loads at startup. */
 class LaunchTest {
     @Test
     void anOldJavaIsToldInOneLineWhichItNeeds() throws IOException, InterruptedException {
@@ -35,7 +35,7 @@ class LaunchTest {
         assertThat(said).startsWith("overlay-node needs Java 25 or newer, but this is Java ");
     }
 
-    /** A node's start is short because little is loaded: the gossip command's libraries are not among it. */
+    /** A node starts quickly because it loads few classes, and none of the gossip command's libraries. */
     @Test
     void aNodeStartsWithoutNetty(@TempDir Path directory) throws IOException, InterruptedException {
         Path file = Files.writeString(
@@ -49,7 +49,7 @@ class LaunchTest {
         assertThat(said).doesNotContain("io.netty.");
     }
 
-    /** The same when it really starts: gossip's libraries are not among what a node without gossip loads. */
+    /** A running node without gossip does not load the gossip libraries either. */
     @Test
     void aNodeWithoutGossipRunsWithoutNetty(@TempDir Path directory) throws IOException, InterruptedException {
         Path file = Files.writeString(
@@ -77,7 +77,7 @@ class LaunchTest {
         }
     }
 
-    /** {@code overlay-node run} in a JVM that tells which classes it loads. */
+    /** Starts {@code overlay-node run} in a JVM that logs the classes it loads. */
     private static Process run(String... arguments) throws IOException {
         var command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),

@@ -34,7 +34,7 @@ class ManPagesTest {
                 .endsWith("\n\\&.nf \\efB it\\(aqs \\-\\-all\n");
     }
 
-    /** As man shows it, with nothing to complain of. */
+    /** Renders a page with man, which must print no warning. */
     @Test
     void manShowsOptionsAsTheyAreTyped() throws IOException {
         Assumptions.assumeTrue(Program.isInstalled("man"), "needs man: apt-get install man-db");

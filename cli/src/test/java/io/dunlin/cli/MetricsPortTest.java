@@ -18,7 +18,7 @@ import java.util.ArrayList;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** {@code run --metrics}: a scraper reads the node's metrics there once there is a node. */
+/** Tests that a scraper can read the metrics at the {@code run --metrics} address once the node has started. */
 class MetricsPortTest extends NodeUnderControl {
     @Test
     void aScraperReadsTheNodeThere() throws Exception {

@@ -4,7 +4,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Writes the command lines that run {@code overlay-node} in a process of its own, as small as several beside each other have to be. */
+/**
+ * Builds command lines that run {@code overlay-node} in a child process, with a footprint small enough to run several
+ * at once.
+ */
 public final class OwnProgram {
     private OwnProgram() {}
 
@@ -12,7 +15,7 @@ public final class OwnProgram {
         return with(System.getProperty("java.class.path"), arguments);
     }
 
-    /** Does the same for a user who reads the classes elsewhere. */
+    /** Returns the command line with a different class path, for a user who cannot read the build directory. */
     static List<String> with(String classPath, String... arguments) {
         return java(classPath, Main.class, arguments);
     }

@@ -18,14 +18,22 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** {@code run --check} refuses what a start would refuse or wait for forever, and a failed start ends with its reason. */
+/**
+ * Tests that {@code run --check} rejects configurations with which startup would fail or hang, and that a failed start
+ * reports its reason.
+ */
 class RunCheckTest {
     private final StringWriter err = new StringWriter();
 
     @TempDir
     private Path directory;
 
-    /** @param lines separated by semicolons; NET stands for the keys of a valid network, and ADDRESS for a valid data-path address */
+    /**
+     * Runs the check on a configuration and returns the exit code.
+     *
+     * @param lines the configuration lines, separated by semicolons; NET stands for the keys of a valid network, and
+     *     ADDRESS for a valid data path address
+     */
     private int check(String lines, String... options) throws IOException {
         String text = lines.startsWith("#")
                 ? lines

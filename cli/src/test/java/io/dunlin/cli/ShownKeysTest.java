@@ -17,7 +17,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Keys are shown by the command, of a node that was started so, and in nothing that a node prints. */
+/**
+ * Tests that the keys command reveals keys only if the node was started with {@code --unsafe-show-keys}, and that the
+ * node never prints them.
+ */
 @Tag("slow")
 class ShownKeysTest {
     @ParameterizedTest

@@ -11,7 +11,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node's start and its memory are mostly classes. One static field can bring hundreds of them in. */
+/** Class loading dominates a node's startup time and memory, and a single static field can load hundreds of classes. */
 class StartClassesTest {
 
     @Test

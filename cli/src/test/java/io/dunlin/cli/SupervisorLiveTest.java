@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node tells systemd how it is. socat is systemd: it receives at the socket that the node is given. */
+/** Tests the node's sd_notify messages. socat stands in for systemd and listens on the notification socket. */
 @Tag("slow")
 class SupervisorLiveTest {
     @TempDir

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** How people say what a service is to run, and what they hear where that cannot be. */
+/** Tests how the command line specifies what a service runs, and the errors for invalid input. */
 class TaskCommandTest {
     private static TaskCommand parse(String name, String words, String... given) {
         return TaskCommand.of(List.of(given), List.of(words.split(" ")), name);
@@ -39,7 +39,7 @@ class TaskCommandTest {
                 .isEqualTo(new TaskCommand("web", List.of("nginx"), List.of()));
     }
 
-    /** No node runs here, which would be said instead. */
+    /** No node is running, so a command that contacted one would report a different error. */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             create | web nginx | unexpected argument "nginx": to run an image, set the service name with --name, as in --name web nginx
@@ -63,11 +63,11 @@ class TaskCommandTest {
         assertThat(err.toString()).isEqualToNormalizingNewlines(reason + "\n");
     }
 
-    /** As {@code curl -d @body} needs it. */
+    /** Arguments such as {@code curl -d @body} must reach the program unexpanded. */
     @Test
     void aFileIsNotReadInPlaceOfAnotherProgramsWord(@TempDir Path directory) throws Exception {
         Path body = Files.createFile(
-                directory.resolve("body")); // no words: the program would be gone, and the name be taken for it
+                directory.resolve("body")); // empty, so expansion would drop the program and treat the name as one
         var out = new StringWriter();
         var writer = new PrintWriter(out, true);
         assertThat(Main.run(writer, writer, "service", "create", "--control", "/nonexistent", "web", "--", "@" + body))

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What the command line answers to words that it does not know, and to those who ask for help. */
+/** Tests the responses to unknown commands and options, and to requests for help. */
 class UsageMistakeTest {
     private final StringWriter out = new StringWriter();
     private final StringWriter err = new StringWriter();

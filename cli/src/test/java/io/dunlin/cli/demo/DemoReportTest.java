@@ -14,7 +14,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What people see of the checks, and what scripts get. */
+/** Tests the demo's human-readable and JSON reports. */
 class DemoReportTest {
     @TempDir
     private Path directory;

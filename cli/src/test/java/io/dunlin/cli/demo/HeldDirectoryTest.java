@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A temporary directory that others use as well. */
+/** Tests the demo's locked directory inside a temporary directory that is shared with other users. */
 @Timeout(60)
 class HeldDirectoryTest {
     private static final String PREFIX = "dlnd-";
@@ -20,7 +20,7 @@ class HeldDirectoryTest {
     @TempDir
     private Path shared;
 
-    /** As a demo leaves it that was killed. */
+    /** Creates a directory as a killed demo would leave it. */
     private Path abandoned(String name) throws IOException {
         Path directory = shared.resolve(PREFIX + name);
         Files.createDirectories(directory.resolve("files"));
@@ -91,7 +91,7 @@ class HeldDirectoryTest {
         assertThat(moved.resolve("files").resolve("sent")).hasContent("bytes");
     }
 
-    /** Opening a pipe waits for somebody at its other end. */
+    /** Opening a FIFO blocks until its other end is opened. */
     @Test
     void aPipeForALockHoldsNobodyUp() throws IOException, InterruptedException {
         Path lock = abandoned("6").resolve("lock");

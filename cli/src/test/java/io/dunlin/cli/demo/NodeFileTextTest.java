@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The file that the demo writes for a worker. */
+/** Tests the configuration file that the demo writes for a worker. */
 class NodeFileTextTest {
     @TempDir
     private Path directory;

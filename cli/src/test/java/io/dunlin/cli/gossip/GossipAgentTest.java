@@ -25,7 +25,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What it prints and obeys: the fields that tools read. */
+/** Tests the gossip agent's commands, and the event fields that tools parse. */
 @Timeout(60)
 class GossipAgentTest {
     private static final GossipConfig CONFIG = GossipConfig.named("a")
@@ -40,7 +40,7 @@ class GossipAgentTest {
         agents.forEach(GossipAgent::close);
     }
 
-    /** Lines as they are printed. */
+    /** Collects the printed events. */
     private static final class Lines extends Writer {
         private static final ObjectMapper MAPPER = new ObjectMapper();
         private final StringBuilder line = new StringBuilder();
@@ -60,7 +60,7 @@ class GossipAgentTest {
         }
 
         synchronized JsonNode await(String kind, Predicate<JsonNode> isSuch) throws InterruptedException {
-            while (true) { // the test's own time limit ends it
+            while (true) { // bounded by the test's timeout
                 for (JsonNode event : events) {
                     if (event.get("ev").textValue().equals(kind) && isSuch.test(event)) {
                         return event;
@@ -128,7 +128,7 @@ class GossipAgentTest {
                         .get("state")
                         .intValue())
                 .isEqualTo(3);
-        b.run(); // has ended, and returns at once
+        b.run(); // returns immediately, because the agent has stopped
     }
 
     @Test

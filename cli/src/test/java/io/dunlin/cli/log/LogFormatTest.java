@@ -34,7 +34,7 @@ class LogFormatTest {
                 .doesNotContain("\u001b");
     }
 
-    /** A terminal takes U+009B for the beginning of a command, and JSON does not escape it. */
+    /** A terminal interprets U+009B as the start of a control sequence, and JSON does not require escaping it. */
     @Test
     void jsonSteersNoTerminalAndSaysTheSame() throws IOException {
         String line = LogFormat.JSON.line(NOON, LogLevel.WARN, "a\u009b2J\u001b[2Jü", null);

@@ -24,7 +24,7 @@ import java.util.logging.Logger;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** Two nodes that gossip encrypted and agree on keys log neither kind of key, however much is logged. */
+/** Tests that two nodes log neither their gossip key nor their data path keys, at any log level. */
 class LoggedSecretsTest {
     private static final Logger DUNLIN = Logger.getLogger("io.dunlin");
     private static final Pattern HEXADECIMAL = Pattern.compile("\"0x([0-9a-f]{32,})\"");

@@ -19,7 +19,7 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What a node does with containers' interfaces that it cannot give: none of these containers has a namespace. */
+/** Tests how a node handles CNI attachments that it cannot set up. None of these containers has a namespace. */
 class CniAttachmentsTest extends NodeUnderControl {
     private final List<String> lines = new ArrayList<>();
     private NetworkReconciler networks;

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Keys that a person gives in a node's file. */
+/** Tests manually keyed security associations in the configuration file. */
 class AssociationReaderTest {
     private static Path keyFile(Path directory, String name, String content, String rights) throws IOException {
         Path file = Files.writeString(directory.resolve(name), content);

@@ -50,7 +50,7 @@ class KeyFileTest {
                 .hasMessageContaining("chmod 600 " + file);
     }
 
-    /** chmod 600 on any of these would lock others out. */
+    /** The error must not advise chmod 600 for these files, because that would lock other users out of them. */
     @Test
     void whatHoldsNoKeyIsNotToBeClosedToOthers() throws IOException {
         Path text = file("root:x:0:0\n", "rw-r--r--");
@@ -111,7 +111,7 @@ class KeyFileTest {
         assertThatThrownBy(() -> KeyFile.read(file)).hasMessageContaining("the limit is 4096");
     }
 
-    /** Where a node runs as root, and whoever looks after it has made the file. */
+    /** This happens when the node runs as root and an administrator created the file under their own account. */
     @Test
     void aFileOfAnotherUserIsReadWithAWarning() throws IOException {
         Path file = file(KEY_32, "rw-------");

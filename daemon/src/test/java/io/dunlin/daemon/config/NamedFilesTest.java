@@ -11,7 +11,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Where the files of a node are that its own file names by relative paths. */
+/** Tests how relative paths in the configuration file are resolved. */
 class NamedFilesTest {
     @TempDir
     private Path directory;

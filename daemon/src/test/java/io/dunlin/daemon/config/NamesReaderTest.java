@@ -11,7 +11,7 @@ import java.time.Duration;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
-/** How a node's file says what answers for names. */
+/** Tests the DNS settings in the configuration file. */
 class NamesReaderTest {
     private static NamesConfig names(String mapping) {
         return NodeFile.parse("node.yaml", GOOD + "names: " + mapping + "\n")

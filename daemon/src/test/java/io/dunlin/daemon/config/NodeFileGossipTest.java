@@ -20,7 +20,7 @@ import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** How a node's file says that it gossips, and how the keys turn that gossip hands out. */
+/** Tests the gossip and key rotation settings in the configuration file. */
 class NodeFileGossipTest {
     private static GossipConfig gossip(String mapping) {
         var plan = NodeFile.parse("node.yaml", GOOD + "gossip: " + mapping + "\n");

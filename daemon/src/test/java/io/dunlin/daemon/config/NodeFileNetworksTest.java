@@ -9,7 +9,7 @@ import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.NetworkSpec;
 import org.junit.jupiter.api.Test;
 
-/** Networks in a node's file, with their endpoints and remotes. */
+/** Tests networks, endpoints and remotes in the configuration file. */
 class NodeFileNetworksTest {
     @Test
     void aNetworkNeedsItsNameAndAnEndpointItsNameAlone() {

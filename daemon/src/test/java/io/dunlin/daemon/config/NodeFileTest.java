@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a node's file may say; each mistake has its one line. */
+/** Tests the parsing of the configuration file, and the one-line error for each mistake. */
 class NodeFileTest {
     @Test
     void readsEveryKey() {
@@ -210,7 +210,7 @@ class NodeFileTest {
         assertThat(NodeFile.parse("node.yaml", largest).node().name()).isEqualTo("host1");
     }
 
-    /** Each number's place in the text was once counted from the beginning: that took minutes. */
+    /** Guards against quadratic time: computing each number's position from the start of the text takes minutes. */
     @Test
     @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void aLongListOfNumbersTakesNoLongerThanItsLength() {

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dunlin.daemon.errors.BadInput;
 
-/** Files of nodes that the tests of this package begin with, and how a refusal is checked. */
+/** Sample configuration files for the tests of this package, and an assertion for rejected files. */
 final class NodeFiles {
     static final String GOOD = """
             node: host1

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The reference of a node's file against the reader: neither knows a key that the other does not. */
+/** Checks that the configuration reference and the parser know the same keys. */
 class NodeYamlReferenceTest {
     private static final String UNKNOWN = "nobody-knows-this-key";
 
@@ -62,7 +62,7 @@ class NodeYamlReferenceTest {
         assertThat(written).isEqualTo(known);
     }
 
-    /** Collects by mapping, without the places in lists, which keys are written there, and which the reader allows there. */
+    /** Collects the documented keys and the accepted keys of each mapping, by its path without list indexes. */
     private static void compare(
             JsonNode document,
             JsonNode part,
@@ -81,7 +81,10 @@ class NodeYamlReferenceTest {
         }
     }
 
-    /** What the reader says is allowed where the unknown key stands. JSON is YAML too. */
+    /**
+     * Returns the keys that the parser's error lists as valid in place of the unknown key. The document is passed as
+     * JSON, which is valid YAML.
+     */
     private static List<String> allowed(JsonNode document) {
         var refusal = catchThrowableOfType(BadInput.class, () -> NodeFile.parse("node.yaml", document.toString()));
         assertThat(refusal).hasMessageContaining(UNKNOWN);

@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** Address pools in a node's file. */
+/** Tests address pools in the configuration file. */
 class PoolsReaderTest {
     @Test
     void readsPools() {

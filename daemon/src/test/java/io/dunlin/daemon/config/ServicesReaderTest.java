@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Services in a node's file, and which endpoints stand behind them. */
+/** Tests services and their backends in the configuration file. */
 class ServicesReaderTest {
     private static String withService(String service) {
         return GOOD.replace("routes: [0.0.0.0/0]}", "service: web, weight: 2}") + "    services:\n      - " + service

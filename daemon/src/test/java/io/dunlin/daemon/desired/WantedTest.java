@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** What a file and commands want of a node, and what sets two such states apart. */
+/** Tests the desired state that the configuration file and commands define, and the diff between two such states. */
 class WantedTest {
     private static final String TWO_NETWORKS = """
             networks:

@@ -27,9 +27,9 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** A node comes into a cluster for one command, on loopback addresses. */
+/** Tests a node that joins a cluster for the duration of one command, on loopback addresses. */
 class TemporaryNodeTest {
-    /** Another one than usual: the cluster has to tell it. */
+    /** A non-default port, which the temporary node has to learn from the cluster. */
     private static final int DATA_PATH_PORT = 14_789;
 
     private static final String THERE = "127.0.72.1";
@@ -50,7 +50,7 @@ class TemporaryNodeTest {
         return GossipConfig.named(name).listen(address).profile(Profile.local()).encrypted(keys(key));
     }
 
-    /** Starts the cluster, with a workload that says everything back. */
+    /** Starts the cluster, with a workload that runs an echo server. */
     private OverlayNode start(NetworkSpec... networks) throws IOException {
         OverlayNode started = OverlayNode.start(NodeConfig.named("host1")
                 .dataPath(THERE)
@@ -111,7 +111,8 @@ class TemporaryNodeTest {
             assertThat(echo(HostPort.parse(begun[0], 0))).isEqualTo("there and back");
             assertThat(there.peers().all()).extracting(PeerStatus::name).contains("laptop");
         }
-        await(() -> there.peers().all().toString(), () -> there.peers().all().isEmpty()); // one that fails stays
+        // a failed node would stay listed
+        await(() -> there.peers().all().toString(), () -> there.peers().all().isEmpty());
         await(
                 () -> there.pools().networks().toString(),
                 () -> there.pools().networks().getFirst().usage().getFirst().inQuarantine() == 1);

@@ -14,13 +14,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A file that is written as people, editors and Kubernetes do. */
+/**
+ * Tests that changes are detected when a file is written in place, replaced as editors do, or swapped by a symbolic
+ * link as Kubernetes does.
+ */
 @Timeout(30)
 class FileWatchTest {
     @TempDir
     private Path directory;
 
-    /** What the file said whenever it was found changed. */
+    /** The file's content at each detected change. */
     private final BlockingQueue<String> found = new LinkedBlockingQueue<>();
 
     private FileWatch watch(Path file) throws IOException {

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class SpareTimeTest {
     private int pauses;
 
-    /** Returns how often it looked again. */
+    /** Waits for idle CPU time, and returns the number of pauses between polls. */
     private int await(Stream<String> lines) throws InterruptedException {
         Iterator<String> each = lines.iterator();
         new SpareTime(() -> each.hasNext() ? Optional.of(each.next()) : Optional.empty(), _ -> pauses++).await();

@@ -10,7 +10,7 @@ import java.util.function.Supplier;
 
 /** Generates control requests from a seed. Most values are ordinary, so that a request often has a single odd one and reaches the check for it. */
 final class GeneratedRequests {
-    /** Stands in the value of every variable. */
+    /** A marker in the value of every environment variable. */
     static final String PASSWORD = "hunter2";
 
     private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
@@ -125,7 +125,11 @@ final class GeneratedRequests {
         this.random = new Random(seed);
     }
 
-    /** @param services the names of those that exist */
+    /**
+     * Returns the next request.
+     *
+     * @param services the names of the existing services
+     */
     ObjectNode next(List<String> services) {
         int kind = random.nextInt(20);
         if (kind < 3) {

@@ -9,7 +9,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Any bytes as place.json: refused with a reason, or a place that is the same when it is written and read again. */
+/**
+ * Reads arbitrary bytes as place.json. They must either be rejected with a reason, or yield a value that survives a
+ * round trip.
+ */
 class SwarmPlaceFuzzTest {
     @TempDir
     static Path directory;

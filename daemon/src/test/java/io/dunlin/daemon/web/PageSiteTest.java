@@ -14,7 +14,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What browsers get of the page, and what they are told about it. */
+/** Tests the web page's resources and their response headers. */
 class PageSiteTest extends NodeUnderControl {
     private ControlSocket desk;
     private WebServer page;

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What clients of all kinds get of a server with one page. */
+/** Tests a one-page server with valid, invalid and idle clients. */
 @Timeout(60)
 class WebServerTest {
     private static final HostPort LOOPBACK = new HostPort("127.0.0.1", 0);
@@ -79,7 +79,7 @@ class WebServerTest {
     void holdsNoConnectionForEver() throws IOException {
         server.close();
         server = WebServer.start(LOOPBACK, SITE, Duration.ofMillis(500));
-        assertThat(ask("GET /a HTTP/1.1\r\n")).isEmpty(); // it never ends
+        assertThat(ask("GET /a HTTP/1.1\r\n")).isEmpty(); // an incomplete request
         var idle = new ArrayList<Socket>();
         for (int i = 0; i < 2 * WebServer.MAX_CONNECTIONS; i++) {
             idle.add(connect());
@@ -94,7 +94,7 @@ class WebServerTest {
         try {
             return ask("GET /a HTTP/1.1\r\n\r\n").endsWith("/a");
         } catch (IOException e) {
-            return false; // refused, as there are too many
+            return false; // rejected because of the connection limit
         }
     }
 
