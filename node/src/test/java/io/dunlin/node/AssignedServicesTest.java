@@ -10,7 +10,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What container engines need beside attaching: addresses before there is a name, and several services for one endpoint. */
+/**
+ * Tests two features for container engines: reserving addresses before an endpoint has a name, and assigning several
+ * services to one endpoint.
+ */
 class AssignedServicesTest {
     private OverlayNode node;
     private OverlayNetwork network;

@@ -6,7 +6,10 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** What stands behind a service in a test: Python's own HTTP server (keep-alive, port 8080) and a UDP server (port 5353); each answers its name. IPv4 and IPv6. */
+/**
+ * A service backend for tests: Python's HTTP server (keep-alive, port 8080) and a UDP server (port 5353). Both respond
+ * with the backend's name, over IPv4 and IPv6.
+ */
 final class BackendProgram {
     static final int HTTP = 8080;
 
@@ -53,12 +56,12 @@ final class BackendProgram {
 
     private BackendProgram() {}
 
-    /** Starts one in a workload's namespace, and returns when it listens. It ends with the lab. */
+    /** Starts a backend in a workload's namespace and waits until it listens. It is stopped when the lab closes. */
     static Process start(NamespaceLab lab, Path directory, String workload) {
         return start(lab, directory, workload, workload);
     }
 
-    /** The same for one that answers another name. */
+    /** Starts a backend that responds with a name other than its workload's. */
     static Process start(NamespaceLab lab, Path directory, String name, String workload) {
         try {
             Path script = directory.resolve("server.py");

@@ -8,7 +8,10 @@ import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import javax.net.SocketFactory;
 
-/** For drivers that want a factory's class and not a factory: the one that the program has put here by name, as docs/sockets.md shows. */
+/**
+ * A socket factory for drivers that take a class name instead of an instance. It delegates to a factory registered by
+ * name, as shown in docs/sockets.md.
+ */
 public final class DriverSockets extends SocketFactory {
     static final Map<String, SocketFactory> FACTORIES = new ConcurrentHashMap<>();
 

@@ -13,13 +13,13 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 
-/** Random bytes through a socket to a program that sends them back, with SHA-256 of what goes and of what comes. */
+/** Sends random bytes to an echo server and compares the SHA-256 hashes of both directions. */
 final class EchoedBytes {
     private static final int PIECE = 1 << 16;
 
     private EchoedBytes() {}
 
-    /** Checks that all comes back as it was sent, and closes the socket's output behind it. */
+    /** Sends the bytes, shuts down the socket's output, and checks that they are echoed unchanged. */
     static void check(Socket socket, long bytes) throws IOException, InterruptedException, ExecutionException {
         Callable<String> sending = () -> send(socket, bytes);
         var sent = new FutureTask<>(sending);

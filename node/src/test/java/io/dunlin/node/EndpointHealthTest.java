@@ -21,7 +21,10 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What a health check found and what a person said, on one node whose backend has an address of the loopback, where the test serves or does not. */
+/**
+ * Tests how health check results combine with manual draining. The backend has a loopback address, on which the test
+ * opens and closes a listener.
+ */
 @Timeout(60)
 class EndpointHealthTest {
     private static final Duration THIRTY_SECONDS = Duration.ofSeconds(30);
@@ -30,7 +33,7 @@ class EndpointHealthTest {
     private static final HealthCheck CHECK =
             HealthCheck.tcp(FreePort.find()).interval(Duration.ofMillis(100)).retries(1);
 
-    /** Endpoints have their devices in memory, and their programs where the test is. */
+    /** A platform with in-memory devices, whose workloads run in the test's namespace. */
     private static final class WithoutDevices implements Platform {
         private final Platform portable = Platform.portable("of a test");
 
@@ -113,7 +116,7 @@ class EndpointHealthTest {
             network.attach(EndpointSpec.named("web.1").service("web").address(ADDRESS));
             awaitState(network, Backend.State.UNHEALTHY);
 
-            services.resume("web.1"); // it was not drained
+            services.resume("web.1"); // the backend was not draining
             assertThat(state(network)).isEqualTo(Backend.State.UNHEALTHY);
             services.drain("web.1", THIRTY_SECONDS);
             assertThat(state(network)).isEqualTo(Backend.State.DRAINING);
@@ -133,7 +136,7 @@ class EndpointHealthTest {
                 awaitState(network, Backend.State.HEALTHY);
                 services.drain("web.1", THIRTY_SECONDS);
             }
-            await(() -> !isServing(network)); // nobody is told of it
+            await(() -> !isServing(network)); // the result is not announced while draining
             assertThat(state(network)).isEqualTo(Backend.State.DRAINING);
             services.resume("web.1");
             assertThat(state(network)).isEqualTo(Backend.State.UNHEALTHY);

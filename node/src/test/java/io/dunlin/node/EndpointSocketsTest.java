@@ -23,7 +23,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A program dials and listens on the overlay with Java's own sockets. */
+/** Tests connecting and listening on the overlay with standard Java sockets. */
 class EndpointSocketsTest {
     private static final int LARGE = 50_000_000;
     private static final Duration SOON = Duration.ofSeconds(10);

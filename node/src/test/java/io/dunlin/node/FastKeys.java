@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** Nodes of an encrypted cluster whose keys turn about every other second. */
+/** Configures nodes of an encrypted cluster that rotate their keys about every two seconds. */
 final class FastKeys {
     private static final RotationConfig ROTATION = RotationConfig.DEFAULT
             .waiting(Duration.ofMillis(1000), Duration.ofMillis(200), Duration.ofMillis(800))
@@ -16,7 +16,11 @@ final class FastKeys {
 
     private FastKeys() {}
 
-    /** @param seed whom it joins; empty: nobody */
+    /**
+     * Returns a node's configuration.
+     *
+     * @param seed the address to join, or empty for the first node
+     */
     static NodeConfig node(String name, String dataPath, String seed, @Nullable Path ringFile) {
         var gossip = GossipConfig.named(name)
                 .listen(dataPath)

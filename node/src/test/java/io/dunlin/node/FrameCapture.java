@@ -9,7 +9,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.function.Consumer;
 
-/** The frames that cross the lab's bridge, one by one as tcpdump sees them. */
+/** Streams the frames that cross the lab's bridge from tcpdump to a consumer. */
 final class FrameCapture {
     private static final int FILE_HEADER = 24;
     private static final int FRAME_HEADER = 16;
@@ -19,15 +19,15 @@ final class FrameCapture {
     private final Thread reader;
 
     /**
-     * Begins, and returns when tcpdump listens.
+     * Starts the capture and waits until tcpdump is listening.
      *
-     * @param arguments further ones for tcpdump, as a shell reads them
-     * @param frames is given each frame, on a thread of its own
+     * @param arguments additional tcpdump arguments, in shell syntax
+     * @param frames the consumer of the frames, called on a dedicated thread
      */
     FrameCapture(NamespaceLab lab, String arguments, Consumer<byte[]> frames) throws IOException {
         this.tcpdump = lab.start("switch", "bash", "-c", "exec tcpdump -Z root -U -s 0 -i br0 -w - " + arguments);
         var in = new DataInputStream(tcpdump.getInputStream());
-        in.readFully(new byte[FILE_HEADER]); // it comes when tcpdump listens
+        in.readFully(new byte[FILE_HEADER]); // tcpdump writes the header once it is listening
         this.reader = Thread.ofPlatform().name("capture").start(() -> read(in, frames));
     }
 
@@ -41,15 +41,15 @@ final class FrameCapture {
                 frames.accept(frame);
             }
         } catch (EOFException e) {
-            // it ended
+            // tcpdump has exited
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
-    /** Ends it; returns when all that tcpdump saw was given on. */
+    /** Stops the capture and waits until all captured frames have been consumed. */
     void end() throws InterruptedException {
-        tcpdump.destroy(); // SIGTERM: it writes what it has, and its report
+        tcpdump.destroy(); // on SIGTERM, tcpdump flushes its buffer and prints its report
         reader.join();
         tcpdump.onExit().join();
     }

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 
-/** A UDP port of the loopback that nobody has at this moment. */
+/** Finds a loopback UDP port that is currently unused. */
 final class FreePort {
     private FreePort() {}
 

@@ -13,8 +13,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * A host whose workloads reach the outside, and a host outside with nginx and dnsmasq:
- *
+ * A lab with a host whose workloads have egress, and an external host that runs nginx and dnsmasq:
  * <pre>
  *   w1, with a gateway    w2, without    w3, with one that yields    c1, on an internal network
  *        └──────┬─────────────┴───────────────────┘                      │
@@ -23,13 +22,13 @@ import java.util.stream.IntStream;
  *   out: nginx, dnsmasq, 203.0.113.10
  * </pre>
  *
- * w1 and w3 have a default route of IPv4 to somewhere else. IPv6 has the same outside, in 2001:db8:113::/64.
+ * <p>w1 and w3 already have an IPv4 default route over another device. The external IPv6 subnet is 2001:db8:113::/64.
  */
 final class GatewayLab implements AutoCloseable {
     static final String OUTSIDE = "203.0.113.10";
     static final String OUTSIDE_IPV6 = "2001:db8:113::10";
 
-    /** The name of a TXT record that takes more than one packet. */
+    /** The name of a TXT record that does not fit in one packet. */
     static final String LARGE_RECORD = "large.test";
 
     private static final int STRINGS = 12;
@@ -39,7 +38,7 @@ final class GatewayLab implements AutoCloseable {
     private final GatewayNodeProcess node;
     private final Process nginx;
 
-    /** Returns when w1 reaches nginx. */
+    /** Builds the lab and waits until w1 can reach nginx. */
     GatewayLab(Path directory) {
         lab = new NamespaceLab(1500);
         try {
@@ -57,7 +56,7 @@ final class GatewayLab implements AutoCloseable {
             Await.await(() ->
                     curl("w1", "http://" + OUTSIDE + ":" + Nginx.HTTP + "/").status() == 0);
         } catch (RuntimeException | Error e) {
-            lab.close(); // with all that was started in it
+            lab.close(); // also stops the processes started in it
             throw e;
         }
     }
@@ -92,7 +91,7 @@ final class GatewayLab implements AutoCloseable {
         return node;
     }
 
-    /** The server outside, to be ended early. */
+    /** Returns the external nginx process, so that a test can kill it. */
     Process nginx() {
         return nginx;
     }
@@ -101,7 +100,7 @@ final class GatewayLab implements AutoCloseable {
         return run(workload, List.of("curl", "-sS", "--max-time", "100"), arguments);
     }
 
-    /** What a name server says to w1. */
+    /** Runs dig in w1 and returns its output. */
     String dig(String... arguments) {
         return run("w1", List.of("dig", "+tries=1", "+time=5"), arguments).output();
     }

@@ -37,7 +37,10 @@ import org.xbill.DNS.Record;
 import org.xbill.DNS.Section;
 import org.xbill.DNS.Type;
 
-/** A node with endpoints in memory, which ask its gateway; the upstream server is the test itself, on loopback. No privilege needed. */
+/**
+ * Tests DNS queries from in-memory endpoints to their gateway. The test acts as the upstream server, on loopback. Needs
+ * no privileges.
+ */
 @Timeout(60)
 class GatewayNamesTest {
     private static final Duration TEN_SECONDS = Duration.ofSeconds(10);
@@ -97,7 +100,7 @@ class GatewayNamesTest {
         return query;
     }
 
-    /** The answer to the query, whole: nothing else comes. */
+    /** Receives the complete response to the query, which must be the next packet. */
     private static Message receive(Endpoint at, Message query) throws IOException, InterruptedException {
         var into = ByteBuffer.allocate(1500);
         assertThat(at.packets().read(into, TEN_SECONDS))
@@ -131,11 +134,11 @@ class GatewayNamesTest {
         Message beyond = send(container, "192.0.2.53", "example.org");
         answerUpstream(takeUpstream());
         assertThat(addresses(receive(container, beyond))).containsExactly("192.0.2.7");
-        send(web, "192.0.2.53", "web"); // which asks whom it wants to
+        send(web, "192.0.2.53", "web"); // this endpoint's queries are not intercepted
         Await.await(() -> node.stats().drops().getOrDefault(DropReason.UNKNOWN_DESTINATION, 0L) == 1);
     }
 
-    /** What the node asks next. */
+    /** Receives the node's next upstream query. */
     private DatagramPacket takeUpstream() throws IOException {
         var packet = new DatagramPacket(new byte[1500], 1500);
         upstream.receive(packet);
@@ -288,7 +291,7 @@ class GatewayNamesTest {
                         .carrying(Transport.udp(CLIENT_PORT, 54, new byte[20]))
                         .bytes()));
         ask("web");
-        Await.await(() -> !node.stats().drops().isEmpty()); // which is counted after the answers of its batch are sent
+        Await.await(() -> !node.stats().drops().isEmpty()); // drops are counted after the batch's responses are sent
         assertThat(node.stats().drops()).containsOnly(Map.entry(DropReason.GATEWAY, 1L));
     }
 

@@ -16,7 +16,10 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 
-/** All gossip that crosses the lab's bridge, by tcpdump: packets, and what went each way on each stream. Kept, to be opened later. */
+/**
+ * Captures all gossip on the lab's bridge with tcpdump, for later decryption: UDP packets, and both directions of each
+ * TCP stream.
+ */
 final class GossipCapture {
     private static final int ETHERNET = 14;
     private static final int UDP = 17;
@@ -24,11 +27,11 @@ final class GossipCapture {
 
     private final FrameCapture frames;
 
-    // under this
+    // guarded by this
     private final List<byte[]> packets = new ArrayList<>();
     private final Map<Integer, TreeMap<Integer, byte[]>> streams = new LinkedHashMap<>();
 
-    /** Begins, and returns when it sees packets. */
+    /** Starts the capture and waits until tcpdump is listening. */
     GossipCapture(NamespaceLab lab, int port) throws IOException {
         frames = new FrameCapture(lab, "ip and port " + port + " 2>/dev/null", this::keep);
     }
@@ -43,7 +46,7 @@ final class GossipCapture {
         }
         int data = transport + 4 * (frame.get(transport + 12) >> 4 & 0xf);
         if (data < end) {
-            streams.computeIfAbsent(frame.getInt(transport), _ -> new TreeMap<>()) // by both ports
+            streams.computeIfAbsent(frame.getInt(transport), _ -> new TreeMap<>()) // keyed by both ports
                     .put(frame.getInt(transport + 4), Arrays.copyOfRange(bytes, data, end));
         }
     }
@@ -52,14 +55,14 @@ final class GossipCapture {
         return packets.size() + streams.size();
     }
 
-    /** Packets, and streams, each way counted. */
+    /** A count of packets and streams. Each direction of a stream counts separately. */
     record Opened(int packets, int streams) {}
 
     synchronized Opened all() {
         return new Opened(packets.size(), streams.size());
     }
 
-    /** What someone with these keys can open. */
+    /** Counts the packets and streams that can be decrypted with these keys. */
     synchronized Opened openedBy(KeyRing ring) {
         var random = new SplittableRandom(1);
         var packetCodec = new PacketCodec("", ring, false, random);
@@ -76,7 +79,7 @@ final class GossipCapture {
                 streamCodec.decodeReply(whole.toByteArray());
                 streamsOpened++;
             } catch (ProtocolException e) {
-                // by another key
+                // encrypted with another key
             }
         }
         return new Opened(packetsOpened, streamsOpened);

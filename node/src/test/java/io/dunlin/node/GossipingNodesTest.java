@@ -19,7 +19,7 @@ import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Nodes that nobody tells of each other, on loopback, endpoints in memory: no privilege needed. One is the others' seed. */
+/** Tests nodes that discover each other through one seed, on loopback with in-memory endpoints. Needs no privileges. */
 @Timeout(120)
 class GossipingNodesTest {
     private static final NetworkSpec BACKEND =
@@ -93,7 +93,7 @@ class GossipingNodesTest {
                 var b = start("b", "127.0.8.2")) {
             var e1 = attach(a.network(BACKEND), "e1", "10.0.0.2");
             awaitCluster(b, stats -> stats.nodes() == 1);
-            var onB = b.network(BACKEND); // what is known takes effect at once
+            var onB = b.network(BACKEND); // known endpoints become routes immediately
             knows(b, 1);
             var e2 = attach(onB, "e2", "10.0.0.3");
             knows(a, 1);
@@ -115,7 +115,7 @@ class GossipingNodesTest {
                 attach(b.network(BACKEND), "e2", "10.0.0.3");
                 knows(a, 1);
             }
-            knows(a, 0); // it left
+            knows(a, 0); // b has left
             try (var again = start("b", "127.0.8.3")) {
                 var e3 = attach(again.network(BACKEND), "e3", "10.0.0.4");
                 knows(a, 1);
@@ -160,7 +160,7 @@ class GossipingNodesTest {
             knows(a, 1);
             knows(b, 1);
             memberOf(b).simulateCrash();
-            awaitCluster(a, stats -> stats.members() == 1); // held for dead
+            awaitCluster(a, stats -> stats.members() == 1); // declared dead
             carries(e1, e2);
             carries(e2, e1);
         }
@@ -168,7 +168,7 @@ class GossipingNodesTest {
 
     @Test
     void nobodyToJoinIsNoFailureAndAPortInUseIs() throws Exception {
-        loopback.joinAt("127.0.0.1:" + FreePort.find()); // nobody
+        loopback.joinAt("127.0.0.1:" + FreePort.find()); // nothing listens there
         try (var a = start("a", "127.0.8.1")) {
             var net = a.network(BACKEND);
             carries(attach(net, "e1", "10.0.0.2"), attach(net, "e2", "10.0.0.3"));
@@ -179,7 +179,7 @@ class GossipingNodesTest {
                             .listen(HostPort.text(taken.local().address())));
             assertThatThrownBy(() -> OverlayNode.start(config)).isInstanceOf(IOException.class);
         }
-        OverlayNode.start(config("a", "127.0.8.1")).close(); // the data path's port was let go
+        OverlayNode.start(config("a", "127.0.8.1")).close(); // the data-path port was released
     }
 
     @Test

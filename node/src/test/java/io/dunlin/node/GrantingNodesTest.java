@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Networks without subnets and endpoints without addresses, on nodes on loopback, endpoints in memory: no privilege needed. */
+/** Tests automatic subnet and address allocation, on loopback with in-memory endpoints. Needs no privileges. */
 @Timeout(120)
 @Tag("slow")
 class GrantingNodesTest {
@@ -80,7 +80,7 @@ class GrantingNodesTest {
     void anEndpointThatCannotBeLeavesNothingBehind() throws IOException {
         try (var node = OverlayNode.start(alone("127.0.11.1"))) {
             var network = node.network(BACKEND);
-            assertThatThrownBy(() -> network.attach(EndpointSpec.named("tun"))) // no such device here
+            assertThatThrownBy(() -> network.attach(EndpointSpec.named("tun"))) // this platform has no TUN devices
                     .isInstanceOf(IllegalArgumentException.class);
             assertThat(node.pools().networks().getFirst().usage().getFirst().granted())
                     .isZero();
@@ -129,7 +129,7 @@ class GrantingNodesTest {
                 .hasMessageStartingWith("state of address pools " + file
                         + ": not an address allocation file: wrong magic number. If it is damaged, remove it");
         Files.delete(file);
-        OverlayNode.start(config).close(); // and the data path's port was let go
+        OverlayNode.start(config).close(); // the data-path port was released
     }
 
     @Test

@@ -12,25 +12,28 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Assumptions;
 
-/** Nodes of this JVM, each in the namespace of its host: sockets belong to the namespace of the thread that opens them. */
+/**
+ * Runs nodes in this JVM, each in its host's namespace. This works because a socket belongs to the namespace of the
+ * thread that opens it.
+ */
 final class Hosts implements AutoCloseable {
     private final NamespaceLab lab;
     private final List<OverlayNode> nodes = new ArrayList<>();
 
-    /** @param underlayMtu in bytes */
+    /** Creates a lab with the given underlay MTU, in bytes. */
     Hosts(int underlayMtu) {
         lab = new NamespaceLab(underlayMtu);
     }
 
-    /** Skips the test, with the reason, where namespaces or one of the programs cannot be had. */
+    /** Skips the test, with the reason, if namespaces or any of the programs are unavailable. */
     static void assumePossible(String... programs) {
         Optional<String> obstacle = NamespaceLab.obstacle(programs);
         Assumptions.assumeTrue(obstacle.isEmpty(), () -> "namespaces suite skipped: " + obstacle.orElse(""));
     }
 
     /**
-     * Skips the test where the machine's own kernel does not answer each of twenty IPv4 echo requests of its loopback, on each of its
-     * processors: that has been seen to happen to a kernel after hours of tests (docs/adr/0009), and says nothing of us.
+     * Skips the test unless the kernel answers 20 IPv4 echo requests on loopback from each CPU. Kernels have been seen
+     * to stop answering after hours of tests (docs/adr/0009), which is unrelated to the code under test.
      */
     static void assumeKernelAnswersEcho() {
         String onEach = "for cpu in $(seq 0 $(($(nproc) - 1))); do"
@@ -41,8 +44,8 @@ final class Hosts implements AutoCloseable {
     }
 
     /**
-     * Whether a packet gets there and one comes back: a TCP connection to a port where nobody listens is refused by the other host's
-     * kernel.
+     * Returns whether the address is reachable in both directions, by checking that a TCP connection to a closed port
+     * is refused.
      */
     boolean reaches(String from, String address) {
         return lab.run(from, "timeout", "5", "bash", "-c", "exec 3<>/dev/tcp/" + address + "/9")
@@ -61,10 +64,10 @@ final class Hosts implements AutoCloseable {
     }
 
     /**
-     * Writes what passes a host's underlay device to {@code file}, and returns when that has begun. Tcpdump's further messages, such as how many
-     * packets its kernel dropped, are on the input reader.
+     * Starts capturing a host's underlay device to {@code file} and waits until tcpdump is listening. Its remaining
+     * output, such as the drop count, is available from the process's input reader.
      *
-     * @param filter as tcpdump understands it; without one, all packets are written
+     * @param filter a tcpdump filter expression; if empty, all packets are captured
      */
     Process capture(String host, Path file, String... filter) {
         var command = new ArrayList<>(List.of("tcpdump", "-Z", "root", "-U", "-B", "65536"));
@@ -76,7 +79,7 @@ final class Hosts implements AutoCloseable {
         return tcpdump;
     }
 
-    /** A new workload namespace, and an endpoint in it behind the device {@code eth0}. */
+    /** Creates a workload namespace and attaches an endpoint with the device {@code eth0} to it. */
     Endpoint attach(OverlayNetwork network, String workload, String... addresses) throws IOException {
         lab.namespace(workload);
         var spec = EndpointSpec.named(workload)

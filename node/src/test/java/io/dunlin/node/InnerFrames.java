@@ -15,8 +15,8 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * Takes a capture of an IPv4 underlay apart into a capture of the inner frames of one sender, so that a reader of captures sees all of
- * them: where an interface carries super-packets, many datagrams follow each other in one. Fails where frames do not fill theirs exactly.
+ * Extracts one sender's inner frames from a capture of an IPv4 underlay into a new capture. A decoder would otherwise
+ * see only the first datagram of each GSO packet. Fails if the frames do not fill their packet exactly.
  */
 final class InnerFrames {
     private static final int FILE_HEADER = 24;
@@ -34,7 +34,11 @@ final class InnerFrames {
 
     private InnerFrames() {}
 
-    /** @param sender the last byte of its IPv4 address */
+    /**
+     * Writes the inner frames to a new capture file.
+     *
+     * @param sender the last byte of the sender's IPv4 address
+     */
     static InnerFrames extract(Path capture, int sender, Path into) throws IOException {
         var frames = new InnerFrames();
         try (var in = new DataInputStream(new BufferedInputStream(Files.newInputStream(capture)));
@@ -54,7 +58,7 @@ final class InnerFrames {
                 assertThat(numbers.getInt(12)).as("the whole frame is captured").isEqualTo(captured);
                 byte[] outer = in.readNBytes(captured);
                 if (outer.length < captured) {
-                    return frames; // it is still being written
+                    return frames; // the capture is still being written
                 }
                 frames.split(outer, sender, head, out);
             }
@@ -93,7 +97,7 @@ final class InnerFrames {
         assertThat(at).as("the frames fill the datagram").isEqualTo(end);
     }
 
-    /** Whether one of the frames is TCP in IPv4 to that port. */
+    /** Returns whether any frame is an IPv4 TCP segment to the port. */
     boolean hasPort(int port) {
         return ports.contains(port);
     }
@@ -102,17 +106,17 @@ final class InnerFrames {
         return frames;
     }
 
-    /** Bytes of the largest frame on the underlay. */
+    /** Returns the size of the largest underlay frame, in bytes. */
     int largestOuter() {
         return largestOuter;
     }
 
-    /** Bytes of the largest inner IP packet. */
+    /** Returns the size of the largest inner IP packet, in bytes. */
     int largestInner() {
         return largestInner;
     }
 
-    /** TCP segments in IPv4 with the flag PSH. */
+    /** Returns the number of IPv4 TCP segments with the PSH flag. */
     int pushed() {
         return pushed;
     }

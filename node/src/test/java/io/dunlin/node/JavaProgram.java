@@ -8,11 +8,15 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** A program of these tests in a process of its own, to be killed: this JVM's, with what this one finds. */
+/**
+ * Runs a test class in a separate JVM, so that a test can kill it. Uses the current JVM's executable and class path.
+ */
 final class JavaProgram {
     private JavaProgram() {}
 
-    /** The command line; with the quick compiler alone, as such programs live for seconds and there are many. */
+    /**
+     * Returns the command line. Only the C1 compiler is enabled, because these processes are numerous and short-lived.
+     */
     static String[] command(Class<?> program, String... arguments) {
         List<String> java = List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -30,10 +34,10 @@ final class JavaProgram {
     }
 
     /**
-     * Reads what it prints, until a line begins so.
+     * Reads the output up to the first line with the given prefix.
      *
-     * @return that line's rest
-     * @throws AssertionError if it ends before
+     * @return the rest of that line
+     * @throws AssertionError if the output ends first
      */
     static String await(BufferedReader output, String prefix) {
         var before = new StringBuilder();
@@ -47,6 +51,6 @@ final class JavaProgram {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        throw new AssertionError("ended before it said \"" + prefix + "\":\n" + before);
+        throw new AssertionError("exited before printing \"" + prefix + "\":\n" + before);
     }
 }

@@ -24,17 +24,17 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Assumptions;
 
 /**
- * Another Linux, with all that this machine's kernel may lack: a virtual machine, emulated by qemu, that takes shell commands. Its {@code eth0} is on
- * the lab's underlay. It ends with the lab.
+ * A QEMU virtual machine that runs shell commands, for kernel features that the host may lack. Its {@code eth0} is on
+ * the lab's underlay, and it is stopped when the lab closes.
  *
- * <p>It is built once, by {@code linux/build.sh}, and kept under the user's cache by the hash of what builds it. The kernel is the one that Debian had on
- * that day.
+ * <p>{@code linux/build.sh} builds the image once, with Debian's current kernel. The image is stored in the user's
+ * cache directory under the hash of its build scripts.
  */
 final class LinuxMachine {
-    /** What {@code build.sh} ends with where something is missing. */
+    /** The exit status of {@code build.sh} when a prerequisite is missing. */
     private static final int MISSING = 3;
 
-    /** Exit status of a process that SIGKILL ended. */
+    /** The exit status of a process killed by SIGKILL. */
     private static final int KILLED = 128 + 9;
 
     private static final Duration BUILD = Duration.ofMinutes(5);
@@ -42,23 +42,24 @@ final class LinuxMachine {
     private static final char END_OF_ANSWER = '\1';
 
     /**
-     * On a busy host the kernel's first measurements can be far off. A time stamp counter of 2,096 MHz was once taken for one of 81 MHz: the guest's
-     * clock ran 26 times as fast, and its limit of ten minutes was over within one. So the clock is the emulated HPET, and the kernel does not panic for
-     * a timer interrupt that comes late.
+     * Kernel options that select the emulated HPET as the clock and tolerate late timer interrupts. On a busy host, TSC
+     * calibration can be far off: a 2,096 MHz counter has been measured as 81 MHz, which made the guest's clock run 26
+     * times too fast and its ten-minute limit expire within a minute.
      */
     private static final String CLOCK = "tsc=unstable no_timer_check";
 
     /**
-     * One processor that could be two. For a machine that cannot have a second one qemu leaves out the guest's memory barriers (CF_PARALLEL in its tcg/tcg-op.c; the plain
-     * ones come back with 8.1, "Do not elide memory barriers for !CF_PARALLEL in system mode"). But its network device runs on another thread, and a notice
-     * between the two can then be lost: a transfer stands still for ever.
+     * One CPU, with room for a second. For a strictly single-CPU machine, QEMU omits the guest's memory barriers
+     * (CF_PARALLEL in tcg/tcg-op.c; 8.1 restores the plain ones in "Do not elide memory barriers for !CF_PARALLEL in
+     * system mode"). Its network device runs on another thread, so a notification can then be lost and a transfer
+     * stalls forever.
      */
     private static final String PROCESSORS = "cpus=1,maxcpus=2";
 
     private final Process process;
     private final BufferedReader answers;
     private final Writer commands;
-    /** What its kernel complained of; there once it has ended. */
+    /** The guest kernel's console output, available once the machine has exited. */
     private final CompletableFuture<String> complaints;
 
     private LinuxMachine(Process process, Path console) {
@@ -68,7 +69,7 @@ final class LinuxMachine {
         this.complaints = process.onExit().thenApply(_ -> take(console));
     }
 
-    /** Boots it, which takes some seconds. Skips the test, with the reason, where it cannot be had. */
+    /** Boots the machine, which takes a few seconds. Skips the test, with the reason, if that is impossible. */
     static LinuxMachine boot(NamespaceLab lab) throws IOException {
         Path image = image();
         lab.tap("linux");
@@ -108,7 +109,7 @@ final class LinuxMachine {
         return machine;
     }
 
-    /** Runs a line of shell, and gives what it printed; fails the test if it fails. */
+    /** Runs a shell command and returns its output. Fails the test if the command fails. */
     String run(String command) throws IOException {
         commands.write(command + "\n");
         commands.flush();
@@ -117,7 +118,7 @@ final class LinuxMachine {
 
     private String answer(String command) throws IOException {
         var guard = CompletableFuture.runAsync(
-                process::destroyForcibly, // which ends the answer
+                process::destroyForcibly, // unblocks the read
                 CompletableFuture.delayedExecutor(COMMAND.toMillis(), TimeUnit.MILLISECONDS));
         try {
             var said = new StringBuilder();
@@ -145,7 +146,7 @@ final class LinuxMachine {
 
     private static String take(Path file) {
         try {
-            String text = Files.readString(file, ISO_8859_1); // which has a character for whatever byte comes
+            String text = Files.readString(file, ISO_8859_1); // this charset can decode any byte
             Files.delete(file);
             return text;
         } catch (IOException e) {
@@ -184,7 +185,9 @@ final class LinuxMachine {
         return Files.createDirectories(cache.resolve("dunlin"));
     }
 
-    /** Beside its place, and then moved there: who builds at the same time does not see half of it. */
+    /**
+     * Builds the image in a temporary directory and renames it, so that a concurrent build never sees a partial image.
+     */
     private static void build(Path scripts, Path image) throws IOException {
         Path made = image.resolveSibling(
                 image.getFileName() + "." + ProcessHandle.current().pid());
@@ -198,7 +201,7 @@ final class LinuxMachine {
             built.orFail();
             Files.move(made, image);
         } catch (FileAlreadyExistsException e) {
-            // somebody was faster, and theirs is as good
+            // a concurrent build finished first with an equivalent image
         } finally {
             delete(made);
         }

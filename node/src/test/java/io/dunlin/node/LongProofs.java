@@ -1,10 +1,10 @@
 package io.dunlin.node;
 
-/** Whether proofs that take minutes are asked for: {@code mvn -Plong verify}. */
+/** Selects the size of tests that run for minutes under {@code mvn -Plong verify}. */
 public final class LongProofs {
     private LongProofs() {}
 
-    /** How much of something a proof takes: {@code usual}, or {@code asked} where the long proofs are asked for. */
+    /** Returns {@code asked} if long tests are enabled, and {@code usual} otherwise. */
     public static int either(int usual, int asked) {
         return Boolean.getBoolean("dunlin.long") ? asked : usual;
     }

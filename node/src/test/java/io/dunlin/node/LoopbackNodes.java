@@ -15,8 +15,8 @@ import java.time.Duration;
 import java.util.Objects;
 
 /**
- * Nodes of this JVM on loopback: each has an address of 127.0.0.0/8 for itself, and all have the same port. Their endpoints are in memory, so no
- * privilege is needed.
+ * Starts nodes in this JVM on loopback. Each has its own address in 127.0.0.0/8, and all use the same port. Endpoints
+ * are in memory, so no privileges are needed.
  */
 final class LoopbackNodes {
     private static final Duration THIRTY_SECONDS = Duration.ofSeconds(30);
@@ -28,7 +28,7 @@ final class LoopbackNodes {
         return port;
     }
 
-    /** Returns what all these nodes have in common. A node with this and no more does not gossip. */
+    /** Returns the base configuration, which has no gossip. */
     NodeConfig config(String name, String address) {
         return NodeConfig.named(name)
                 .dataPath(address)
@@ -37,18 +37,18 @@ final class LoopbackNodes {
                 .socket(SocketKind.PORTABLE);
     }
 
-    /** Returns how a node gossips that joins the others. */
+    /** Returns a gossip configuration that joins the other nodes. */
     GossipConfig gossip(String name) {
         var gossip = GossipConfig.named(name).listen("127.0.0.1:0").profile(Profile.local());
         return seed.isEmpty() ? gossip : gossip.join(seed);
     }
 
-    /** Lets nodes that start from now on join {@code member}, host and port, in place of the first node. */
+    /** Makes subsequently started nodes join {@code member} (host and port) instead of the first node. */
     void joinAt(String member) {
         seed = member;
     }
 
-    /** Starts a node that gossips. The first one is the seed of those that come later. */
+    /** Starts a gossiping node. The first node is the seed for later ones. */
     OverlayNode start(NodeConfig config) throws IOException {
         OverlayNode node = OverlayNode.start(config);
         if (seed.isEmpty()) {
@@ -57,7 +57,7 @@ final class LoopbackNodes {
         return node;
     }
 
-    /** Sends a packet from one endpoint to another, with {@code number} for its port, and checks that it arrives unchanged. */
+    /** Sends a packet between two endpoints, using {@code number} as its port, and checks that it arrives unchanged. */
     static void carries(Endpoint from, Endpoint to, int number) throws InterruptedException {
         byte[] packet = Ipv4Packet.of(
                         from.spec().addresses().getFirst().toString(),

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What is legal here can be asked for, and balanced. */
+/** Checks that every valid name can be used in DNS and as a service name. */
 class NamesTest {
     @ParameterizedTest
     @ValueSource(

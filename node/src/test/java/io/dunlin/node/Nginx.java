@@ -6,7 +6,10 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Debian's nginx behind a service in a test; answers its workload's name, and has the files of its directory below /files. IPv4 and IPv6. */
+/**
+ * Runs nginx as a service backend. It responds with its workload's name and serves its directory under /files, over
+ * IPv4 and IPv6.
+ */
 final class Nginx {
     static final int HTTP = BackendProgram.HTTP;
 
@@ -33,7 +36,10 @@ final class Nginx {
 
     private Nginx() {}
 
-    /** Starts it in a workload's namespace. It does not say when it listens: the service's health check does. It ends with the lab. */
+    /**
+     * Starts nginx in a workload's namespace without waiting for it to listen; use the service's health check for that.
+     * It is stopped when the lab closes.
+     */
     static Process start(NamespaceLab lab, Path directory, String workload) {
         try {
             Path own = Files.createDirectory(directory.resolve("nginx-" + workload));

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class NodeConfigTest {
     private static final NodeConfig CONFIG = NodeConfig.named("a");
 
-    /** By the component that it changes. */
+    /** The setters, keyed by the record component that each one changes. */
     private static final Map<String, UnaryOperator<NodeConfig>> SETTINGS = Map.ofEntries(
             Map.entry("dataPath", config -> config.dataPath("192.168.39.1")),
             Map.entry("port", config -> config.port(4790)),
@@ -30,7 +30,7 @@ class NodeConfigTest {
             Map.entry("names", config -> config.names(NamesConfig.DEFAULT.ttlSeconds(7))),
             Map.entry("maxFlows", config -> config.maxFlows(2_000_000)));
 
-    /** Copies are made by hand, component by component: two that are exchanged there would compile. */
+    /** The setters copy each component explicitly, so swapping two of the same type would still compile. */
     @Test
     void eachSettingChangesItsOwnComponentAlone() throws ReflectiveOperationException {
         NodeConfig all = CONFIG;

@@ -27,7 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** How a node starts and ends: what cannot start, and what is closed, leaves nothing behind. */
+/** Checks that neither a failed start nor a shutdown leaks resources. */
 @Timeout(120)
 class NodeLifecycleTest {
     private static final NetworkSpec BACKEND =
@@ -43,7 +43,7 @@ class NodeLifecycleTest {
     @EnumSource(
             value = SocketKind.class,
             names = {"PORTABLE", "LINUX"})
-    @SuppressWarnings("try") // closes the first node by hand, for the second one's sake
+    @SuppressWarnings("try") // closes the first node explicitly to free its port
     void saysWhichPortIsInUseAndStartsOnItOnceItIsFree(SocketKind kind) throws Exception {
         OverlayNode.start(config("warm-up", kind)).close();
         Set<String> before = descriptors();
@@ -96,14 +96,17 @@ class NodeLifecycleTest {
     }
 
     /**
-     * Waits, and asks for no number: the JDK opens a socket for a moment whenever a node looks at the host's interfaces
-     * (NetworkInterface.c), so one may be among those of before, or there just now.
+     * Waits until no descriptors other than the earlier ones are open. Counts are not compared, because the JDK briefly
+     * opens a socket whenever a node lists the host's interfaces (NetworkInterface.c).
      */
     private static void nothingIsOpenBut(Set<String> before) {
         await(() -> descriptors() + " are open, and before " + before, () -> before.containsAll(descriptors()));
     }
 
-    /** Sockets, epolls and events, each with its number; the JVM opens and closes files of its own. */
+    /**
+     * Returns the open socket, epoll and eventfd descriptors. Files are excluded, because the JVM opens and closes its
+     * own.
+     */
     private static Set<String> descriptors() {
         try (var files = Files.list(Path.of("/proc/self/fd"))) {
             return files.map(file -> file.getFileName() + " " + target(file))
@@ -140,7 +143,7 @@ class NodeLifecycleTest {
         assertThat(isRunning("dunlin-afar")).isFalse();
     }
 
-    /** The port that gossip wants is taken; the state of address pools is none; the ring of keys is none. */
+    /** Covers a gossip port in use, a corrupt address pool file, and a corrupt key ring file. */
     @ParameterizedTest
     @ValueSource(strings = {"gossip", "pools", "keys"})
     void aStartThatFailsLeavesNothingBehind(String what, @TempDir Path directory) throws Exception {

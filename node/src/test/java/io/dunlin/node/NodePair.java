@@ -3,8 +3,7 @@ package io.dunlin.node;
 import java.io.IOException;
 
 /**
- * Two nodes that were told of each other, with one workload each:
- *
+ * Two statically configured nodes with one workload each:
  * <pre>
  *   w1 [eth0 10.0.0.2, fd00::2]          w2 [eth0 10.0.0.3, fd00::3]
  *        |  TUN                               |  TUN

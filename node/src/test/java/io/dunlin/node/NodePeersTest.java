@@ -13,7 +13,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What a program sees of other nodes, and how it waits for them. Loopback, endpoints in memory. */
+/** Tests how an application lists and waits for other nodes, on loopback with in-memory endpoints. */
 @Timeout(120)
 class NodePeersTest {
     private static final NetworkSpec BACKEND = NetworkSpec.named("backend");

@@ -16,11 +16,11 @@ import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * UDP packets of 64 bytes from one workload to another, each with its number: when it was sent, and how often it came. Sockets of this JVM in the
- * workloads' namespaces, so that one clock tells of both ends.
+ * Sends numbered 64-byte UDP packets between two workloads, and records when each was sent and how often it arrived.
+ * Both sockets belong to this JVM, so both ends share one clock.
  */
 final class NumberedStream {
-    /** In the clear in each packet: what must not be seen on the underlay. */
+    /** The plaintext marker in each packet, which must never appear on the underlay. */
     static final String PATTERN = "dunlin-numbered-in-the-clear";
 
     private static final int PAYLOAD = 64 - 28;
@@ -36,15 +36,18 @@ final class NumberedStream {
     private final Thread sender;
     private final Thread receiver;
 
-    /** When number i was sent; 0: it was not, as the kernel refused it. Written by the sender, which ends before anyone reads. */
+    /**
+     * The send time of each packet, or 0 if the kernel rejected it. Written by the sender thread, which stops before
+     * the array is read.
+     */
     private final long[] sentNanos = new long[MAX_NUMBERS];
 
     private final byte[] came = new byte[MAX_NUMBERS];
     private volatile int numbers;
     private volatile boolean isEnded;
 
-    private int arrived; // under this
-    private int latest; // under this
+    private int arrived; // guarded by this
+    private int latest; // guarded by this
 
     private NumberedStream(
             String name, DatagramSocket from, DatagramSocket to, InetSocketAddress goal, int packetsPerSecond) {
@@ -57,7 +60,7 @@ final class NumberedStream {
         this.receiver = Thread.ofPlatform().name("receive-" + name).unstarted(this::receive);
     }
 
-    /** Begins to send. */
+    /** Starts sending. */
     static NumberedStream start(
             NamespaceLab lab, String sender, String receiver, String address, int port, int packetsPerSecond)
             throws IOException {
@@ -82,10 +85,10 @@ final class NumberedStream {
             try {
                 from.send(new DatagramPacket(packet.array(), PAYLOAD, goal));
             } catch (IOException e) {
-                sentNanos[number] = 0; // no route: the workload's device is gone with its node
+                sentNanos[number] = 0; // no route: the workload's device disappeared with its node
             }
             numbers = number + 1;
-            next = Math.max(next + gapNanos, System.nanoTime()); // who was late does not send a burst
+            next = Math.max(next + gapNanos, System.nanoTime()); // do not send a burst to catch up
             LockSupport.parkNanos(next - System.nanoTime());
         }
     }
@@ -112,7 +115,7 @@ final class NumberedStream {
         }
     }
 
-    /** Waits for a packet that is sent from now on to arrive. */
+    /** Waits for the arrival of a packet sent after this call. */
     void awaitNext() throws InterruptedException {
         int from = numbers;
         long end = System.nanoTime() + 60_000_000_000L;
@@ -126,7 +129,7 @@ final class NumberedStream {
         }
     }
 
-    /** Sends no more, and waits until nothing comes any more. */
+    /** Stops sending and waits until no more packets arrive. */
     void end() throws InterruptedException {
         isEnded = true;
         sender.join();
@@ -155,7 +158,7 @@ final class NumberedStream {
         return arrived;
     }
 
-    /** Numbers that came more than once. */
+    /** Returns the numbers of the packets that arrived more than once. */
     synchronized List<Integer> doubled() {
         var doubled = new ArrayList<Integer>();
         for (int i = 0; i < MAX_NUMBERS; i++) {
@@ -166,7 +169,7 @@ final class NumberedStream {
         return doubled;
     }
 
-    /** When those were sent that never came. */
+    /** Returns the send times of the packets that never arrived. */
     synchronized long[] lostNanos() {
         var lost = new long[numbers];
         int count = 0;

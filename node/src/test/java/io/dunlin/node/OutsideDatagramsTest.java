@@ -24,8 +24,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Clients from outside ask a service by UDP, through the node that they called. Its backend on another node sees their own addresses.
- *
+ * External clients query a UDP service through an ingress node. The backend on another node sees the clients' real
+ * addresses.
  * <pre>
  *   203.0.113.10:4000 ── ingress at n1 ── VIP 10.0.0.80:53 ══ n2 ── names.1 10.0.0.3:5353
  *   [2001:db8::10]:4000                   VIP [fd00::80]:53              [fd00::3]:5353
@@ -44,7 +44,7 @@ class OutsideDatagramsTest {
     private OverlayNode start(String name, String address, boolean isEncrypted) throws IOException {
         GossipConfig gossip = loopback.gossip(name);
         return loopback.start(loopback.config(name, address)
-                .names(NamesConfig.DEFAULT.upstream(UpstreamConfig.of(List.of()))) // nobody outside is asked
+                .names(NamesConfig.DEFAULT.upstream(UpstreamConfig.of(List.of()))) // no upstream DNS servers
                 .gossip(isEncrypted ? gossip.encrypted(KeyRing.of(new byte[16])) : gossip));
     }
 
@@ -86,7 +86,7 @@ class OutsideDatagramsTest {
             backend.send(("answer " + i).getBytes(UTF_8), question.sender());
             assertThat(receive(ingress, flow)).asString(UTF_8).isEqualTo("answer " + i);
         }
-        for (int length : new int[] {4000, 20_000, 65_487}) { // more than the network's MTU: they cross it in fragments
+        for (int length : new int[] {4000, 20_000, 65_487}) { // larger than the network's MTU, so fragmented
             var question = new byte[length];
             Arrays.fill(question, (byte) length);
             send(ingress, flow, question);

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Whole nodes that were told of each other: {@link LoopbackNodes}. How they start and end: {@link NodeLifecycleTest}. */
+/** Tests statically configured {@link LoopbackNodes}. {@link NodeLifecycleTest} covers startup and shutdown. */
 @Timeout(120)
 class OverlayNodeTest {
     private final LoopbackNodes loopback = new LoopbackNodes();
@@ -68,7 +68,7 @@ class OverlayNodeTest {
             assertThat(onWest.mtu()).isEqualTo(1408);
 
             west.associate(SecurityAssociations.NONE);
-            toEast.wipe(); // no worker holds them any more
+            toEast.wipe(); // no worker uses the keys any more
             assertThat(west.stats().counters()).containsEntry(Counter.ESP_SEALED, 1L);
         }
     }
@@ -193,7 +193,7 @@ class OverlayNodeTest {
                 }
                 db.close();
                 while (web.packets().read(ByteBuffer.allocate(1450)) > 0) {
-                    // keeps up
+                    // drain the queue
                 }
             }
             assertThat(node.stats().errors()).isEmpty();
@@ -262,7 +262,7 @@ class OverlayNodeTest {
             assertThat(network.endpoints()).hasSize(1);
             assertThat(network.remotes()).hasSize(1);
             network.attach(
-                    EndpointSpec.named("x").address("10.0.0.9").inMemory()); // nothing of the failed ones is left
+                    EndpointSpec.named("x").address("10.0.0.9").inMemory()); // the failed attempts left nothing behind
         }
     }
 

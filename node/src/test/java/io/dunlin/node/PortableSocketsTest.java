@@ -12,7 +12,10 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What other operating systems have is enough for sockets on the overlay: a JVM that may not call native code, run by a user without any right. */
+/**
+ * Checks that overlay sockets work in an unprivileged JVM without native access, as on operating systems other than
+ * Linux.
+ */
 class PortableSocketsTest {
     private static final Duration LIMIT = Duration.ofMinutes(2);
 

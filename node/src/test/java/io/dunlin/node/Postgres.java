@@ -13,7 +13,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Debian's PostgreSQL in a workload's namespace, with data of its own. It refuses to be root, so it is {@code nobody}. */
+/**
+ * Runs Debian's PostgreSQL in a workload's namespace with its own data directory. It runs as {@code nobody}, because it
+ * refuses to run as root.
+ */
 final class Postgres implements AutoCloseable {
     static final int PORT = 5432;
     static final String USER = "nobody";
@@ -46,9 +49,9 @@ final class Postgres implements AutoCloseable {
     }
 
     /**
-     * Starts it, and returns when it takes connections.
+     * Starts the server and waits until it accepts connections.
      *
-     * @param directory for its data: becomes its own
+     * @param directory the data directory, whose owner is changed to the server's user
      */
     static Postgres start(NamespaceLab lab, Path directory, String workload) throws IOException {
         Files.setOwner(
@@ -79,7 +82,7 @@ final class Postgres implements AutoCloseable {
         try {
             return Files.exists(state) && Files.readString(state).contains("ready");
         } catch (IOException e) {
-            return false; // it is about to be written
+            return false; // the file has not been written yet
         }
     }
 
@@ -95,7 +98,7 @@ final class Postgres implements AutoCloseable {
         Program.run(NamespaceLab.SHORT, command(program, arguments)).orFail();
     }
 
-    /** Ends it by its own means: killed, it would leave a piece of shared memory behind. */
+    /** Shuts the server down gracefully. Killing it would leak a shared memory segment. */
     @Override
     public void close() {
         run("pg_ctl", "stop", "--mode=fast");

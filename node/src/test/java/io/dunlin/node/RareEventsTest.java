@@ -14,7 +14,7 @@ import jdk.jfr.consumer.RecordingFile;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What Java's Flight Recorder has of a node's life. */
+/** Tests the Flight Recorder events that a node emits during its lifetime. */
 class RareEventsTest {
     private static final KeyRing RING = KeyRing.of(new byte[32]);
 

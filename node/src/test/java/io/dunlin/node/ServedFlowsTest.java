@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Flows to a service whose backends are on several nodes: how they are shared out, and where they go when a backend ends. */
+/** Tests how flows are distributed over backends on several nodes, and where they go when a backend stops. */
 @Timeout(120)
 @Tag("slow")
 class ServedFlowsTest {
@@ -74,7 +74,7 @@ class ServedFlowsTest {
                         udp(client.spec().addresses().getFirst(), web.vips().getFirst(), 1000 + flow);
                 assertThat(client.packets().write(ByteBuffer.wrap(packet))).isTrue();
                 int sent = flow + 1;
-                if (sent % 30 == 0) { // no queue is to overflow
+                if (sent % 30 == 0) { // avoid overflowing a queue
                     await(() -> {
                         for (int i = 0; i < got.length; i++) {
                             got[i] += read(backends.get(i));
@@ -92,7 +92,7 @@ class ServedFlowsTest {
     void countsTheFlowsThatHadToGoForWantOfRoom() throws IOException {
         try (var node = nodes.start("127.0.15.1", FlowTable.LEAST_FLOWS)) {
             var network = node.network(BACKEND);
-            attach(network, "web.1"); // which never answers
+            attach(network, "web.1"); // this backend never replies
             var web = network.service(ServiceSpec.named("web").port(ServicePort.udp(53)));
             var client = network.attach(EndpointSpec.named("a").inMemory());
             hasBackends(network, "web.1");
@@ -102,7 +102,8 @@ class ServedFlowsTest {
                 byte[] packet = udp(from, web.vips().getFirst(), 1000 + flow);
                 await(() -> client.packets().write(ByteBuffer.wrap(packet)));
             }
-            int held = 64 * 42; // 64 parts, each of a 64th and six standard deviations, and a sixteenth of that
+            // 64 shards, each holding 1/64 of the flows plus six standard deviations, plus 1/16 of that
+            int held = 64 * 42;
             await(() -> node.stats().counters().getOrDefault(Counter.FLOWS_EVICTED_OPENING, 0L) >= sent - held);
             assertThat(node.stats().counters().get(Counter.FLOWS_EVICTED_OPENING))
                     .isLessThanOrEqualTo(sent - FlowTable.LEAST_FLOWS);

@@ -11,7 +11,10 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** {@link LoopbackNodes} with one network, whose endpoints stand behind the service "web"; subnets and VIPs come from a pool. */
+/**
+ * Starts {@link LoopbackNodes} with one network whose endpoints are backends of the service "web". Subnets and VIPs are
+ * allocated from a pool.
+ */
 final class ServedNodes {
     static final NetworkSpec BACKEND = NetworkSpec.named("backend");
 
@@ -21,7 +24,7 @@ final class ServedNodes {
         return start(address, FlowTable.DEFAULT_MAX_FLOWS);
     }
 
-    /** Starts the node n1 on an address that ends in 1, n2 on one that ends in 2. */
+    /** Starts a node named after the last digit of its address: n1, n2 and so on. */
     OverlayNode start(String address, int maxFlows) throws IOException {
         String name = "n" + address.charAt(address.length() - 1);
         return loopback.start(loopback.config(name, address)
@@ -44,7 +47,7 @@ final class ServedNodes {
                 .service(network.vni().value(), name);
     }
 
-    /** Waits until these backends of "web" are healthy, and no others. */
+    /** Waits until exactly these backends of "web" are healthy. */
     static void hasBackends(OverlayNetwork network, String... names) {
         await(() -> {
             Service service = service(network, "web");

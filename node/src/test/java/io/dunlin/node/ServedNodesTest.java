@@ -25,7 +25,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Services on nodes that know a seed and a network's name. What becomes of their flows: {@link ServedFlowsTest}. */
+/**
+ * Tests services on nodes that are given only a seed and a network name. {@link ServedFlowsTest} covers their flows.
+ */
 @Timeout(120)
 @Tag("slow")
 class ServedNodesTest {
@@ -227,7 +229,7 @@ class ServedNodesTest {
                 var two = nodes.start("127.0.12.2")) {
             one.network(BACKEND);
             var onTwo = two.network(BACKEND);
-            Objects.requireNonNull(one.context().member()).simulateCrash(); // it would grant a VIP
+            Objects.requireNonNull(one.context().member()).simulateCrash(); // this node would allocate the VIP
             var outcome = new CompletableFuture<OverlayService>();
             var maker = Thread.ofPlatform().start(() -> {
                 try {

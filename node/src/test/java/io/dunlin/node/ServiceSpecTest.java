@@ -7,7 +7,7 @@ import io.dunlin.lb.ServicePort;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** When a service that is asked for is the one that is there. */
+/** Tests when a requested service matches an existing one. */
 class ServiceSpecTest {
     private static final ServiceSpec WEB = ServiceSpec.named("web");
 

@@ -8,8 +8,7 @@ import io.dunlin.testkit.NamespaceLab;
 import java.io.IOException;
 
 /**
- * An endpoint of this JVM without a device, and on another host a workload with Linux's TCP:
- *
+ * A lab with a deviceless endpoint in this JVM, and a workload that uses the kernel's TCP on another host:
  * <pre>
  *   app, this JVM's sockets                    w2: any program, Linux's TCP
  *         │ 10.0.0.2, fd00::2                         │ eth0, 10.0.0.3, fd00::3

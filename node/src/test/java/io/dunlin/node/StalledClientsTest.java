@@ -23,8 +23,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Clients of a published port stop reading, with real nodes and the kernel's sockets. {@code benchmarks/lab/stalled} measures the same with thousands of clients.
- *
+ * Tests clients of a published port that stop reading, with real nodes and kernel sockets.
+ * {@code benchmarks/lab/stalled} measures the same with thousands of clients.
  * <pre>
  *   clients ── 127.0.97.1:PORT at n1 ══ n2 ── web.1
  * </pre>
@@ -36,7 +36,7 @@ class StalledClientsTest {
     private static final NetworkSpec NETWORK =
             NetworkSpec.named("backend").vni(4096).subnet("10.0.0.0/24");
 
-    /** The response is this, over and over. */
+    /** The block that the response repeats endlessly. */
     private final byte[] block = new byte[100_003];
 
     private final LoopbackNodes loopback = new LoopbackNodes();
@@ -92,7 +92,7 @@ class StalledClientsTest {
         }
     }
 
-    /** Whether a client gets data: the port opens, and the nodes learn of each other, a moment after the calls. */
+    /** Returns whether a client receives data. Opening the port and peer discovery are asynchronous. */
     private boolean answers(OpenPort port) {
         try (Socket client = connect(port.numbers().getFirst())) {
             return client.getInputStream().read() >= 0;
@@ -126,7 +126,10 @@ class StalledClientsTest {
         }
     }
 
-    /** Reserves enough of a budget to put it under pressure whatever the heap is, and returns how much. */
+    /**
+     * Reserves enough of the budget to put it under pressure regardless of the heap size, and returns the reserved
+     * bytes.
+     */
     private static int putUnderPressure(BufferBudget budget) {
         int bytes = Math.toIntExact(budget.limit() / 8 * 5);
         assertThat(budget.tryReserve(bytes)).isTrue();
@@ -143,7 +146,7 @@ class StalledClientsTest {
         await(() -> budget.stalledConnections() == CLIENTS && budget.used() - others < CLIENTS * 8192);
 
         read(connect(port), 100);
-        read(stalled.getFirst(), 60); // beyond what the kernel held for it
+        read(stalled.getFirst(), 60); // more than the kernel had buffered
         read(stalled.getLast(), 60);
 
         assertThat(budget.tryReserve(others / 4)).isTrue();

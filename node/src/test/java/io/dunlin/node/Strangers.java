@@ -14,17 +14,17 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * A client of gossip's TCP port that has no key: it holds so many streams at once, sends all but the last byte of a large message on each, and waits.
- * Whichever stream is closed it opens again.
+ * Unauthenticated clients of the gossip TCP port. Each opens a stream, sends all but the last byte of a large message,
+ * and waits. Closed streams are reopened.
  */
 final class Strangers implements AutoCloseable {
-    /** What stands before an encrypted message: its type, and how long it is. */
+    /** The message type that precedes the length of an encrypted message. */
     private static final byte ENCRYPTED = 10;
 
     private static final int MESSAGE = 6 << 20;
     private static final int CHUNK = 64 << 10;
 
-    /** Between a stream that was closed and the next one: two thousand in a second are enough, and leave the machine to others. */
+    /** The delay before reconnecting. It allows about 2,000 streams per second without saturating the machine. */
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(30);
 
     private final NetworkNamespace host;
@@ -75,7 +75,7 @@ final class Strangers implements AutoCloseable {
         }
     }
 
-    /** Streams so far. */
+    /** Returns the number of streams opened so far. */
     int opened() {
         return opened.get();
     }

@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Random bytes through a TCP connection of socat's, with sha256sum at both ends. */
+/** Sends random bytes over a TCP connection with socat, and compares their SHA-256 hashes at both ends. */
 final class Transfer {
     private static final Pattern SHA_256 = Pattern.compile("\\b[0-9a-f]{64}\\b");
     private static final String PORT = "5001";
@@ -34,7 +34,7 @@ final class Transfer {
         return this;
     }
 
-    /** @param address of the receiver, an IPv6 address in brackets */
+    /** Sets the receiver. An IPv6 address must be in brackets. */
     Transfer to(String namespace, String address) {
         this.receiver = namespace;
         this.address = address;

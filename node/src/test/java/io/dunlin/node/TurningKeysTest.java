@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Nodes of an encrypted cluster, on loopback, endpoints in memory: they make keys by themselves, and turn them while packets pass. */
+/** Tests automatic key generation and rotation under traffic, on loopback with in-memory endpoints. */
 @Timeout(120)
 @Tag("slow")
 class TurningKeysTest {
@@ -91,7 +91,7 @@ class TurningKeysTest {
         }
     }
 
-    /** With the grace time of half a minute that keys have by themselves. */
+    /** Uses the default grace period of 30 seconds. */
     @Test
     void aNodeThatWaitsForNothingMoreReachesTheOthersByItsNewClustersFirstKeys() throws Exception {
         try (var a = start("a", "127.0.44.1", KeysConfig.DEFAULT);
@@ -150,12 +150,12 @@ class TurningKeysTest {
         }
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
                 .isEqualTo("rw-------");
-        loopback = new LoopbackNodes(); // nobody is left to join
+        loopback = new LoopbackNodes(); // no seed is running any more
         try (var again = start("a", "127.0.11.1", kept)) {
             await(() -> keysOf(again).epoch() == epoch);
         }
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
-        loopback = new LoopbackNodes(); // nobody is left to join
+        loopback = new LoopbackNodes(); // no seed is running any more
         assertThatThrownBy(() -> start("a", "127.0.11.1", kept))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining(file.toString())

@@ -16,26 +16,27 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/**
- * Everything that crosses the lab's bridge, searched while it passes, by tcpdump: nothing of it is kept but some ESP packets, to be sent again.
- */
+/** Scans all traffic on the lab's bridge with tcpdump. Only a few ESP packets are retained, for replay. */
 final class UnderlayCapture {
     private static final int ETHERNET = 14;
     private static final int IPV4 = 20;
     private static final int UDP = 8;
     private static final int DATA_PATH_PORT = 4789;
     private static final int KEPT = 500;
-    /** The first bytes of VXLAN in the clear: questions and answers by which nodes probe the data path. */
+    /** The first bytes of an unencrypted VXLAN packet, as used by data-path probes. */
     private static final int VXLAN_FLAGS = 0x08000000;
 
-    /** Where the bridge shows two that the kernel joined, they are twice as long. */
+    /**
+     * The maximum length of a retained packet. It excludes packets that the kernel coalesced, which are at least twice
+     * as long.
+     */
     private static final int LONGEST_KEPT = 200;
 
     private final FrameCapture capture;
     private final Path report;
     private final Map<String, byte[]> forbidden;
 
-    // under this
+    // guarded by this
     private final Map<String, Integer> found = new HashMap<>();
     private final Set<Integer> spis = new HashSet<>();
     private final Map<String, Deque<byte[]>> kept = new HashMap<>();
@@ -43,10 +44,10 @@ final class UnderlayCapture {
     private long bytes;
 
     /**
-     * Begins, and returns when it sees packets.
+     * Starts the capture and waits until tcpdump is listening.
      *
-     * @param report a file for what tcpdump has to say
-     * @param forbidden what is searched for, by its name
+     * @param report the file for tcpdump's diagnostics
+     * @param forbidden the byte patterns to search for, by name
      */
     UnderlayCapture(NamespaceLab lab, Path report, Map<String, byte[]> forbidden) throws IOException {
         this.report = report;
@@ -94,17 +95,20 @@ final class UnderlayCapture {
         return false;
     }
 
-    /** The last ESP packets of one 64-byte packet each from host to host, by their addresses' last bytes. */
+    /**
+     * Returns the latest ESP packets between two hosts that carry one 64-byte packet each. Hosts are identified by the
+     * last byte of their address.
+     */
     synchronized List<byte[]> last(int from, int to) {
         return List.copyOf(kept.getOrDefault(from + ">" + to, new ArrayDeque<>()));
     }
 
-    /** How many frames had what was searched for, by its name. */
+    /** Returns the number of matching frames for each forbidden pattern. */
     synchronized Map<String, Integer> found() {
         return Map.copyOf(found);
     }
 
-    /** Different SPIs that were seen: one for each key and direction. */
+    /** Returns the number of distinct SPIs seen. There is one per key and direction. */
     synchronized int spis() {
         return spis.size();
     }
@@ -117,7 +121,7 @@ final class UnderlayCapture {
         return bytes;
     }
 
-    /** Ends it; what tcpdump says of packets that it could not take. */
+    /** Stops the capture and returns tcpdump's report, which includes its drop count. */
     String end() throws IOException, InterruptedException {
         capture.end();
         return Files.readString(report);

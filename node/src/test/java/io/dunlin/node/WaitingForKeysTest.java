@@ -20,7 +20,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Two nodes on loopback, endpoints in memory, keys by hand, which come late. Time passes when the test says so. */
+/**
+ * Tests packets that are sent before static keys are installed. Uses two loopback nodes, in-memory endpoints and a
+ * manual clock.
+ */
 @Timeout(60)
 class WaitingForKeysTest {
     private static final Duration THIRTY_SECONDS = Duration.ofSeconds(30);
@@ -69,7 +72,7 @@ class WaitingForKeysTest {
     private int receive() throws InterruptedException {
         var into = ByteBuffer.allocate(2048);
         assertThat(ofB.packets().read(into, THIRTY_SECONDS)).isPositive();
-        return into.getShort(22); // its UDP destination port
+        return into.getShort(22); // the UDP destination port
     }
 
     private void awaitHeld(long count) {
@@ -91,7 +94,7 @@ class WaitingForKeysTest {
         assertThat(a.stats().drops()).isEmpty();
     }
 
-    /** Though nothing else happens, which would wake the worker. */
+    /** Held packets must expire even if nothing else wakes the worker. */
     @Test
     void afterASecondTheyAreGivenUpAndCounted() throws Exception {
         send(1);

@@ -6,9 +6,9 @@ import io.dunlin.vxlan.io.Traffic;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
-/** What workloads have sent and received is counted by endpoint, and by network for good. */
+/** Tests the traffic counters of endpoints and networks. A network's totals include detached endpoints. */
 class WorkloadTrafficTest {
-    /** IPv4 (20), UDP (8), and what {@link LoopbackNodes#carries} sends. */
+    /** The packet size: the IPv4 header (20), the UDP header (8), and the payload of {@link LoopbackNodes#carries}. */
     private static final int PACKET = 128;
 
     @Test
@@ -25,7 +25,7 @@ class WorkloadTrafficTest {
             LoopbackNodes.carries(one, two, 2);
             LoopbackNodes.carries(two, one, 3);
 
-            one.close(); // what its worker did before is counted by then
+            one.close(); // closing waits for the worker, so the counters are final
             assertThat(one.traffic()).isEqualTo(new Traffic(2, 2 * PACKET, 1, PACKET));
             assertThat(network.endpoints()).containsExactly(two);
             assertThat(network.traffic()).isEqualTo(new Traffic(3, 3 * PACKET, 3, 3 * PACKET));

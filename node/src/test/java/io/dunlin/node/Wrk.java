@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Debian's wrk: asks a web server on many connections at once, and counts what went wrong. */
+/** Runs the HTTP load generator wrk and parses its error counts. */
 final class Wrk {
     static final int CONNECTIONS = 30;
 
@@ -25,10 +25,18 @@ final class Wrk {
         this.process = process;
     }
 
-    /** @param failed requests that got no answer, or a wrong one */
+    /**
+     * The result of a run.
+     *
+     * @param failed the number of requests that got no response or an error response
+     */
     record Result(int requests, int failed, String output) {}
 
-    /** @param isKeptAlive whether a connection is used again, or there is a new one for each request */
+    /**
+     * Starts wrk in a workload's namespace.
+     *
+     * @param isKeptAlive whether connections are reused, as opposed to one per request
+     */
     static Wrk start(NamespaceLab lab, String workload, String url, int seconds, boolean isKeptAlive) {
         var command =
                 new ArrayList<>(List.of("wrk", "-t1", "-c" + CONNECTIONS, "-d" + seconds + "s", "--timeout", "10s"));
@@ -39,7 +47,7 @@ final class Wrk {
         return new Wrk(lab.start(workload, command.toArray(String[]::new)));
     }
 
-    /** Ends it before its time. */
+    /** Stops wrk early and returns its result. */
     Result stop() {
         Program.run(NamespaceLab.SHORT, List.of("kill", "-INT", String.valueOf(process.pid())))
                 .orFail();

@@ -9,7 +9,10 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
-/** Any bytes as a network, as a message about addresses and as a kept ledger: no exception but the one that is told of. */
+/**
+ * Decodes arbitrary bytes as a network, an address message and a stored ledger. Only the documented exception may be
+ * thrown.
+ */
 class AddressBytesFuzzTest {
     private static final int SUM = Integer.BYTES;
 
@@ -33,7 +36,7 @@ class AddressBytesFuzzTest {
         }
     }
 
-    /** With a right sum behind it, so that what is before is looked at. */
+    /** Appends a valid checksum, so that the decoder goes on to parse the content. */
     private static byte[] summed(byte[] input) {
         var sum = new CRC32C();
         sum.update(input);

@@ -27,7 +27,10 @@ import java.util.Objects;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** The bytes of networks, of messages about addresses, and of a kept ledger. Those in hex were written by hand from the layouts in the docs. */
+/**
+ * Tests the encodings of networks, address messages and the stored ledger. The hex strings were derived from the
+ * documented layouts, not from the encoder.
+ */
 class AddressBytesTest {
     private static final String NETWORK = "01" + "01" + "001000" + "018bcfe56800" + "026e31" + "02" + "040a00000018"
             + "06fd00000a00000000000000000000000040";
@@ -142,7 +145,7 @@ class AddressBytesTest {
 
     // ------------------------------------------------------------------ the ledger
 
-    /** Made by {@link #sample} when version 1 was. */
+    /** Returns a ledger that {@link #sample} produced in format version 1. */
     private static byte[] golden() throws IOException {
         try (InputStream in = Objects.requireNonNull(AddressBytesTest.class.getResourceAsStream("ledger-v1"))) {
             return in.readAllBytes();
@@ -207,7 +210,7 @@ class AddressBytesTest {
         assertThat(read.isMalformed()).isTrue();
     }
 
-    /** Six bytes of a file would else be a map with its name. */
+    /** Otherwise six bytes of the file would allocate a map and a name. */
     @Test
     void aNetworkOfWhichNothingIsHeldTakesNoMemory() throws IOException {
         var networks = Map.of("a", NETWORK_RECORD, "b", NETWORK_RECORD);

@@ -28,7 +28,7 @@ class AddressLedgerTest {
 
     private final List<String> warnings = new ArrayList<>();
     private long nowMillis = 1_700_000_000_000L;
-    /** By which the wall clock is wrong. */
+    /** The error of the wall clock. */
     private long clockErrorMillis;
 
     private AddressLedger ledger = ledger(POOLS);
@@ -122,7 +122,7 @@ class AddressLedgerTest {
         ledger = GossipedAddresses.ledger("n1", POOLS, store, this::wallMillis, this::nanos);
     }
 
-    /** Also where it was written by a release, which went by the wall clock. */
+    /** This also applies to a ledger written by a release that used the wall clock. */
     @Test
     void aClockThatWasFarAheadForAWhileKeepsNoAddressForYears() throws IOException {
         long ahead = Duration.ofDays(4000).toMillis();

@@ -29,7 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What holds between nodes that grant each other addresses, whatever the network and the processes do: {@link SimulatedAddresses}. */
+/** Checks the invariants of address allocation under network faults and crashes, using {@link SimulatedAddresses}. */
 class AddressSimulationTest {
     private static final Duration RECLAIM = Duration.ofMinutes(10);
     private static final NetworkSpec BACKEND = NetworkSpec.named(SimulatedAddresses.NETWORK);
@@ -106,7 +106,8 @@ class AddressSimulationTest {
         cluster.duplicates = 0.1;
         cluster.kills = 0.1;
         for (int i = 0; i < steps; i++) {
-            for (int each = 0; each < names.size(); each += NAMES.size()) { // as much happens at a node in any cluster
+            // keep the per-node event rate independent of the cluster size
+            for (int each = 0; each < names.size(); each += NAMES.size()) {
                 step(cluster, names);
             }
             cluster.run(Duration.ofMillis(cluster.random.nextInt(3000)));
@@ -120,7 +121,7 @@ class AddressSimulationTest {
                 cluster.start(name).open(BACKEND);
             }
         }
-        cluster.run(RECLAIM.plusMinutes(10)); // until each release is answered, or not needed any more
+        cluster.run(RECLAIM.plusMinutes(10)); // until every release is acknowledged or obsolete
         assertThat(cluster.doubles).as("seed %d", seed).isEmpty();
         assertThat(held(cluster.station("n1"))).as("seed %d", seed).isEqualTo(live(cluster));
         assertThat(cluster.grants).as("it was not idle").isGreaterThan(steps / 20);
@@ -244,7 +245,7 @@ class AddressSimulationTest {
         assertThat(one.endpoints.get("of-n1")).isNotNull().isEqualTo(two.endpoints.get("of-n2"));
         cluster.partition(Map.of());
         cluster.run(Duration.ofSeconds(30));
-        assertThat(one.refusal("of-n1")).isEmpty(); // whose network is the elder
+        assertThat(one.refusal("of-n1")).isEmpty(); // n1's network is the older one
         assertThat(two.refusal("of-n2"))
                 .hasValueSatisfying(why -> assertThat(why).contains("is allocated to endpoint \"of-n1\" of node n1"));
 
@@ -260,7 +261,7 @@ class AddressSimulationTest {
     void anAddressThatOnePartGrantedToAServiceIsRefusedToTheEndpointThatTheOtherGrantedItTo(String of)
             throws IOException {
         SimulatedAddresses cluster = cluster(1);
-        openEverywhere(cluster, NAMES); // n1 grants the addresses
+        openEverywhere(cluster, NAMES); // n1 allocates the addresses
         Station station = cluster.station(of);
         station.attach("e");
         cluster.run(Duration.ofSeconds(5));
@@ -415,7 +416,7 @@ class AddressSimulationTest {
         cluster.station("n5").crash();
         NAMES.stream().limit(4).forEach(name -> cluster.station(name).close());
         cluster.run(RECLAIM.plusMinutes(1));
-        cluster.station("n2").open(BACKEND); // another of that name
+        cluster.station("n2").open(BACKEND); // a different network with the same name
         cluster.run(Duration.ofSeconds(10));
         cluster.start("n5").open(BACKEND);
         cluster.run(Duration.ofSeconds(10));
@@ -470,14 +471,14 @@ class AddressSimulationTest {
         }
         openEverywhere(cluster, List.of("n1", "n2", "n3"));
         List.of("a", "b").forEach(cluster.station("n2")::attach);
-        List.of("c", "d", "e").forEach(cluster.station("n3")::attach); // five are all there are
+        List.of("c", "d", "e").forEach(cluster.station("n3")::attach); // the subnet has only five addresses
         cluster.run(Duration.ofSeconds(10));
         cluster.station("n3").leave();
         cluster.run(Duration.ofMinutes(1));
         cluster.station("n2").leave();
         cluster.run(Duration.ofMinutes(1));
-        cluster.station("n1").attach("new"); // is refused, and frees one
-        cluster.run(Duration.ofMinutes(2)); // its quarantine
+        cluster.station("n1").attach("new"); // is denied, but reclaims an address
+        cluster.run(Duration.ofMinutes(2)); // wait out the quarantine
         cluster.station("n1").attach("new");
         cluster.run(Duration.ofSeconds(10));
         assertThat(held(cluster.station("n1"))).containsOnlyKeys("n1/new", "n2/a", "n2/b", "n3/d", "n3/e");

@@ -16,7 +16,10 @@ import org.junit.jupiter.api.Named;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What a ledger takes of the heap that somebody made to take as much as it can, beside its pools ({@code StateMemoryTest} of {@code ipam}). */
+/**
+ * Bounds the heap usage of a ledger crafted to use as much memory as possible. {@code StateMemoryTest} in {@code ipam}
+ * covers its pools.
+ */
 class LedgerMemoryTest {
     private static final int MOST_PER_BYTE = 13;
     private static final int COUNT = 1 << 16;
@@ -36,7 +39,7 @@ class LedgerMemoryTest {
         return LedgerFormat.encode(networks, holdings, new byte[0]);
     }
 
-    /** As short as can be for so many. */
+    /** Returns a short name that is unique for the index. */
     private static String name(int i) {
         return Integer.toString(i, Character.MAX_RADIX);
     }
@@ -78,7 +81,10 @@ class LedgerMemoryTest {
         assertThat(again).isEqualTo(bytes);
     }
 
-    /** Bytes of the heap: the least after a few collections, as some thread may be given megabytes to allocate from right after one. */
+    /**
+     * Returns the minimum heap usage in bytes over several collections, because a thread may claim a large allocation
+     * buffer right after one.
+     */
     private static long used() {
         long least = Long.MAX_VALUE;
         for (int i = 0; i < 4; i++) {

@@ -29,11 +29,11 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Nodes that agree on addresses, on virtual time, over a network that loses, doubles and delays what it carries, and parts. Rows arrive late, and
- * each node notices at another time who is gone. A node's disk outlives it; the node may be killed at each writing, before or after. All that
- * happens follows from the seed.
+ * A seeded simulation of address allocation on virtual time. The network loses, duplicates and delays messages, and
+ * partitions. Rows arrive late, and each node detects failures at a different time. A node's disk survives a crash, and
+ * the node may be killed before or after any write.
  *
- * <p>Whenever an endpoint gets an address, no other that is alive may have it: {@link #doubles} has those that do.
+ * <p>No two live endpoints may have the same address; {@link #doubles} records the violations.
  */
 final class SimulatedAddresses {
     static final String NETWORK = "backend";
@@ -50,22 +50,22 @@ final class SimulatedAddresses {
     private final PoolsConfig config;
     private final boolean isKept;
 
-    /** Of messages: lost, and coming twice. */
+    /** The probability that a message is lost. */
     double loss;
 
     double duplicates;
-    /** Of writings: the node is killed at it. */
+    /** The probability that a node is killed during a write. */
     double kills;
-    /** The most that a message or a row is under way. */
+    /** The maximum delay of a message or row. */
     Duration delay = Duration.ofMillis(100);
-    /** The most that somebody's end is noticed late. */
+    /** The maximum delay of failure detection. */
     Duration detection = Duration.ofSeconds(3);
 
     long grants;
     long killed;
     long unanswered;
 
-    /** The process ends at once. */
+    /** Thrown to simulate an immediate process exit. */
     private static final class Killed extends RuntimeException {
         private static final long serialVersionUID = 1;
     }
@@ -74,7 +74,7 @@ final class SimulatedAddresses {
         this.random = new SplittableRandom(seed);
         this.config = config;
         this.isKept = isKept;
-        time.pass(1); // the known histories of seeds begin at 1, not at 0
+        time.pass(1); // the known seeds depend on the clock starting at 1
     }
 
     static PoolsConfig pools(String range, int prefix, Duration reclaimAfter) {
@@ -97,7 +97,7 @@ final class SimulatedAddresses {
         return stations.values().stream().filter(each -> each.isUp).toList();
     }
 
-    /** From now on nodes reach only those of their own part; 0 for those that are not named. */
+    /** Partitions the network, so that nodes reach only their own partition. Unlisted nodes are in partition 0. */
     void partition(Map<String, Integer> parts) {
         stations.values().forEach(each -> each.part = parts.getOrDefault(each.name, 0));
         presenceChanged();
@@ -123,7 +123,7 @@ final class SimulatedAddresses {
         return from.isUp && to.isUp && from.part == to.part;
     }
 
-    /** A process of a node; one that is started again is another. */
+    /** One process of a node. A restart creates a new instance. */
     final class Station implements AddressCluster, LedgerStore {
         final String name;
         final Map<String, List<IpAddress>> endpoints = new TreeMap<>();
@@ -161,7 +161,7 @@ final class SimulatedAddresses {
             time.after(random.nextLong(SYNC.toNanos()), this::sync);
         }
 
-        /** The process may be killed meanwhile. */
+        /** Runs a task, during which the process may be killed. */
         private void doing(Runnable task) {
             if (isUp) {
                 try {
@@ -181,7 +181,7 @@ final class SimulatedAddresses {
             }
         }
 
-        // -------------------------------------------------------------- what a test does
+        // ---- test operations
 
         void open(NetworkSpec asked) {
             doing(() -> protocol.open(asked, outcome -> {
@@ -233,7 +233,7 @@ final class SimulatedAddresses {
             put(EndpointRecord.TABLE, RowKey.of(vni, endpoint), new EndpointRecord(vni, 0, addresses).encode());
         }
 
-        /** A message comes, whoever sent it. */
+        /** Delivers a message from an arbitrary sender. */
         void hear(AddressMessage message) {
             doing(() -> protocol.onMessage(message.encode()));
         }
@@ -256,7 +256,7 @@ final class SimulatedAddresses {
             return freed[0];
         }
 
-        /** As kill -9: what it had is gone, its disk is not. */
+        /** Simulates SIGKILL: memory is lost, but the disk survives. */
         void crash() {
             isUp = false;
             endpoints.clear();
@@ -272,7 +272,7 @@ final class SimulatedAddresses {
             return protocol.ledger();
         }
 
-        // -------------------------------------------------------------- its disk
+        // ---- disk
 
         @Override
         public Optional<byte[]> read() {
@@ -296,7 +296,7 @@ final class SimulatedAddresses {
             }
         }
 
-        // -------------------------------------------------------------- its tables
+        // ---- gossip tables
 
         void put(String table, String key, Bytes value) {
             tables.put(table, key, value);

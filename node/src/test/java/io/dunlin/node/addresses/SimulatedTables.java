@@ -17,7 +17,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** What one node of {@link SimulatedAddresses} knows: its own rows, the other nodes' rows, and which of the others are alive. */
+/** One node's view in {@link SimulatedAddresses}: its own rows, the other nodes' rows, and which nodes are alive. */
 final class SimulatedTables {
     private static final Comparator<Row> ORDER =
             Comparator.comparing(Row::key).thenComparingLong(Row::generation).thenComparing(Row::owner);
@@ -45,7 +45,7 @@ final class SimulatedTables {
 
     // ---- rows
 
-    /** Returns the node's own rows, of which the others are to be told. */
+    /** Returns the node's own rows, to be gossiped to the others. */
     Told own() {
         return own;
     }
@@ -62,7 +62,7 @@ final class SimulatedTables {
         own = new Told(own.generation(), own.version() + 1, Map.copyOf(rows));
     }
 
-    /** Takes the rows of a node, unless it knows newer ones. */
+    /** Stores a node's rows unless newer ones are already known. */
     void learn(String owner, Told told) {
         if (owner.equals(name) ? told.equals(own) : told.isNewerThan(known.get(owner))) {
             known.put(owner, told);

@@ -38,7 +38,7 @@ class ErrorLogTest {
         assertThat(errors.snapshot()).containsExactlyEntriesOf(Map.of("disk: java.io.IOException: full", 2L));
     }
 
-    /** Whoever records a lack of memory may have none for its text. */
+    /** Recording an OutOfMemoryError may itself run out of memory while building the message. */
     @Test
     void countsWhatThereIsNoMemoryToWriteDown() {
         errors.record("worker", new OutOfMemoryError("Java heap space") {

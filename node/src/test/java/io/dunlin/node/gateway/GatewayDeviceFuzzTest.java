@@ -26,10 +26,10 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 /**
- * Any packets from a workload to the outside: nothing breaks, each gets one answer at most, and that goes to who asked. The thread that has the host's sockets never starts, so none is
- * opened.
+ * Sends arbitrary egress packets from a workload. Nothing may fail, and each packet gets at most one reply, addressed
+ * to its sender. The host socket thread is never started, so no socket is opened.
  *
- * <p>An input is a sequence of packets: a byte that says what is put right in it, two bytes of length, its bytes.
+ * <p>An input is a sequence of packets, each a byte that selects the fields to repair, a two-byte length, and the data.
  */
 class GatewayDeviceFuzzTest {
     private static final IpAddress WORKLOAD = IpAddress.parse("10.0.0.2");
@@ -49,7 +49,7 @@ class GatewayDeviceFuzzTest {
         for (int i = 0; i < 3000; i++) {
             var data = new byte[random.nextInt(600)];
             random.nextBytes(data);
-            for (int at = 0; at + LEAST < data.length; at += 100) { // packets of 97 bytes, that say which IP they are
+            for (int at = 0; at + LEAST < data.length; at += 100) { // 97-byte packets with a valid IP version
                 data[at + 1] = 0;
                 data[at + 2] = 97;
                 data[at + LEAST] = (byte) (random.nextBoolean() ? 0x45 : 0x60);
@@ -78,7 +78,7 @@ class GatewayDeviceFuzzTest {
             gateway.device().close();
         }
         sockets.close();
-        sockets.run(); // ends at once
+        sockets.run(); // returns immediately
         assertThat(errors.snapshot()).isEmpty();
         assertThat(budget.used()).as("memory that was not released").isZero();
     }
@@ -108,7 +108,7 @@ class GatewayDeviceFuzzTest {
         gateway.device().send(batch, i, i + 1);
     }
 
-    /** Gives it the workload's address, and what no random bytes have. */
+    /** Sets the workload's address and the header fields that random bytes would almost never get right. */
     private static void repair(Memory memory, int ip, int bytes) {
         if (IpHeader.version(memory, ip) == 4) {
             memory.u16(ip + 2, bytes);

@@ -34,11 +34,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The keys of nodes in one room: a clock and threads that the test moves by hand, messages that arrive at once. */
+/** Tests key management across several nodes, with a manual clock and executor, and instant message delivery. */
 class ClusterKeysTest {
     private static final Duration TICK = Duration.ofMillis(250);
 
-    /** More than the grace time, after which a first node makes keys. */
+    /** A duration longer than the grace period after which the first node generates keys. */
     private static final Duration A_MINUTE = Duration.ofMinutes(1);
 
     private final Map<String, Station> stations = new TreeMap<>();
@@ -46,7 +46,7 @@ class ClusterKeysTest {
     private long nowNanos = 1;
     private long wallMillis = 1_700_000_000_000L;
 
-    /** Runs nothing by itself. */
+    /** An executor that runs its periodic task only when the test calls it. */
     private static final class ByHand extends ScheduledThreadPoolExecutor {
         Runnable tick = () -> {};
 
@@ -60,7 +60,7 @@ class ClusterKeysTest {
         }
 
         @Override
-        @SuppressWarnings("NullAway") // nobody asks for it
+        @SuppressWarnings("NullAway") // the result is never used
         public ScheduledFuture<?> scheduleWithFixedDelay(Runnable task, long first, long delay, TimeUnit unit) {
             tick = task;
             return null;
@@ -365,7 +365,7 @@ class ClusterKeysTest {
         assertThat(station("a").errors.snapshot()).as("no more of it").isEqualTo(errors);
     }
 
-    /** Whatever another program of the cluster sends as a user message. */
+    /** Other applications in the cluster may send arbitrary gossip user messages. */
     @Test
     void messagesThatAreNoneOfItsOwnArePassedOver() throws IOException {
         start("a", "b");

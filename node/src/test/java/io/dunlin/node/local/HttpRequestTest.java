@@ -20,7 +20,11 @@ class HttpRequestTest {
     @TempDir
     private Path directory;
 
-    /** @param rest what follows the first line; the connection's buffer has room for it */
+    /**
+     * Parses a request.
+     *
+     * @param rest the text after the request line, which must fit in the socket buffer
+     */
     private HttpRequest read(String rest) throws IOException {
         var address = UnixDomainSocketAddress.of(directory.resolve("s" + rest.length()));
         try (var listener = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {

@@ -25,7 +25,7 @@ import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What a node's table of peers contains behind the filter. */
+/** Tests which announcements the allocation filter lets into a node's peer table. */
 class AllocationFilterTest {
     private static final Vni VNI = new Vni(7);
     private static final IpAddress SELF = IpAddress.parse("192.0.2.1");

@@ -8,7 +8,7 @@ import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-/** {@link MeshWarmUp} on loopback. */
+/** Tests {@link MeshWarmUp} on loopback. */
 class MeshWarmUpTest {
     private final ErrorLog errors = new ErrorLog("warm");
 

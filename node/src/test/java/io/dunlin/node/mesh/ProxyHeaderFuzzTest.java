@@ -11,11 +11,14 @@ import java.util.Random;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Any bytes from a load balancer are a header or refused, and a header is the same whether it comes at once or in pieces. The first byte is the length of the pieces. */
+/**
+ * Checks that arbitrary bytes from a load balancer are parsed or rejected, and that the result does not depend on how
+ * they are split. The first input byte is the chunk length.
+ */
 class ProxyHeaderFuzzTest {
     private static final byte[] SIGNATURE = {13, 10, 13, 10, 0, 13, 10, 'Q', 'U', 'I', 'T', 10};
 
-    /** A header, and how many bytes had been taken at its end. */
+    /** A parsed header and the number of bytes that it consumed. */
     private record Header(int bytes, Optional<ClientAddresses> caller) {}
 
     @FuzzTest
@@ -55,7 +58,7 @@ class ProxyHeaderFuzzTest {
         return true;
     }
 
-    /** Null: there is none. */
+    /** Parses the data in chunks of the given length. Returns null if there is no valid header. */
     private static @Nullable Header read(byte[] data, int length) {
         var header = new ProxyHeader();
         try {

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Headers as sections 2.1 and 2.2 of HAProxy's specification have them. */
+/** Tests headers against sections 2.1 and 2.2 of HAProxy's PROXY protocol specification. */
 class ProxyHeaderTest {
     private static final String SIGNATURE = "0d0a0d0a000d0a515549540a";
     private static final String IPV4 = SIGNATURE + "2111000c" + "c0a80001" + "c0a8000b" + "dc0401bb";
@@ -35,7 +35,7 @@ class ProxyHeaderTest {
         return HexFormat.of().parseHex(bytes);
     }
 
-    /** Reads a header with something behind it in pieces of each length, the last time at once. */
+    /** Parses a header followed by payload, in chunks of every length up to the whole input. */
     private static ProxyHeader read(byte[] header) throws ProtocolException {
         byte[] all = ByteBuffer.allocate(header.length + BEHIND.length)
                 .put(header)
@@ -129,7 +129,7 @@ class ProxyHeaderTest {
                 .isInstanceOf(ProtocolException.class);
     }
 
-    /** A header of version 2 with so many bytes. */
+    /** Returns a version 2 LOCAL header of the given length. */
     private static ByteBuffer local(int bytes) {
         return ByteBuffer.allocate(bytes)
                 .put(hex(SIGNATURE + "2000"))

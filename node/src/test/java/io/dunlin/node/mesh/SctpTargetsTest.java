@@ -30,7 +30,7 @@ class SctpTargetsTest {
         assertThat(targets.next()).containsExactly(ONE, TWO, ONE);
     }
 
-    /** A local backend that comes later takes new associations, and breaks off none. */
+    /** A local backend that starts later gets the new associations, and existing ones are not aborted. */
     @Test
     void associationsWithOtherHostsOutliveALocalBackendsStart() {
         SctpTargets targets =

@@ -16,7 +16,7 @@ class HostResolvConfTest {
     private static final IpAddress FIRST = IpAddress.parse("192.0.2.1");
     private static final IpAddress SECOND = IpAddress.parse("192.0.2.2");
     private static final String NAMES_FIRST = "nameserver 192.0.2.1\nsearch one.test\n";
-    private static final String NAMES_SECOND = "nameserver 192.0.2.2\nsearch two.test\n"; // as long
+    private static final String NAMES_SECOND = "nameserver 192.0.2.2\nsearch two.test\n"; // same length as the first
 
     @TempDir
     private Path directory;

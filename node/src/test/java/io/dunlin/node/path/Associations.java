@@ -20,11 +20,13 @@ import java.lang.foreign.Arena;
 import java.util.Arrays;
 import java.util.List;
 
-/** Security associations of tests; keys follow from SPIs. */
+/** Creates security associations for tests, with keys derived from the SPIs. */
 public final class Associations {
     public static final int WINDOW = 4032;
 
-    /** Why packets that are encrypted, or ought to be, are dropped. EncryptedPathsTest and DroppedEncryptedPacketsTest show each reason. */
+    /**
+     * The drop reasons related to encryption. EncryptedPathsTest and DroppedEncryptedPacketsTest cover each of them.
+     */
     public static final List<DropReason> DROPS = List.of(
             DropReason.NO_SECURITY_ASSOCIATION,
             DropReason.SECURITY_ASSOCIATION_USED_UP,
@@ -37,7 +39,7 @@ public final class Associations {
             DropReason.NETWORK_NOT_ENCRYPTED,
             DropReason.NAT_KEEPALIVE);
 
-    /** What stands before a sealed datagram: the SPI, the sequence number and the initialization vector. */
+    /** The length of the SPI, sequence number and initialization vector that precede the ciphertext. */
     private static final int ESP_HEADER = 16;
 
     private static final AeadEngines ENGINES = AeadEngines.find(System::nanoTime);
@@ -74,14 +76,14 @@ public final class Associations {
         return new InboundSa(new Spi(spi), key(spi), true, true, WINDOW);
     }
 
-    /** The associations of a node that has one peer. */
+    /** Returns the associations of a node with a single peer. */
     public static SecurityAssociations with(String peer, int sendBy, int receiveBy) {
         var vtep = IpAddress.parse(peer);
         return new SecurityAssociations(
                 List.of(new Outbound(vtep, 0, outbound(sendBy))), List.of(new Inbound(vtep, inbound(receiveBy))));
     }
 
-    /** A datagram of VXLAN as a node would seal it, with other fields where a test wants them. */
+    /** Encrypts a VXLAN datagram as a node would, but with the given header fields. */
     static byte[] sealed(OutboundSa sa, int port, int length, int nextHeader, byte[] vxlan) {
         try (var arena = Arena.ofConfined();
                 var seal = new EspSeal(sa, jdk())) {
@@ -94,7 +96,7 @@ public final class Associations {
         }
     }
 
-    /** A datagram of VXLAN as a node would seal it. */
+    /** Encrypts a VXLAN datagram as a node would. */
     static byte[] sealed(OutboundSa sa, byte[] vxlan) {
         return sealed(sa, 4789, UdpHeader.LENGTH + vxlan.length, IpProtocol.UDP, vxlan);
     }

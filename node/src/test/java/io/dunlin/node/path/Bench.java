@@ -34,7 +34,10 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicReference;
 
-/** Both paths of a node on the bench: no threads, no clock, devices in memory. The test's thread is the worker. */
+/**
+ * A node's inbound and outbound paths with in-memory devices and no threads or real clock. The test thread acts as the
+ * worker.
+ */
 final class Bench implements AutoCloseable {
     final PacketBatch outboundBatch;
     final PacketBatch inboundBatch;
@@ -47,14 +50,14 @@ final class Bench implements AutoCloseable {
     final Counters counters = new Counters();
     final OutboundPath outbound;
     final InboundPath inbound;
-    /** Answers about names that are to be sent later. */
+    /** The deferred DNS responses. */
     final List<GatewayDns.DeferredResponse> late = new ArrayList<>();
-    /** The number that this node's data path answers probes by. */
+    /** The BFD discriminator that probes must carry to be answered by this node. */
     static final int DISCRIMINATOR = 77;
 
     final PathMtus mtus = new PathMtus();
 
-    /** Answers to probes of this node. */
+    /** The responses received to this node's probes. */
     final List<Integer> answers = new ArrayList<>();
 
     private final Map<String, MemoryDevice> devices = new LinkedHashMap<>();
@@ -108,7 +111,7 @@ final class Bench implements AutoCloseable {
             throw new IOException("nobody is to be asked");
         };
         var forwarder = new Forwarder(none, new Upstreams(() -> none, _ -> false, noExchange, new Random(1), () -> 0));
-        forwarder.close(); // takes nothing, and so has no threads
+        forwarder.close(); // a closed forwarder accepts no queries and starts no threads
         return forwarder;
     }
 
@@ -162,7 +165,7 @@ final class Bench implements AutoCloseable {
         return device;
     }
 
-    /** The endpoint sends a packet, and the node takes it. */
+    /** Sends a packet from an endpoint and runs the outbound path. */
     void send(String device, int vni, byte[] packet) {
         if (!device(device).write(ByteBuffer.wrap(packet))) {
             throw new AssertionError("the device's queue is full");
@@ -178,18 +181,18 @@ final class Bench implements AutoCloseable {
         }
     }
 
-    /** The node takes all datagrams that wait. */
+    /** Runs the inbound path until no datagrams are pending. */
     void receive() {
         try {
             while (inbound.run(table, null, now) > 0) {
-                // until there are no more
+                // drain the socket
             }
         } catch (IOException e) {
             throw new AssertionError(e);
         }
     }
 
-    /** All packets that arrived at an endpoint since the last look. */
+    /** Returns the packets delivered to an endpoint since the last call. */
     List<byte[]> arrived(String device) {
         var packets = new ArrayList<byte[]>();
         var into = ByteBuffer.allocate(65_535);
@@ -201,7 +204,7 @@ final class Bench implements AutoCloseable {
         return packets;
     }
 
-    /** All packets that arrived anywhere. */
+    /** Drains all endpoints and returns the total number of packets delivered. */
     int arrivedAnywhere() {
         return devices.keySet().stream()
                 .mapToInt(device -> arrived(device).size())

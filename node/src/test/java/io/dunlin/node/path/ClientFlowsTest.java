@@ -129,7 +129,7 @@ class ClientFlowsTest {
                 assertThat(flows.toClient(client(number), DATA, now)).isEqualTo(known);
             }
             if (i % 20_000 == 19_999) {
-                now += 10_000; // all are forgotten
+                now += 10_000; // all flows expire
                 model.clear();
             }
         }

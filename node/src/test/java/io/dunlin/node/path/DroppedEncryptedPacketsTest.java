@@ -18,7 +18,7 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** What {@link TwoNodes} with an encrypted network drop: packets in the clear, and ESP that is none or not for them. */
+/** Checks that {@link TwoNodes} on an encrypted network drop plaintext, and malformed or misdirected ESP. */
 class DroppedEncryptedPacketsTest {
     private final TwoNodes nodes = TwoNodes.encrypted();
     private final SimulatedUnderlay.Host westHost = nodes.westHost;
@@ -30,7 +30,7 @@ class DroppedEncryptedPacketsTest {
         nodes.close();
     }
 
-    // ---- nothing in the clear comes in
+    // ---- no plaintext is accepted
 
     @Test
     void dropsAPlainPacketOfAnEncryptedNetwork() {
@@ -53,7 +53,7 @@ class DroppedEncryptedPacketsTest {
         nodes.assertWestDropped(DropReason.NETWORK_NOT_ENCRYPTED);
     }
 
-    /** The same headers in the same batch, right behind one that was sealed. */
+    /** The plaintext packet has the same headers as the encrypted one that precedes it in the batch. */
     @Test
     void aPlainPacketDoesNotSlipInBehindASealedOne() {
         var sa = Associations.outbound(EAST_TO_WEST);
@@ -65,7 +65,7 @@ class DroppedEncryptedPacketsTest {
         assertThat(west.arrived("web")).hasSize(2);
     }
 
-    // ---- ESP that is none, or not for us
+    // ---- malformed or misdirected ESP
 
     @Test
     void dropsWhatWasChangedAnywhere() {
@@ -103,7 +103,7 @@ class DroppedEncryptedPacketsTest {
         nodes.assertWestDropped(DropReason.ESP_UNKNOWN_SPI);
     }
 
-    /** It has the key, and is a VTEP; but it is not the one the key was agreed with. */
+    /** The sender is a known VTEP and has the key, but the association belongs to another VTEP. */
     @Test
     void dropsAnAssociationThatAnotherVtepUses() {
         west.remote(VNI, "192.0.2.66", "10.0.0.66");
@@ -160,7 +160,7 @@ class DroppedEncryptedPacketsTest {
         nodes.assertWestDropped(DropReason.ESP_MALFORMED);
     }
 
-    /** RFC 4303 section 2.7: padding behind the datagram that hides how long it is. */
+    /** Traffic flow confidentiality padding follows the datagram to hide its length (RFC 4303 section 2.7). */
     @Test
     void passesOverWhatHidesTheLength() {
         byte[] frame = datagram(VNI);

@@ -30,7 +30,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What {@link OutboundPath} and {@link InboundPath} of {@link TwoNodes} drop, each under the counter of its reason. */
+/** Checks that {@link OutboundPath} and {@link InboundPath} count each dropped packet under the right reason. */
 class DroppedPacketsTest {
     private static final byte[] NOTHING = {};
 
@@ -45,7 +45,7 @@ class DroppedPacketsTest {
         nodes.close();
     }
 
-    /** A packet that web sends. */
+    /** Returns a test case for a packet sent by the endpoint "web". */
     private static Arguments leaving(DropReason reason, Ipv4Packet packet) {
         return Arguments.of(reason, packet.bytes());
     }
@@ -54,7 +54,7 @@ class DroppedPacketsTest {
         return Arguments.of(reason, packet.bytes());
     }
 
-    /** A packet that east sends to west. */
+    /** Returns a test case for a packet sent from east to west. */
     private static Arguments arriving(DropReason reason, Ipv4Packet packet) {
         return Arguments.of(reason, datagram(VNI, packet.bytes()));
     }
@@ -186,13 +186,13 @@ class DroppedPacketsTest {
     void everyReasonThatAPathCanGiveHasATestHere() {
         var tested = new HashSet<DropReason>();
         Stream.concat(badFromAnEndpoint(), badFromAVtep()).forEach(each -> tested.add((DropReason) each.get()[0]));
-        // by tests of their own below
+        // covered by separate tests below
         tested.addAll(List.of(
                 DropReason.UNKNOWN_VTEP, DropReason.DEVICE_FULL, DropReason.UNDERLAY_UNREACHABLE, DropReason.OFFLOAD));
         tested.addAll(Associations.DROPS);
         tested.add(DropReason.CONGESTED); // TunnelEcnTest
         tested.add(DropReason.OUTSIDE_REFUSED); // GatewayNamespaceTest
-        // only an operating system can give these
+        // only the operating system can cause these
         tested.addAll(List.of(
                 DropReason.DEVICE_DOWN,
                 DropReason.DEVICE_REFUSED,
@@ -200,7 +200,7 @@ class DroppedPacketsTest {
                 DropReason.UNDERLAY_TOO_BIG,
                 DropReason.UNDERLAY_REFUSED,
                 DropReason.OFFLOAD));
-        // by tests of lb
+        // covered by the lb module's tests
         tested.addAll(List.of(
                 DropReason.SERVICE_UNAVAILABLE,
                 DropReason.SERVICE_NO_FLOW,
@@ -257,7 +257,7 @@ class DroppedPacketsTest {
             @Override
             public int receive(PacketBatch into) {
                 into.memory().put(into.nextStart(), packet);
-                into.setSegmentSize(into.append(packet.length), 100); // ICMP is not cut
+                into.setSegmentSize(into.append(packet.length), 100); // ICMP cannot be segmented
                 return 1;
             }
         };

@@ -29,7 +29,7 @@ class EgressTest {
         batch.close();
     }
 
-    /** Their bytes are another workload's. */
+    /** The segments of a GSO packet contain one workload's data and must not leak to another. */
     @Test
     void partsOfASuperPacketReachNobodyButItsDevice() {
         for (int i = 0; i < 5; i++) {
@@ -51,12 +51,12 @@ class EgressTest {
         assertThat(underlay.handedOver).containsExactly(3);
     }
 
-    /** One of several addresses behind a device, as each call has its own. */
+    /** Returns a route to the device. Each call creates a distinct route, as for a device with several addresses. */
     private static Route.Local endpointAt(PacketDevice device) {
         return new Route.Local(device, 0);
     }
 
-    /** Takes down what it is handed; parts are left out only by what takes super-packets. */
+    /** Records the packets that it is given. It skips the segments of a GSO packet only if it supports GSO. */
     static class Sink implements PacketDevice, UdpBatchSocket {
         private final boolean superPackets;
         final List<Integer> handedOver = new ArrayList<>();

@@ -33,7 +33,7 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** What passes between {@link TwoNodes} in an encrypted network, and that nothing leaves them in the clear. */
+/** Tests delivery between {@link TwoNodes} on an encrypted network, and that no plaintext is sent. */
 class EncryptedPathsTest {
     private final TwoNodes nodes = TwoNodes.encrypted();
     private final SimulatedUnderlay.Host westHost = nodes.westHost;
@@ -50,7 +50,7 @@ class EncryptedPathsTest {
         return ipv4().carrying(Transport.udp(1000, 2000, payload(bytes))).bytes();
     }
 
-    // ---- what passes
+    // ---- delivery
 
     @Test
     void packetsArriveByteIdentical() {
@@ -100,9 +100,9 @@ class EncryptedPathsTest {
         }
     }
 
-    // ---- nothing leaves in the clear
+    // ---- no plaintext is sent
 
-    /** Packets, and everything a node answers by itself: ARP, neighbour advertisements, "too big". */
+    /** Covers forwarded packets and the node's own replies: ARP, neighbor advertisements and ICMP "too big". */
     @Test
     void whateverLeavesIsSealed() {
         byte[] pattern = Frames.bytes(0x50, 0x4c, 0x41, 0x49, 0x4e);
@@ -186,7 +186,7 @@ class EncryptedPathsTest {
         assertThat(eastHost.waiting()).isZero();
     }
 
-    /** An answer to a neighbour leaves by the other path, and waits with the packets. */
+    /** A neighbor reply is sent from the inbound path, but is held like any other packet. */
     @Test
     void answersWaitAsWell() {
         var receiveOnly = new SecurityAssociations(
@@ -218,7 +218,6 @@ class EncryptedPathsTest {
         assertThat(lines.getFirst()).endsWith("held back: no security association yet");
     }
 
-    /** An association with another VTEP is none. */
     @Test
     void anAssociationWithAnotherVtepIsOfNoUse() {
         west.esp.adopt(Associations.with("192.0.2.9", WEST_TO_EAST, EAST_TO_WEST), Associations.jdk());
@@ -239,7 +238,7 @@ class EncryptedPathsTest {
         assertThat(west.counters.drops()).isEqualTo(Map.of(DropReason.SECURITY_ASSOCIATION_USED_UP, 3L));
     }
 
-    // ---- change
+    // ---- rekeying
 
     @Test
     void anOldKeyOpensUntilItIsGone() {
@@ -261,7 +260,7 @@ class EncryptedPathsTest {
         nodes.assertWestDropped(DropReason.ESP_UNKNOWN_SPI);
     }
 
-    /** Its numbers go on, so no nonce comes again, and the receiver's window stays. */
+    /** The sequence numbers continue, so no nonce is reused and the receiver's replay window stays valid. */
     @Test
     void anAssociationThatStaysGoesOnWhereItWas() {
         var vtep = eastHost.address();

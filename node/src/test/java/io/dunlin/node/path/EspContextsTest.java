@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
-/** The security associations that a path has: each is found, and those that contradict each other are refused. */
+/** Tests the lookup of a path's security associations, and the rejection of conflicting ones. */
 class EspContextsTest {
     @Test
     void manyAssociationsAreEachFound() {

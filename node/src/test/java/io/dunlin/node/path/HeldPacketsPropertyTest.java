@@ -17,7 +17,7 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import net.jqwik.api.Tuple;
 
-/** What is held back comes out as it went in, in order, or not at all: against a model that is a plain queue. */
+/** Checks against a simple queue model that held packets are either released unchanged and in order, or dropped. */
 class HeldPacketsPropertyTest {
     sealed interface Step {
         record Hold(int peer, int bytes, int content, int afterNanos) implements Step {}

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** What is held back never grows beyond its bounds, nor grows old. */
+/** Tests the size and age limits of held packets. */
 class HeldPacketsTest {
     private final Holding holding = new Holding();
 

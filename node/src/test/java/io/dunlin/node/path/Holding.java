@@ -8,7 +8,7 @@ import io.dunlin.vxlan.wire.IpAddress;
 import java.util.ArrayList;
 import java.util.List;
 
-/** {@link HeldPackets} as a test uses it: packets in, packets out; peers are numbers. */
+/** Wraps {@link HeldPackets} with a byte-array interface in which peers are identified by number. */
 final class Holding implements AutoCloseable {
     static final int LARGEST = 9000;
 
@@ -38,7 +38,7 @@ final class Holding implements AutoCloseable {
         return held.hold(batch, index, now);
     }
 
-    /** Packets of these peers: with them there is an association meanwhile. */
+    /** Installs security associations for the peers and returns the packets that this releases. */
     List<byte[]> take(int... peers) {
         associate(contexts, peers);
         var packets = new ArrayList<byte[]>();

@@ -16,7 +16,7 @@ class IcmpErrorLimitTest {
     @Test
     void allowsABurstThenARate() {
         var limit = new IcmpErrorLimit();
-        long now = Long.MAX_VALUE - 500_000_000L; // System.nanoTime may be near its end
+        long now = Long.MAX_VALUE - 500_000_000L; // System.nanoTime may be about to overflow
         assertThat(allowed(limit, now, 1000)).isEqualTo(64);
         assertThat(allowed(limit, now + 999_999, 10)).isZero();
         assertThat(allowed(limit, now + 1_000_000, 10)).isEqualTo(1);

@@ -12,10 +12,10 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Any datagrams in any order, from VTEPs we know and from strangers: no exception, one end for each, nothing to an endpoint it was not
- * for, and what is delivered is what was in the datagram.
+ * Feeds arbitrary datagrams from known and unknown VTEPs. Nothing may throw, each datagram has exactly one outcome, and
+ * packets are delivered unchanged and only to their destination.
  *
- * <p>An input is a sequence of datagrams: a byte that says how it comes (see {@link #wrap}), two bytes of length, its bytes.
+ * <p>An input is a sequence of datagrams, each a mode byte (see {@link #wrap}), a two-byte length, and the data.
  */
 class InboundPathFuzzTest {
     private static final int VNI = 7;
@@ -44,9 +44,9 @@ class InboundPathFuzzTest {
     }
 
     private static byte[] wrap(int how, byte[] bytes) {
-        boolean isPacket = (how & 1) != 0; // in a frame that is right
+        boolean isPacket = (how & 1) != 0; // wrap in a valid frame
         boolean isRepaired =
-                (how & 2) != 0 && bytes.length >= 20; // with a right checksum, from a friend's endpoint to ours
+                (how & 2) != 0 && bytes.length >= 20; // valid checksum, from a known remote endpoint to a local one
         if (!isPacket) {
             return bytes;
         }
@@ -102,6 +102,6 @@ class InboundPathFuzzTest {
         return drops
                 + BENCH.count(Counter.DEVICE_SENT_PACKETS)
                 + BENCH.count(Counter.UNDERLAY_SENT_PACKETS)
-                - BENCH.count(Counter.TOO_BIG_ANSWERED); // the packet is a drop, its answer is sent
+                - BENCH.count(Counter.TOO_BIG_ANSWERED); // such a packet counts as dropped, and its ICMP reply as sent
     }
 }

@@ -21,7 +21,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Who may send from an address outside of the network to a backend, and where its answers go. The client came in at the node "one"; "other" is a member too. */
+/**
+ * Tests which nodes may forward traffic from an external address to a backend, and where replies are routed. The
+ * client's ingress node is "one"; "other" is another cluster member.
+ */
 class OutsideClientsTest {
     private static final int VNI = 7;
     private static final String CLIENT = "203.0.113.10";
@@ -57,7 +60,7 @@ class OutsideClientsTest {
         node.close();
     }
 
-    /** The service "web" offers UDP port 53, for which its backends listen at 5353. The other one, "api", offers TCP alone. */
+    /** Defines the service "web" with UDP port 53 and target port 5353, and the service "api" with only a TCP port. */
     private void offerNames() {
         var api = Service.named(new Vni(VNI), "api").port(ServicePort.tcp(80));
         var web = Service.named(new Vni(VNI), "web").port(ServicePort.udp(53).to(5353));
@@ -117,9 +120,9 @@ class OutsideClientsTest {
 
     @Test
     void onlyConnectionsOfOutsideAddressesToBackendsPass() {
-        receive(one, "10.0.0.77", WEB, tcp(4000, 80, Transport.SYN)); // an address of the network that nobody has
+        receive(one, "10.0.0.77", WEB, tcp(4000, 80, Transport.SYN)); // an unallocated overlay address
         receive(one, "10.0.0.13", WEB, tcp(4000, 80, Transport.SYN)); // another node's endpoint
-        receive(one, CLIENT, DB, tcp(4000, 80, Transport.SYN)); // behind no service
+        receive(one, CLIENT, DB, tcp(4000, 80, Transport.SYN)); // not a backend of any service
         receive(one, CLIENT, WEB, Transport.udp(4000, 80, payload(1)));
         assertThat(node.arrivedAnywhere()).isZero();
         assertThat(node.counters.drops()).isEqualTo(Map.of(DropReason.SPOOFED_SOURCE, 4L));
@@ -135,7 +138,7 @@ class OutsideClientsTest {
         assertThat(node.arrivedAnywhere()).as("nobody offers it yet").isZero();
         offerNames();
         receive(one, CLIENT, WEB, Transport.udp(4000, 5353, payload(1)));
-        receive(other, CLIENT, WEB, Transport.udp(4000, 5353, payload(1))); // the flow is another's
+        receive(other, CLIENT, WEB, Transport.udp(4000, 5353, payload(1))); // the flow belongs to another node
         receive(one, CLIENT, WEB, Transport.udp(4000, 53, payload(1)));
         receive(one, "10.0.0.77", WEB, Transport.udp(4000, 5353, payload(1)));
         assertThat(node.arrived("web")).hasSize(1);
@@ -199,7 +202,7 @@ class OutsideClientsTest {
         receive(one, CLIENT, WEB, question);
         answer(refusal);
         assertThat(Bench.takeAll(one)).hasSize(1);
-        for (int length = 0; length < 28; length++) { // too short to tell
+        for (int length = 0; length < 28; length++) { // too short to identify the flow
             answer(Ipv4Packet.of(WEB, CLIENT)
                     .carrying(Transport.icmp(3, 3, 0, Arrays.copyOf(question, length)))
                     .bytes());

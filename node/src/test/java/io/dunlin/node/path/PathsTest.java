@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What {@link OutboundPath} and {@link InboundPath} of {@link TwoNodes} carry, and what they answer by themselves. */
+/** Tests the packets that {@link OutboundPath} and {@link InboundPath} forward, and the replies that they generate. */
 class PathsTest {
     private static final byte[] NOTHING = {};
 
@@ -44,7 +44,7 @@ class PathsTest {
         nodes.close();
     }
 
-    // ---- what arrives
+    // ---- forwarding
 
     @Test
     void packetsArriveByteIdentical() {
@@ -131,7 +131,7 @@ class PathsTest {
         assertThat(west.counters.drops()).isEqualTo(Map.of(DropReason.UNKNOWN_DESTINATION, 20L));
     }
 
-    // ---- what the node answers
+    // ---- replies from the node
 
     @Test
     void gatewayAnswersAnEchoAndSendsItToTheAskerAlone() {
@@ -243,7 +243,7 @@ class PathsTest {
     @ParameterizedTest
     @ValueSource(strings = {"10.0.0.3", "fd00::3"})
     void tellsTheSenderOnAnotherNodeThatItsPacketIsTooBig(String goal) {
-        west.network(VNI, 8000); // west's underlay is wider than east's
+        west.network(VNI, 8000); // west has a larger MTU than east
         boolean ipv4 = goal.equals("10.0.0.3");
         Transport large = Transport.udp(1, 2, payload(4000));
         west.send(
@@ -271,7 +271,7 @@ class PathsTest {
         }
         assertThat(west.arrived("web")).hasSize(IcmpErrorLimit.BURST);
         assertThat(west.counters.drops()).isEqualTo(Map.of(DropReason.TOO_BIG, 100L));
-        west.now += 10_000_000; // ten milliseconds: ten more
+        west.now += 10_000_000; // 10 ms allow ten more errors
         for (int i = 0; i < 100; i++) {
             west.send("web", VNI, large);
         }
@@ -279,7 +279,7 @@ class PathsTest {
         assertThat(west.counters.drops()).isEqualTo(Map.of(DropReason.TOO_BIG, 200L));
     }
 
-    // ---- a bad underlay
+    // ---- an unreliable underlay
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 20_26})

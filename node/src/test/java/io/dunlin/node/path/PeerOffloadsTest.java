@@ -20,7 +20,10 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** What a Linux peer left to an interface that never did it: west finishes it. */
+/**
+ * Checks that the receiving node completes the checksums and segmentation that a Linux peer offloaded to an interface
+ * that never performed them.
+ */
 class PeerOffloadsTest {
     private static final byte[] NOTHING = {};
     private static final int TCP_HEADERS = 40;
@@ -45,7 +48,7 @@ class PeerOffloadsTest {
         return Ipv6Packet.of("fd00::3", "fd00::2").carrying(carried);
     }
 
-    /** The sum over the pseudo-header, not inverted, in place of the checksum. */
+    /** Returns the packet with a partial checksum: the uncomplemented sum of the pseudo-header. */
     private static byte[] unfinished(byte[] packet) {
         boolean ipv4 = packet[0] >>> 4 == 4;
         int protocol = packet[ipv4 ? 9 : 6];
@@ -65,7 +68,7 @@ class PeerOffloadsTest {
     void checksumsAreFinished() {
         List<byte[]> packets = List.of(
                 ipv4(Transport.udp(1, 2, payload(33))).bytes(),
-                ipv4(Transport.udp(1, 2, payload(33))).bytes(), // goes on with the run of the one before
+                ipv4(Transport.udp(1, 2, payload(33))).bytes(), // continues the previous packet's run
                 ipv4(tcp(Transport.SYN, 0)).bytes(),
                 ipv4(tcp(Transport.ACK, 101)).bytes(),
                 ipv6(Transport.udp(1, 2, payload(33))).bytes(),
@@ -109,7 +112,10 @@ class PeerOffloadsTest {
         assertThat(together.toByteArray()).isEqualTo(payload(5000));
     }
 
-    /** What the checksum over everything is short of being right. */
+    /**
+     * Returns the checksum over the pseudo-header and the segment, which shows how far the stored checksum is from
+     * correct.
+     */
     private static int unfinishedSum(byte[] packet) {
         byte[] rest =
                 ByteBuffer.allocate(8).putInt(packet.length - 20).putInt(6).array();

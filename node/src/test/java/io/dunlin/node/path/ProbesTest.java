@@ -16,7 +16,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Probes of the data path, from one node to the other and back. The bytes were made with Scapy, and Wireshark calls them seamless BFD. */
+/**
+ * Tests data-path probes between two nodes. The golden bytes were generated with Scapy, and Wireshark decodes them as
+ * Seamless BFD.
+ */
 class ProbesTest {
     private static final int NUMBER = 0x11223344;
 
@@ -41,7 +44,7 @@ class ProbesTest {
         return HexFormat.of().parseHex(hex);
     }
 
-    /** East asks west. */
+    /** Sends a probe from east to west. */
     private void ask(int discriminator, int round) {
         nodes.east.outbound.sendProbes(
                 nodes.eastHost.address(),
@@ -83,7 +86,7 @@ class ProbesTest {
             here.receive();
             there.receive();
             assertThat(there.answers).containsExactly(NUMBER);
-            one.deliver(other.address(), bytes(QUESTION)); // of the other IP version
+            one.deliver(other.address(), bytes(QUESTION)); // wrong IP version
             here.receive();
             assertThat(here.counters.drops()).isEqualTo(Map.of(DropReason.UNKNOWN_VNI, 1L));
         }
@@ -110,7 +113,7 @@ class ProbesTest {
         assertThat(nodes.eastHost.waiting()).isZero();
     }
 
-    /** Finding the path MTU takes long questions. What comes back is short, so nobody can have the node send more than he sends himself. */
+    /** Path MTU discovery needs large probes. Responses are short, so probes cannot be used for amplification. */
     @Test
     void aLongQuestionHasAShortAnswer() {
         nodes.westHears(Arrays.copyOf(bytes(QUESTION), 1450));
@@ -134,10 +137,10 @@ class ProbesTest {
                 "20420118/20430118", // multipoint
                 "20420118/20460118", // authenticated
                 "20420118/20420018", // a detection time of 0
-                "20420118/20420117", // a length that is none
-                "1122334400/0000000000", // no number to answer to
+                "20420118/20420117", // invalid length
+                "1122334400/0000000000", // zero discriminator
                 "1e680020/1e690020", // another port
-                "ff11/fe11", // it came through a router
+                "ff11/fe11", // TTL decremented by a router
                 "ff11/ff06", // TCP
                 "45000034/46000034", // IP options
                 "00004000ff/00002000ff" // a fragment
@@ -160,7 +163,7 @@ class ProbesTest {
         assertThat(nodes.eastHost.waiting()).isEqualTo(1);
     }
 
-    /** 1 is a legal VNI for workloads as well. */
+    /** VNI 1, which probes use, is also valid for workloads. */
     @Test
     void aNetworkOfTheSameNumberGoesOn() {
         var underlay = new SimulatedUnderlay(1);

@@ -24,7 +24,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** A device that says it takes super-packets and refuses each, as some releases of Linux do. */
+/** Tests a device that advertises GSO support but rejects every GSO packet, as some Linux releases do. */
 class RefusedSuperPacketsTest {
     private static final byte[] NOTHING = {};
 
@@ -36,7 +36,7 @@ class RefusedSuperPacketsTest {
         nodes.close();
     }
 
-    /** Those of one flow, each of which goes on where the last one ended. */
+    /** Returns the k-th of a flow's contiguous segments. */
     private static Transport segment(int k) {
         int sequence = 1_000_000 + k * 1001;
         int flags = k == 4 ? Transport.ACK | 0x08 : Transport.ACK;
@@ -47,7 +47,7 @@ class RefusedSuperPacketsTest {
                 .with(7, sequence);
     }
 
-    /** With an identification that counts up. */
+    /** Returns the packet with an IP identification that increases with k. */
     private static byte[] numbered(int k, byte[] packet) {
         ByteBuffer.wrap(packet).putShort(4, (short) (0x1234 + k)).putShort(10, (short) 0);
         int checksum = Checksum.of(Arrays.copyOf(packet, 20));

@@ -7,7 +7,7 @@ import io.dunlin.vxlan.wire.IpAddress;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
-/** What lets a fuzzer's packets get past the checks that no random bytes pass, and judges what comes out. */
+/** Repairs fuzzed packets so that they pass the checks that random bytes would fail, and verifies the output. */
 final class Repair {
     private Repair() {}
 
@@ -18,7 +18,7 @@ final class Repair {
                 : ByteBuffer.allocate(16).putLong(ip.high()).putLong(ip.low()).array();
     }
 
-    /** Gives a packet of 20 bytes and more these addresses, and an IPv4 header a right checksum. */
+    /** Sets the addresses of a packet of at least 20 bytes, and fixes its IPv4 header checksum. */
     static void addresses(byte[] packet, String from4, String to4, String from6, String to6) {
         var buffer = ByteBuffer.wrap(packet);
         if (packet[0] >>> 4 == 4) {
@@ -33,7 +33,10 @@ final class Repair {
         }
     }
 
-    /** Equal to the beginning of {@code sent}, whose end may be padding; but for a TCP SYN's lowered segment size and its checksum. */
+    /**
+     * Asserts that the packet is a prefix of {@code sent}, which may end in padding. A TCP SYN may differ in its
+     * clamped MSS and its checksum.
+     */
     static void assertSame(byte[] arrived, byte[] sent) {
         assertThat(arrived.length).isLessThanOrEqualTo(sent.length);
         int differences = 0;

@@ -30,8 +30,8 @@ import net.jqwik.api.Provide;
 import net.jqwik.api.constraints.IntRange;
 
 /**
- * What an encrypted network sends by each engine, opened by the JDK's, is byte by byte what one that is not encrypted sends: of packets and of
- * super-packets, also of those that were held back first.
+ * Checks that the output of each AEAD engine, decrypted by the JDK, is byte-identical to that of an unencrypted
+ * network. Covers ordinary packets, GSO packets and held packets.
  */
 class SealedSegmentsPropertyTest {
     private static final int SECRET = 7;
@@ -48,7 +48,8 @@ class SealedSegmentsPropertyTest {
             @ForAll boolean isIpv4,
             @ForAll("engines") AeadEngine engine)
             throws IOException {
-        int payload = Math.min(most, segment * PacketBatch.MAX_SEGMENTS); // heads may be longer than several segments
+        // the headers may be longer than several segments
+        int payload = Math.min(most, segment * PacketBatch.MAX_SEGMENTS);
         var underlay = new SimulatedUnderlay(1);
         var host = underlay.host("192.0.2.1");
         var peer = underlay.host("192.0.2.2");
@@ -118,7 +119,7 @@ class SealedSegmentsPropertyTest {
         }
     }
 
-    /** A device that hands over one super-packet, each time it is asked. */
+    /** A device that returns one GSO packet on every read. */
     private static final class SuperPackets extends EgressTest.Sink {
         private final byte[] packet;
         private final int ipHeader;

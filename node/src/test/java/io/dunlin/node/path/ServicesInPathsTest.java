@@ -27,8 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * The stage of services between the others, in the test's own thread:
- *
+ * Tests the load-balancing stage within the full data path, on the test thread:
  * <pre>
  *  web 10.0.0.2 fd00::2 ─┐                                               ┌─ db 10.0.0.3 fd00::3
  *  app 10.0.0.4         ─┤ west 192.0.2.1 ── underlay ── east 192.0.2.2 ─┤
@@ -158,7 +157,7 @@ class ServicesInPathsTest {
                 VNI,
                 Ipv6Packet.of("fd00::3", "fd00::2").carrying(udp(53, 1000)).bytes());
         east.send("db", VNI, ipv4("10.0.0.3", "10.0.0.2", Transport.icmp(0, 0, 1, payload(9))));
-        east.send("db", VNI, ipv4("10.0.0.3", "10.0.0.2", udp(54, 1000))); // of no flow
+        east.send("db", VNI, ipv4("10.0.0.3", "10.0.0.2", udp(54, 1000))); // matches no flow
         west.receive();
         arrived(
                 west,
@@ -172,7 +171,7 @@ class ServicesInPathsTest {
         assertThat(east.counters.drops()).isEmpty();
     }
 
-    /** A node does so where there are many flows. */
+    /** A node prefetches the flows of a batch when its flow table is large. */
     @Test
     void packetsOfABatchThatIsAnnouncedGoTheSameWay() {
         for (int port = 1024; !west.stage.isLarge(); port++) {

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Marks of congestion, by RFC 6040, where the underlay's routers set what a test says. */
+/** Tests ECN handling according to RFC 6040, with the outer ECN field controlled by the test. */
 class TunnelEcnTest {
     private final SimulatedUnderlay underlay = new SimulatedUnderlay(1);
     private final SimulatedUnderlay.Host host = underlay.host("192.0.2.1");
@@ -80,7 +80,7 @@ class TunnelEcnTest {
     })
     void arrivesWithBothFieldsInOne(int inner, int outer, int result) {
         socket.mark = outer;
-        for (int i = 0; i < 2; i++) { // the second goes on with the first one's run
+        for (int i = 0; i < 2; i++) { // the second packet continues the first one's run
             for (boolean ipv4 : new boolean[] {true, false}) {
                 byte[] frame = Frames.ethernet(
                         macOf(ipv4 ? "10.0.0.2" : "fd00::2"),
@@ -103,7 +103,7 @@ class TunnelEcnTest {
         }
     }
 
-    /** Routers that set the outer field of all that arrives. */
+    /** A socket that sets the outer ECN field of every received packet, as a router would. */
     private final class Marking implements UdpBatchSocket {
         private int mark;
         private final List<Integer> sent = new ArrayList<>();

@@ -13,8 +13,7 @@ import io.dunlin.vxlan.packet.DropReason;
 import java.util.Map;
 
 /**
- * Two nodes in the test's own thread, and an underlay between them that is simulated. Both networks have the same addresses:
- *
+ * Two nodes that run on the test thread, connected by a simulated underlay. Both networks use the same addresses:
  * <pre>
  *  web 10.0.0.2 fd00::2  ─┐                                               ┌─ db 10.0.0.3 fd00::3
  *  app 10.0.0.4          ─┤ west 192.0.2.1 ── underlay ── east 192.0.2.2 ─┤
@@ -58,7 +57,10 @@ final class TwoNodes implements AutoCloseable {
         return new TwoNodes(1450, false);
     }
 
-    /** The first network is encrypted, and both nodes have their security associations. The other network is not. */
+    /**
+     * Returns nodes whose first network is encrypted, with security associations installed. The second network is
+     * unencrypted.
+     */
     static TwoNodes encrypted() {
         var nodes = new TwoNodes(ENCRYPTED_MTU, true);
         nodes.west.esp.adopt(Associations.with("192.0.2.2", WEST_TO_EAST, EAST_TO_WEST), Associations.jdk());
@@ -66,43 +68,43 @@ final class TwoNodes implements AutoCloseable {
         return nodes;
     }
 
-    /** A packet from web to db. */
+    /** Returns an IPv4 packet from web to db. */
     static Ipv4Packet ipv4() {
         return Ipv4Packet.of("10.0.0.2", "10.0.0.3").carrying(Transport.udp(1000, 2000, payload(100)));
     }
 
-    /** A packet from web to db. */
+    /** Returns an IPv6 packet from web to db. */
     static Ipv6Packet ipv6() {
         return Ipv6Packet.of("fd00::2", "fd00::3").carrying(Transport.udp(1000, 2000, payload(100)));
     }
 
-    /** A packet from db to web. */
+    /** Returns a packet from db to web. */
     static Ipv4Packet back() {
         return Ipv4Packet.of("10.0.0.3", "10.0.0.2").carrying(Transport.udp(2000, 1000, payload(100)));
     }
 
-    /** The datagram in which east sends west a packet for web. */
+    /** Returns the VXLAN datagram that carries a packet for web from east to west. */
     static byte[] datagram(int vni, byte[] packet) {
         return Frames.vxlan(vni, Frames.ethernet(macOf("10.0.0.2"), macOf("10.0.0.3"), packet));
     }
 
-    /** The datagram in which east sends west a packet from db to web. */
+    /** Returns the VXLAN datagram that carries a packet from db to web. */
     static byte[] datagram(int vni) {
         return datagram(vni, back().bytes());
     }
 
-    /** East sends west a datagram, and west takes it. */
+    /** Delivers a datagram from east to west and processes it. */
     void westHears(byte[] datagram) {
         westHost.deliver(eastHost.address(), datagram);
         west.receive();
     }
 
-    /** West has dropped one packet, for this reason, and has neither delivered nor sent anything. */
+    /** Asserts that west dropped one packet for this reason, and neither delivered nor sent anything. */
     void assertWestDropped(DropReason reason) {
         assertWestDropped(reason, 1);
     }
 
-    /** The same of several packets. */
+    /** Asserts that west dropped this many packets for this reason, and neither delivered nor sent anything. */
     void assertWestDropped(DropReason reason, long packets) {
         assertThat(west.counters.drops()).isEqualTo(Map.of(reason, packets));
         assertThat(west.arrivedAnywhere()).isZero();

@@ -39,9 +39,9 @@ import org.xbill.DNS.Name;
 import org.xbill.DNS.Record;
 import org.xbill.DNS.Type;
 
-/** The data path allocates nothing per packet once it is warm: read from the JVM's own count of the thread's allocated bytes. */
+/** Checks that the warmed-up data path allocates nothing per packet, using the JVM's per-thread allocation counter. */
 class ZeroAllocationTest {
-    /** Got once, as asking for it allocates. */
+    /** Cached, because looking up the bean allocates. */
     private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
 
     private static final int VNI = 7;
@@ -49,10 +49,16 @@ class ZeroAllocationTest {
     private static final int THEIR_SPI = 0x8000_0022;
     private static final int PACKETS = 200_000;
     private static final int BATCH = 32;
-    /** Rounds of {@value #PACKETS} packets before one has to be free of allocation: the compiler needs some. */
+    /**
+     * The maximum number of rounds of {@value #PACKETS} packets until one must be allocation-free. The JIT compiler
+     * needs a few.
+     */
     private static final int ROUNDS = 10;
 
-    /** A socket that receives the same datagrams over and over, and forgets what it sends. It allocates nothing, so that it can be measured. */
+    /**
+     * A socket that receives the same datagrams repeatedly and discards what it sends. It allocates nothing, so it does
+     * not distort the measurement.
+     */
     private static final class Treadmill implements UdpBatchSocket {
         private final Memory memory = Memory.allocate(65_536);
         private final int[] offset = new int[16];
@@ -60,7 +66,7 @@ class ZeroAllocationTest {
         private final IpAddress peer = IpAddress.parse("192.0.2.2");
         private int kinds;
         private int next;
-        /** What datagrams are sealed by, each anew, if at all. */
+        /** Encrypts each datagram as it is received; null for plaintext. */
         private @Nullable EspSeal seal;
 
         void add(byte[] datagram) {
@@ -121,7 +127,7 @@ class ZeroAllocationTest {
     }
 
     private interface Round {
-        /** Takes some packets through a path, and measures what that alone allocates. */
+        /** Runs some packets through a path and returns the bytes allocated by the path itself. */
         long bytes();
     }
 
@@ -129,7 +135,7 @@ class ZeroAllocationTest {
         return THREADS.getCurrentThreadAllocatedBytes();
     }
 
-    /** What the least of several rounds allocates: later ones run compiled code. */
+    /** Returns the minimum allocation over several rounds. Later rounds run compiled code. */
     private static long leastOf(Round round) {
         long least = Long.MAX_VALUE;
         for (int i = 0; i < ROUNDS && least > 0; i++) {
@@ -163,7 +169,7 @@ class ZeroAllocationTest {
                 }
                 long bytes = allocated() - before;
                 while (bench.device("web").read(into.clear()) > 0) {
-                    // the endpoint keeps up
+                    // drain the endpoint
                 }
                 return bytes;
             });
@@ -177,7 +183,7 @@ class ZeroAllocationTest {
 
     private static String lastBenchDrops = "";
 
-    /** Names that the bench measured last answered. */
+    /** The number of DNS queries answered in the latest measurement. */
     private static long lastBenchAnswers;
 
     private static Bench bench(UdpBatchSocket socket, boolean isEncrypted) {
@@ -211,7 +217,7 @@ class ZeroAllocationTest {
                 long bytes = allocated() - before;
                 while (bench.device("app").read(into.clear()) > 0
                         || bench.device("web").read(into.clear()) > 0) {
-                    // the endpoints keep up
+                    // drain the endpoints
                 }
                 return bytes;
             });
@@ -261,7 +267,7 @@ class ZeroAllocationTest {
                 }
                 long bytes = allocated() - before;
                 while (bench.device("web").read(into.clear()) > 0) {
-                    // the endpoint keeps up
+                    // drain the endpoint
                 }
                 return bytes;
             });

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 class ClusterMemberTest {
     private static final IpAddress ADDRESS = IpAddress.parse("10.0.0.2");
 
-    /** A member hears of its own rows, too: the node's is the first. */
+    /** A member is also notified of its own rows, starting with the node row. */
     @Test
     void hearsOnAfterABatchThatWentWrong() throws IOException, InterruptedException {
         var wrong = new CountDownLatch(1);

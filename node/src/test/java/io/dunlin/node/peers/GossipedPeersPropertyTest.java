@@ -32,8 +32,8 @@ import net.jqwik.api.Property;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rows that come, change, go, are held for failed owners and forgotten, networks opened and closed, addresses taken and released, in any
- * order: after each step the routes are those that a slow model finds by looking at all rows.
+ * Compares the routes with a brute-force model after each random step. The steps add, update, remove, retain and forget
+ * rows, open and close networks, and take and release addresses.
  */
 class GossipedPeersPropertyTest {
     private static final int STEPS = 200;
@@ -41,7 +41,7 @@ class GossipedPeersPropertyTest {
     private static final List<String> NAMES = List.of("x", "y");
     private static final List<Integer> VNIS = List.of(7, 8);
 
-    /** A row as last seen; {@code held} since its owner failed. */
+    /** The latest version of a row; {@code held} is true if its owner has failed. */
     private record Seen(Row row, boolean held) {}
 
     private final GossipedPeers peers = new GossipedPeers(
@@ -54,7 +54,7 @@ class GossipedPeersPropertyTest {
     private ForwardingTable table = ForwardingTable.empty();
 
     private final Map<String, Seen> rows = new LinkedHashMap<>();
-    private final Map<Integer, Set<IpAddress>> open = new HashMap<>(); // by VNI, what is taken
+    private final Map<Integer, Set<IpAddress>> open = new HashMap<>(); // local addresses by VNI
 
     @Property(tries = 300)
     void routesAreThoseOfTheModel(@ForAll Random random) {
@@ -134,7 +134,9 @@ class GossipedPeersPropertyTest {
         });
     }
 
-    /** Some of its rows are told anew, and what is held beyond them is forgotten. */
+    /**
+     * Simulates the return of a failed owner: some rows are announced again, and the other retained ones are forgotten.
+     */
     private void returnOf(Random random, String owner) {
         for (Seen seen : List.copyOf(rows.values())) {
             if (seen.row().owner().equals(owner) && seen.held() && random.nextBoolean()) {
@@ -231,7 +233,7 @@ class GossipedPeersPropertyTest {
                 .filter(seen -> !vtepOf(seen.row().owner()).equals(NOWHERE));
     }
 
-    private static final IpAddress NOWHERE = IpAddress.parse("192.0.2.1"); // our own: refused
+    private static final IpAddress NOWHERE = IpAddress.parse("192.0.2.1"); // this node's own address, which is rejected
 
     private IpAddress vtepOf(String owner) {
         Seen seen = rows.get(NodeRecord.TABLE + " " + owner + " " + owner);

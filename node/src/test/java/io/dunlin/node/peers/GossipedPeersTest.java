@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The rules by which rows become routes. */
+/** Tests how gossiped rows are turned into routes. */
 class GossipedPeersTest {
     private static final Vni VNI = new Vni(7);
     private static final int PORT = 4789;
@@ -187,7 +187,7 @@ class GossipedPeersTest {
         Row a = node("a", PORT, "192.0.2.2");
         Row b = node("b", PORT, "192.0.2.3");
         added(a, b);
-        peers.apply(new Updated(a, node("a", PORT, "192.0.2.4"))); // is no news of this kind
+        peers.apply(new Updated(a, node("a", PORT, "192.0.2.4"))); // an update is not a membership event
         assertThat(peers.membershipLog().take()).isEqualTo(Map.of(Event.JOINED, "peers joined: a, b"));
         peers.apply(new Removed(a, Cause.OWNER_FAILED));
         peers.apply(new Removed(b, Cause.REMOVED));

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-/** Lines as Linux writes them into /proc/net/route and /proc/net/ipv6_route. */
+/** Tests the parsing of lines from /proc/net/route and /proc/net/ipv6_route. */
 class SurroundingsTest {
     @Test
     void findsDefaultRoutesOfIpv4() {

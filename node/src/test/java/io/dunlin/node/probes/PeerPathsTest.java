@@ -18,17 +18,20 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Paths to peers on an underlay that is a set of names: whose packets get through. The test moves the clock, a second at a time. */
+/**
+ * Tests path monitoring on a simulated underlay that blocks a set of peers. The test advances the clock in one-second
+ * steps.
+ */
 class PeerPathsTest {
     private static final Duration PATIENCE = Duration.ofSeconds(2);
 
-    /** From the first lost probe on, with the second that it takes to be looked at. */
+    /** The seconds from the first lost probe until the path is reported blocked, including one polling interval. */
     private static final int UNTIL_BLOCKED = 12;
 
     private static final Peer B = peer("b", 2);
     private static final Peer C = peer("c", 3);
 
-    /** As on loopback, where there is nothing to find out. */
+    /** The loopback MTU, which disables path MTU discovery. */
     private static final int NO_SIZES = 65_535;
 
     private final PeerPaths paths = new PeerPaths(PATIENCE, NO_SIZES, new Random(1));
@@ -115,7 +118,10 @@ class PeerPathsTest {
                         .isBetween(Instant.ofEpochSecond(87), Instant.ofEpochSecond(100)));
     }
 
-    /** The whole host is down, or all of its network: gossip says that, and a path that comes back with it was never blocked. */
+    /**
+     * If the whole host or its network is down, gossip reports it. A path that recovers with the host is not reported
+     * as blocked.
+     */
     @Test
     void whatIsLostWhileGossipSuspectsThePeerDoesNotCount() {
         meet(B);
@@ -175,7 +181,7 @@ class PeerPathsTest {
         assertThat(sent - before).as("one probe in ten seconds, to the other").isLessThan(10);
     }
 
-    /** With many peers each is asked more seldom, and those with a lost probe come first. */
+    /** With many peers, each is probed less often, and peers with a lost probe take priority. */
     @Test
     void manyPeersCostNoMoreThanSome() {
         meet(IntStream.range(0, 5000).mapToObj(n -> peer("n" + n, n)).toArray(Peer[]::new));

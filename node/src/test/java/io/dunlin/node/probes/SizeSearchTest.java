@@ -5,14 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** A search on a way that takes packets up to a size, and drops longer ones without a word. */
+/** Tests path MTU discovery on a path that silently drops packets above a limit. */
 class SizeSearchTest {
     private static final long STEP = Duration.ofSeconds(2).toNanos();
 
     private final SizeSearch search = new SizeSearch(1500);
     private long now;
 
-    /** One round; returns how many sizes were asked. */
+    /** Runs one round and returns the number of sizes probed. */
     private int round(int limit, boolean isShortAnswered) {
         now += STEP;
         int asked = search.next(isShortAnswered, now);

@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import io.dunlin.gossip.wire.Bytes;
 
-/** Any bytes as a node's, an endpoint's and a service's row: no exception, and what is understood of this version has one spelling only. */
+/**
+ * Decodes arbitrary bytes as node, endpoint and service rows. Decoding must not throw, and a record of the current
+ * version must have exactly one encoding.
+ */
 class GossipedRecordsFuzzTest {
     @FuzzTest
     void anyBytesAreARecordOrNone(byte[] input) {

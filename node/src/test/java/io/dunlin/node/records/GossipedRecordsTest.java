@@ -27,7 +27,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The bytes of node, endpoint and service rows. The golden ones were written by hand from the layout in the records' docs. */
+/**
+ * Tests the wire format of node, endpoint and service rows. The golden bytes were derived from the layouts in the
+ * records' Javadoc, not from the encoder.
+ */
 class GossipedRecordsTest {
     private static final String NODE = "01" + "12b5" + "02" + "04c0a82701" + "06fd000000000000000000000000000001";
     private static final String PROBED_NODE = "02" + NODE.substring(2) + "7fcafe01";
@@ -143,7 +146,10 @@ class GossipedRecordsTest {
                 .contains(SERVICE_RECORD);
     }
 
-    /** Today's default, that of the first release, which stands for it on the wire, and another. */
+    /**
+     * Covers the current default, the first release's default (which represents the default on the wire), and a custom
+     * value.
+     */
     @ParameterizedTest
     @ValueSource(ints = {125, 2, 9})
     void aTimeoutIsReadAsItWasAskedFor(int minutes) {
@@ -178,9 +184,9 @@ class GossipedRecordsTest {
                 "01" + "0000" + "01" + "04c0a82701", // port 0
                 "01" + "12b5" + "00", // no VTEP
                 "01" + "12b5" + "05" + "0401010101" + "0401010102" + "0401010103" + "0401010104" + "0401010105",
-                "01" + "12b5" + "ff" + "04c0a82701", // a count beyond all
-                "01" + "12b5" + "01" + "05c0a82701", // no family
-                "01" + "12b5" + "01" + "0600000000000000000000ffffc0a82701" // IPv4 in the clothes of IPv6
+                "01" + "12b5" + "ff" + "04c0a82701", // count too large
+                "01" + "12b5" + "01" + "05c0a82701", // unknown address family
+                "01" + "12b5" + "01" + "0600000000000000000000ffffc0a82701" // IPv4-mapped IPv6 address
             })
     void refusesWhatIsNoNode(String hex) {
         assertThat(NodeRecord.decode(bytes(hex))).isEmpty();
@@ -191,9 +197,9 @@ class GossipedRecordsTest {
             strings = {
                 "00" + "001000" + "000000000000" + "01" + "040a000002", // version 0
                 "01" + "000000" + "000000000000" + "01" + "040a000002", // VNI 0
-                "01" + "001000" + "01005e000001" + "01" + "040a000002", // a group's MAC
+                "01" + "001000" + "01005e000001" + "01" + "040a000002", // multicast MAC
                 "01" + "001000" + "000000000000" + "00", // no address
-                "01" + "001000" + "000000000000" + "31" + "040a000002" // 49
+                "01" + "001000" + "000000000000" + "31" + "040a000002" // 49 addresses
             })
     void refusesWhatIsNoEndpoint(String hex) {
         assertThat(EndpointRecord.decode(bytes(hex))).isEmpty();
@@ -205,8 +211,8 @@ class GossipedRecordsTest {
                 "00" + "01" + "00" + "00000000", // no name
                 "03776562" + "00" + "00" + "00000000", // weight 0
                 "03776562" + "65" + "00" + "00000000", // weight 101
-                "03776562" + "01" + "03" + "00000000", // a state that is none
-                "03776562" + "01" + "00" + "00000001", // healthy, and yet with a time to drain
+                "03776562" + "01" + "03" + "00000000", // unknown state
+                "03776562" + "01" + "00" + "00000001", // healthy, but with a drain time
                 "03776562" + "01" + "01" + "ffffffff" // a drain of 49 days
             })
     void refusesWhatIsNoRoleOfAService(String hex) {
@@ -218,34 +224,35 @@ class GossipedRecordsTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "09" + "0161" + "0162" + "0163" + "0164" + "0165" + "0166" + "0167" + "0168" + "0169" + "00", // nine
+                // nine services
+                "09" + "0161" + "0162" + "0163" + "0164" + "0165" + "0166" + "0167" + "0168" + "0169" + "00",
                 "01" + "00" + "00", // a service without a name
-                "01" + "022d61" + "00", // one that cannot be called so
-                "00" + "022d61" // nor can a reservation
+                "01" + "022d61" + "00", // invalid service name
+                "00" + "022d61" // invalid reservation name
             })
     void refusesWhatIsNoFurtherService(String hex) {
         assertThat(EndpointRecord.decode(bytes("03" + BACKEND.substring(2) + hex)))
                 .isEmpty();
         assertThat(EndpointRecord.decode(bytes("03" + ENDPOINT.substring(2) + "00" + FURTHER)))
-                .isEmpty(); // behind no first one
+                .isEmpty(); // additional services without a primary one
     }
 
     @Test
     void refusesWhatIsNoService() {
         for (String[] change : new String[][] {
             {"^01", "00"}, // version 0
-            {"^0102", "0106"}, // a flag that there is not
-            {"^010202", "010203"}, // a strategy that there is not
+            {"^0102", "0106"}, // unknown flag
+            {"^010202", "010203"}, // unknown strategy
             {"001000", "000000"}, // VNI 0
-            {"026e31", "00"}, // no maker
-            {"03776562", "032d6562"}, // a name that is none
+            {"026e31", "00"}, // no creator
+            {"03776562", "032d6562"}, // invalid name
             {"02040a000005", "03040a000005"}, // three VIPs
-            {"0206005", "ff06005"}, // ports beyond all
+            {"0206005", "ff06005"}, // too many ports
             {"060050", "070050"}, // neither TCP nor UDP
             {"00501f90", "00001f90"}, // port 0
-            {"110035", "060050"}, // a port twice
+            {"110035", "060050"}, // duplicate port
             {"007270e0", "00000001"}, // a timeout of a millisecond
-            {"011f90", "031f90"}, // a health check that there is not
+            {"011f90", "031f90"}, // unknown health check type
             {"000003e8", "00000001"}, // an interval of a millisecond
         }) {
             String changed = SERVICE.replaceFirst(change[0], change[1]);

@@ -18,7 +18,10 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** When backends are asked, and what follows from their answers, on virtual time. The questions themselves: {@link HealthProbeTest}. */
+/**
+ * Tests the scheduling of health probes and the handling of their results, on virtual time. {@link HealthProbeTest}
+ * covers the probes themselves.
+ */
 class HealthChecksTest {
     private static final HealthCheck CHECK =
             HealthCheck.tcp(80).interval(Duration.ofSeconds(5)).retries(3);
@@ -29,7 +32,7 @@ class HealthChecksTest {
     private final HealthChecks checks = new HealthChecks(new Object(), time, questions::add, errors);
     private final Scripted web = new Scripted();
 
-    /** Turns run when the test says what time it is. */
+    /** An executor that runs periodic tasks when the test advances the clock. */
     private static final class ByHand extends ScheduledThreadPoolExecutor {
         private final Map<ScheduledFuture<?>, Turn> turns = new HashMap<>();
         private long nowMillis;
@@ -59,7 +62,7 @@ class HealthChecksTest {
         }
     }
 
-    /** Answers as it is told. */
+    /** A target whose probe results are set by the test. */
     private static final class Scripted implements HealthChecks.Target {
         private final List<Boolean> found = new ArrayList<>();
         private boolean serves = true;
@@ -147,7 +150,7 @@ class HealthChecksTest {
     @Test
     void aQuestionThatIsDueWhileAnotherIsUnderWayFollowsItAndNoMoreThanOne() {
         checks.update(Map.of(web, CHECK));
-        time.goTo(15_000); // four turns, none answered yet
+        time.goTo(15_000); // four probes are due, and none has completed
         assertThat(questions).hasSize(1);
         answerAll();
         assertThat(web.asked).isEqualTo(2);
@@ -162,7 +165,7 @@ class HealthChecksTest {
         checks.update(Map.of(web, CHECK.retries(2)));
         answerAll();
         assertThat(web.found).isEmpty();
-        goTo(1); // the new check began at its own time
+        goTo(1); // the new check has its own schedule
         assertThat(web.found).containsExactly(true);
         time.goTo(5_001);
         checks.update(Map.of());

@@ -14,7 +14,7 @@ import java.util.concurrent.Callable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Questions to a backend on the loopback; inside namespaces see {@code ServicesNamespaceTest}. */
+/** Tests health probes against a backend on loopback. {@code ServicesNamespaceTest} covers probes inside namespaces. */
 @Timeout(30)
 class HealthProbeTest {
     private static final IpAddress LOOPBACK = IpAddress.parse("127.0.0.1");
@@ -55,7 +55,7 @@ class HealthProbeTest {
             var echo = Thread.ofVirtual().start(() -> {
                 try {
                     var packet = new DatagramPacket(new byte[100], 100);
-                    server.receive(packet); // the question that was not answered
+                    server.receive(packet); // the earlier, unanswered probe
                     server.receive(packet);
                     server.send(packet);
                 } catch (IOException e) {

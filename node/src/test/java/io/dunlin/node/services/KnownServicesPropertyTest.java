@@ -36,8 +36,9 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 
 /**
- * Rows of services that come, change, go, are held for failed owners and forgotten, in any order, with rivals for names and VIPs; backends that come and go; the
- * network closed and opened: after each step the table has what a slow model finds by looking at all rows, and watchers were told of each change.
+ * Compares the service table with a brute-force model after each random step, and checks that watchers see every
+ * change. The steps add, update, remove, retain and forget service rows with conflicting names and VIPs, add and remove
+ * backends, and close and reopen the network.
  */
 class KnownServicesPropertyTest {
     private static final int STEPS = 200;
@@ -48,16 +49,16 @@ class KnownServicesPropertyTest {
     private static final List<String> NAMES = List.of("web", "api", "db");
     private static final List<String> ENDPOINTS = List.of("e1", "e2", "e3");
 
-    /** A row as last seen; {@code held} since its owner failed. */
+    /** The latest version of a row; {@code held} is true if its owner has failed. */
     private record Seen(Row row, ServiceRecord record, boolean held) {}
 
-    /** What the table is to have of a service. */
+    /** The expected table entry of a service. */
     private record Expected(List<IpAddress> vips, List<String> backends) {}
 
     private final KnownServices services =
             new KnownServices("me", () -> 0, new Refusals("me"), new ErrorLog("me"), () -> {}, () -> {});
     private final Map<String, Seen> rows = new LinkedHashMap<>();
-    private final Map<String, Claim> endpoints = new TreeMap<>(); // by name, which each has once
+    private final Map<String, Claim> endpoints = new TreeMap<>(); // keyed by the unique endpoint name
     private final Map<String, Expected> told = new TreeMap<>();
     private boolean isOpen;
 
@@ -152,7 +153,9 @@ class KnownServicesPropertyTest {
         });
     }
 
-    /** Some of its rows are told anew, and what is held beyond them is forgotten. */
+    /**
+     * Simulates the return of a failed owner: some rows are announced again, and the other retained ones are forgotten.
+     */
     private void returnOf(Random random, String owner) {
         for (Seen seen : List.copyOf(rows.values())) {
             if (seen.row().owner().equals(owner) && seen.held() && random.nextBoolean()) {

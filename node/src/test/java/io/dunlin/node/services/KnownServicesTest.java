@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The rules by which rows become services and names. */
+/** Tests how gossiped rows are turned into services and DNS names. */
 class KnownServicesTest {
     private static final Vni VNI = new Vni(7);
     private static final Cidr SUBNET = Cidr.parse("10.0.0.0/24");
@@ -129,7 +129,7 @@ class KnownServicesTest {
                 .toList();
     }
 
-    /** As where every host runs the same file. */
+    /** This happens when every host uses the same configuration file. */
     @Test
     void endpointsOfOneNameOnSeveralNodesAllServeAndTheirNameLeadsToAll() {
         tells("a", record("web", "10.0.0.5", "a", 1));
@@ -270,12 +270,12 @@ class KnownServicesTest {
         services.entered(draining);
         assertThat(backendOf("web", "web.1").drainUntilNanos()).isEqualTo(1000 + SECOND.toNanos());
         now = 2000;
-        services.left(draining); // told once more, as when its node moves
+        services.left(draining); // announced again, as when its node changes address
         services.entered(draining);
         assertThat(backendOf("web", "web.1").drainUntilNanos()).isEqualTo(1000 + SECOND.toNanos());
         services.left(draining);
         assertThat(namesOfBackends()).isEmpty();
-        services.entered(draining); // it is another drain
+        services.entered(draining); // this starts a new drain
         assertThat(backendOf("web", "web.1").drainUntilNanos()).isEqualTo(2000 + SECOND.toNanos());
     }
 

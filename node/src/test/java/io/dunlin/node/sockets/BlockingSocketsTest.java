@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The cases that {@link SocketsDifferentialTest} cannot run on loopback or on a single thread. */
+/** Tests the cases that {@link SocketsDifferentialTest} cannot run on loopback or on a single thread. */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class BlockingSocketsTest {
     private static final int MORE_THAN_THE_BUFFERS = 8_000_000;
@@ -69,7 +69,7 @@ class BlockingSocketsTest {
         return client.socketFactory().createSocket("server", 80);
     }
 
-    /** Starts a write on another thread, and returns once it waits. */
+    /** Starts a write on another thread, and returns once it blocks. */
     private static Future<?> startWriting(Socket socket, byte[] data) throws IOException {
         OutputStream out = socket.getOutputStream();
         var task = new FutureTask<>(() -> {
@@ -215,7 +215,7 @@ class BlockingSocketsTest {
         socket.setOption(ExtendedSocketOptions.TCP_KEEPIDLE, 1)
                 .setOption(ExtendedSocketOptions.TCP_KEEPINTERVAL, 1)
                 .setOption(ExtendedSocketOptions.TCP_KEEPCOUNT, 1);
-        server.packets().takeBack(); // Its TCP hears nothing from now on.
+        server.packets().takeBack(); // The server's TCP stack receives no further packets.
         socket.setKeepAlive(true);
         assertThatThrownBy(() -> socket.getInputStream().read()).hasMessage("Connection timed out");
     }

@@ -32,14 +32,17 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Closing an endpoint, a network or a node delivers what closed sockets have written, and tells the peers of all other sockets. */
+/**
+ * Checks that closing an endpoint, a network or a node delivers the data written to closed sockets, and resets all
+ * other connections.
+ */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @SuppressWarnings("NullAway.Init") // Each test begins with start().
 class ClosingEndpointsTest {
     private static final NetworkSpec BACKEND =
             NetworkSpec.named("backend").vni(4096).subnet("10.0.0.0/24");
 
-    /** Far beyond the timeout of the tests: whoever waits for it fails. */
+    /** A duration far beyond the test timeout, so that any test that waits for it fails. */
     private static final Duration FOREVER = Duration.ofHours(1);
 
     /** More than the peer's first window and less than the send buffer, so that a write returns while most of it is still unsent. */

@@ -28,7 +28,7 @@ record OptionOperations(Random random, Transcript transcript) {
             List.of(IP_TOS, TCP_KEEPIDLE, TCP_KEEPINTERVAL, TCP_KEEPCOUNT, IP_MULTICAST_TTL);
     private static final List<Integer> VALUES = List.of(-1, 0, 100, 127, 128, 255, 256, 32_767, 32_768);
 
-    /** The two classes of sockets have these methods without a common supertype. */
+    /** Adapts the option methods of the two socket classes, which have no common supertype. */
     private interface Options {
         <T> T setAndGet(SocketOption<T> option, T value) throws IOException;
     }

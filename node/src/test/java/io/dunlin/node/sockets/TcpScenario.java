@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * nothing can. It connects only to ports that it holds itself.
  */
 final class TcpScenario implements AutoCloseable {
-    /** Fits into any receive window, so that no write blocks. */
+    /** The maximum number of unread bytes. It fits any receive window, so no write blocks. */
     private static final int MAX_UNREAD = 20_000;
 
     /** An address that no host of the test has (RFC 5737). It is only ever passed to {@code bind}. */
@@ -89,7 +89,7 @@ final class TcpScenario implements AutoCloseable {
     private final List<End> ends = new ArrayList<>();
     private final List<Listener> listeners = new ArrayList<>();
 
-    /** Holds a port of the server's host on which nobody listens. */
+    /** A bound socket that reserves a port without a listener on the server's host. */
     private final Socket deaf;
 
     TcpScenario(Hosts hosts, long seed) throws IOException {
@@ -322,7 +322,8 @@ final class TcpScenario implements AutoCloseable {
             // How many writes succeed before the reset arrives is a matter of timing.
             end.hasFailedToWrite = true;
             transcript.run(end.name + " write until it fails", () -> writeUntilFailure(end));
-        } else if (peer.socket != null && !peer.isInputShutdown) { // Otherwise nothing shows when the data has arrived.
+            // Otherwise the arrival of the data could not be observed.
+        } else if (peer.socket != null && !peer.isInputShutdown) {
             if (transcript.run(operation, () -> end.out.write(data))) {
                 peer.unread += data.length;
                 Await.await(() -> available(peer) == peer.unread);

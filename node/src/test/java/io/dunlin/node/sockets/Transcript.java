@@ -9,10 +9,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Records operations, each with its result or the exact class of its exception. */
 final class Transcript {
-    /** A timeout for what is certain to happen. It only keeps a failing test from hanging. */
+    /** The timeout for events that must happen. It only keeps a failing test from hanging. */
     static final int LONG_MILLIS = 30_000;
 
-    /** A timeout for what cannot happen, so that the load of the machine has no effect on the outcome. */
+    /** The timeout for events that cannot happen, where machine load has no effect on the outcome. */
     static final int SHORT_MILLIS = 1;
 
     private final List<String> lines = new ArrayList<>();

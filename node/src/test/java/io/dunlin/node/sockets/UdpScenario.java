@@ -28,7 +28,7 @@ final class UdpScenario implements AutoCloseable {
     private static final List<Integer> SIZES =
             List.of(0, 1, 1402, 1403, 1422, 1423, 2792, 2840, 8000, 65_487, 65_507, 65_508, 65_527, 65_528);
 
-    /** What {@link DatagramSocket} and {@link OverlayDatagramSocket} have in common. */
+    /** The operations common to {@link DatagramSocket} and {@link OverlayDatagramSocket}. */
     interface Port {
         InetSocketAddress address();
 

@@ -28,7 +28,7 @@ class DialogueTest {
         return packets;
     }
 
-    /** Looks until the worker would sleep; the next packet comes so long after the last. */
+    /** Polls until the worker would sleep. The next packet arrives {@code gapNanos} after the previous one. */
     private void waitInVain(long gapNanos) {
         dialogue.onIdle(now + BusyPolling.PROMPT_NANOS);
         assertThat(dialogue.shouldPoll()).isTrue();

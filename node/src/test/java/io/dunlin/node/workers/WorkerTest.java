@@ -39,7 +39,7 @@ class WorkerTest {
         }
     };
 
-    /** Fails in each round. */
+    /** An alarm that is always due and throws each time it fires. */
     private static final Worker.Alarm OVERDUE = new Worker.Alarm() {
         @Override
         public boolean isSet() {
@@ -57,7 +57,7 @@ class WorkerTest {
         }
     };
 
-    /** Nobody else wakes the worker. */
+    /** The alarm must fire even though nothing else wakes the worker. */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void anAlarmRingsWhenItsTimeHasComeThoughNothingElseHappens(boolean linux) throws Exception {
@@ -113,7 +113,7 @@ class WorkerTest {
         }
     }
 
-    /** As where another part of the program has taken all memory. */
+    /** Simulates another part of the application exhausting the heap. */
     @Test
     void outlivesAnErrorAndServesTheOthersMeanwhile() throws Exception {
         var errors = new ErrorLog("test");
@@ -123,7 +123,7 @@ class WorkerTest {
                 var poor = new MemoryDevice("poor", 1450);
                 var web = new MemoryDevice("web", 1450)) {
             worker.start();
-            // stays ready, and fails again in each round
+            // This source stays ready and fails on every iteration.
             worker.add("endpoint \"poor\"", poor, _ -> {
                 failures.incrementAndGet();
                 throw new OutOfMemoryError("Java heap space");
