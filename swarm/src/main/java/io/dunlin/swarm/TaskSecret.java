@@ -31,8 +31,8 @@ public record TaskSecret(String source, String target, int uid, int gid, int mod
     public TaskSecret {
         if (!NAME.matcher(source).matches()) {
             throw new IllegalArgumentException(
-                    "invalid secret name \"" + source
-                            + "\": expected up to 64 letters, digits, dots, underscores and hyphens, starting with a letter or digit");
+                    "secret \"" + source
+                            + "\": the name must have up to 64 letters, digits, dots, underscores and hyphens, starting with a letter or digit");
         }
         if (target.length() > LONGEST_TARGET || !TARGET.matcher(target).matches()) {
             throw new IllegalArgumentException(

@@ -144,7 +144,7 @@ class WantedTest {
                 .containsExactly(new Item(Kind.SERVICE, "backend", "web"), port);
         refuses(
                 () -> before.offer("front", ServiceSpec.named("api"), List.of(PublishedPort.tcp(8088, 80))),
-                "port 8088/tcp of service \"api\" is already in use by service \"web\": give it another");
+                "port 8088/tcp of service \"api\" is already in use by service \"web\": choose another port");
         refuses(
                 () -> before.offer("front", ServiceSpec.named("api"), PublishedPort.parse("80")),
                 "service \"api\" publishes 80/tcp without saying at which port of the host: write 8080:80 (managers of a"
@@ -193,8 +193,8 @@ class WantedTest {
     void commandsAreCheckedAsTheFileIs() {
         refuses(
                 () -> wanted.attach("backend", EndpointSpec.named("Web.1").device("c")),
-                "endpoint \"Web.1\" is there already in network \"backend\" (\"web.1\", node.yaml:7: networks[0].endpoints[0])"
-                        + ": give each its own name, not one that differs in upper and lower case alone");
+                "endpoint \"Web.1\" is already defined in network \"backend\" (\"web.1\", node.yaml:7: networks[0].endpoints[0])"
+                        + ": use a unique name (names are case-insensitive)");
         refuses(
                 () -> wanted.attach("backend", EndpointSpec.named("db").device("a")),
                 "device a in the node's own namespace is taken by endpoint \"web.1\": give one of them another \"device\"");
