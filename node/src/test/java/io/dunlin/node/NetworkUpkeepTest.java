@@ -48,7 +48,8 @@ class NetworkUpkeepTest {
     void keepsAnAbsentWorkloadsAddressFromOthersUntilItIsDropped() throws IOException {
         var pools = PoolsConfig.DEFAULT.ranges(PoolsConfig.DEFAULT.ranges().quarantine(Duration.ZERO));
         try (var node = OverlayNode.start(loopback.config("a", "127.0.18.1").pools(pools))) {
-            var net = node.network(NetworkSpec.named("backend").vni(7).subnet("10.0.0.0/30")); // room for one
+            // a subnet with one usable address
+            var net = node.network(NetworkSpec.named("backend").vni(7).subnet("10.0.0.0/30"));
             try (var upkeep = new NetworkUpkeep(net, news::add)) {
                 upkeep.keep(LATE);
                 assertThatThrownBy(() -> net.attach(EndpointSpec.named("other").inMemory()))

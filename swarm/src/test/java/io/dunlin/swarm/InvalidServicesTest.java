@@ -49,7 +49,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Settings that must not enter the log, and settings that an earlier release has already put there. */
+/**
+ * Tests invalid settings: new ones must not enter the Raft log, and those that an earlier release committed must be
+ * tolerated.
+ */
 class InvalidServicesTest {
     private static final String ADDRESS = "198.18.0.1";
     private static final TaskSpec PROGRAM = TaskSpec.program("/bin/api").stop(null, Duration.ZERO);
@@ -66,7 +69,7 @@ class InvalidServicesTest {
     private Orchestrator leader;
     private Swarm swarm;
 
-    /** Tasks that are nothing but an endpoint. */
+    /** Runs tasks that consist of only an endpoint. */
     private final class Endpoints implements TaskRunner {
         @Override
         public String kind() {
@@ -205,7 +208,7 @@ class InvalidServicesTest {
     @Test
     void theStateHasATotalLimit() throws IOException {
         TaskSpec large = TaskSpec.of("elsewhere", "x".repeat(100_000));
-        // The limit follows the heap, up to 32 MiB.
+        // The limit depends on the heap size, up to 32 MiB.
         assertThatThrownBy(() -> {
                     for (int i = 0; i < 20; i++) {
                         create("s" + i, large, Replicas.of(50));
@@ -300,7 +303,7 @@ class InvalidServicesTest {
         await(() -> keeper.troubles().toString().contains("a bug in the runner"));
 
         isRunnerBroken = false;
-        // A published port is news for every node, which spares the wait for the next periodic look.
+        // A published port sends an update to every node, which avoids waiting for the next poll.
         swarm.createService(null, ServiceSpec.named("second"), PublishedPort.parse("8080:80"));
         awaitRunning("first", 1);
         await(() -> keeper.troubles().isEmpty());

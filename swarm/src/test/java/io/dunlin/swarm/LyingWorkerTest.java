@@ -124,7 +124,7 @@ class LyingWorkerTest {
         return network.attach(endpoint.inMemory()).spec().addresses().getFirst();
     }
 
-    /** Joins the swarm, and starts a node that takes every address that it wants. */
+    /** Joins the swarm and starts a node that uses addresses without allocating them. */
     private OverlayNode startLiar(SwarmConfig config, String token, String seed) throws IOException {
         Host host = ThisHost.get();
         var listen = new InetSocketAddress(config.reachedAt(), SwarmConfig.MANAGER_PORT);

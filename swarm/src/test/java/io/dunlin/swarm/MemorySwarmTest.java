@@ -20,7 +20,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A swarm in memory does what users' tests need of one. */
+/** Tests the in-memory swarm that users can run in their own tests. */
 class MemorySwarmTest {
     private final MemorySwarm swarm = MemorySwarm.start();
     private SwarmNode one;

@@ -24,14 +24,14 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Tasks that are Java objects: each is a server on the overlay that says who it is. */
+/** Tests tasks that are Java objects. Each is a server on the overlay that responds with its name. */
 class MemoryTasksTest {
     private static final int PORT = 80;
 
     private final MemorySwarm swarm = MemorySwarm.start().runs(new Greeters());
     private SwarmNode manager;
 
-    /** Runs servers that answer with their command and their name. One that is called "broken" ends at once. */
+    /** Runs servers that respond with their command and name. A task whose command is "broken" exits immediately. */
     private static final class Greeters implements TaskRunner {
         @Override
         public String kind() {
@@ -105,7 +105,7 @@ class MemoryTasksTest {
                         replicas);
     }
 
-    /** As the client's node has heard of them. */
+    /** Returns the number of backends known to the client's node. */
     private long backends() {
         return manager.network("backend").services().status("web").stream()
                 .flatMap(service -> service.backends().stream())
@@ -139,7 +139,7 @@ class MemoryTasksTest {
                 .toList();
     }
 
-    /** Waits until so many tasks run, all with this greeting, and no others are there. */
+    /** Waits until exactly this many tasks exist, all running with this greeting. */
     private void awaitAll(int count, String greeting) {
         await(
                 this::tasksText,

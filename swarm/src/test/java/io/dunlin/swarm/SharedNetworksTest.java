@@ -22,7 +22,7 @@ class SharedNetworksTest {
     private final MemorySwarm swarm = MemorySwarm.start().runs(new IdleTasks());
     private SwarmNode node;
 
-    /** Runs tasks that are nothing but an endpoint. */
+    /** Runs tasks that consist of only an endpoint. */
     private static final class IdleTasks implements TaskRunner {
         @Override
         public String kind() {

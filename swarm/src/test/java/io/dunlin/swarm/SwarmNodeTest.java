@@ -17,7 +17,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Programs come into a swarm with sockets and files, and back to it. */
+/** Tests how applications join a swarm and resume their membership, with real sockets and files. */
 class SwarmNodeTest {
     @TempDir
     Path directory;
@@ -61,7 +61,7 @@ class SwarmNodeTest {
         assertThat(worker.swarm().trouble()).isEmpty();
 
         worker.close();
-        manager.close(); // and no manager is there when the worker begins again
+        manager.close(); // the worker restarts while no manager is running
         SwarmNode again = put(SwarmNode.resume(config(2)).orElseThrow());
         assertThat(attach(again, "db").spec().addresses()).isEqualTo(addresses);
 

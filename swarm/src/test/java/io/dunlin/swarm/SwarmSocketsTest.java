@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A swarm node that closes or leaves first delivers what its closed sockets have written. */
+/** Checks that a swarm node delivers the data written to its closed sockets before it closes or leaves. */
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class SwarmSocketsTest {
     /** More than the peer's first window and less than the send buffer. */

@@ -7,7 +7,10 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 
-/** Any text as a node's or the swarm's keys and certificates, as they lie on disks: refused with a reason, or the same when it is written and read again. */
+/**
+ * Parses arbitrary text as the stored keys and certificates of a node or of the root CA. The text must be rejected with
+ * a reason, or survive a round trip.
+ */
 class CredentialsFuzzTest {
     @FuzzTest
     void readsAnyText(byte[] bytes) throws GeneralSecurityException {

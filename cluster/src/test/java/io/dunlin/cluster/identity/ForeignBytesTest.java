@@ -8,7 +8,7 @@ import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
 import org.junit.jupiter.api.Test;
 
-/** Certificates and signing requests that no node of ours makes. */
+/** Tests malformed certificates and signing requests that no Dunlin node would produce. */
 class ForeignBytesTest {
     private static byte[] input(String name) throws IOException {
         try (var input = ForeignBytesTest.class.getResourceAsStream(

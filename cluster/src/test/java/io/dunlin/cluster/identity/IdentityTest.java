@@ -16,7 +16,7 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Roots, tokens and certificates. */
+/** Tests the root CA, join tokens and node certificates. */
 class IdentityTest {
     private static final Instant NOW = Instant.parse("2027-01-05T12:00:00Z");
     private static final Subject WORKER = new Subject("swarm1", "node1", Role.WORKER);

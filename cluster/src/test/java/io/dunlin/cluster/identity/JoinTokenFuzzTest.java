@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import java.nio.charset.StandardCharsets;
 
-/** Any text as a token: refused without being repeated, or the same token again. */
+/**
+ * Parses arbitrary text as a join token. The text must be rejected without appearing in the error, or survive a round
+ * trip.
+ */
 class JoinTokenFuzzTest {
     @FuzzTest
     void readsAnyText(byte[] bytes) {

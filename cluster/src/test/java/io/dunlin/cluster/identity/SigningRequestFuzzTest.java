@@ -11,7 +11,10 @@ import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.List;
 
-/** Any bytes as what a node wants signed, or as the certificate that somebody shows: refused with a reason, or signed for nothing but what the manager says. */
+/**
+ * Parses arbitrary bytes as a certificate signing request and as a peer's certificate. They must be rejected with a
+ * reason, or signed only for the subject that the manager chose.
+ */
 class SigningRequestFuzzTest {
     private static final Instant NOW = Instant.parse("2026-01-31T12:00:00Z");
     private static final SecureRandom RANDOM = new SecureRandom();
@@ -32,7 +35,7 @@ class SigningRequestFuzzTest {
             X509Certificate signed = ROOT.sign(bytes, subject, NOW, RootCa.DEFAULT_NODE_VALIDITY, RANDOM);
             assertThat(Subject.of(signed)).isEqualTo(subject);
         } catch (IOException | GeneralSecurityException e) {
-            // refused; ForeignBytesTest has one that is refused without words
+            // rejected; some parser exceptions have no message
         }
         try {
             Subject stranger = Certificates.check(Pem.certificate(bytes), List.of(ROOT.certificate()), true, NOW);

@@ -25,7 +25,7 @@ import java.util.function.Predicate;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** How the allocations of a network get from a manager to its nodes. */
+/** Tests how a manager distributes a network's address allocations to the attached nodes. */
 class AllocationUpdatesTest {
     private final ClusterState state = ClusterState.empty();
     private final Watches watches = new Watches(view -> new Assignments(0, view, List.of()));

@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import java.io.IOException;
 
-/** Any bytes as the file of "swarm restore": refused with a reason, or a backup that is written the same again. */
+/**
+ * Parses arbitrary bytes as the backup file of "swarm restore". They must be rejected with a reason, or survive a round
+ * trip.
+ */
 class BackupFuzzTest {
     @FuzzTest
     void readsAnyFile(byte[] file) {

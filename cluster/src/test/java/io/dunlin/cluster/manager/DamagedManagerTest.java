@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A node survives damage to its manager's files, names the file, and the remedy that it names works. */
+/** Checks that a node survives damage to its manager's files, reports the file, and suggests a remedy that works. */
 @Tag("slow")
 class DamagedManagerTest {
     @TempDir
@@ -134,7 +134,7 @@ class DamagedManagerTest {
         assertManages(again);
         await(again::trouble, () -> again.managerTrouble().isEmpty());
 
-        // A damaged root CA needs no new seat: the other managers have it.
+        // A damaged root CA needs no new Raft identity, because the other managers have a copy.
         assertManages(resumeWithEmpty(again, "third", 3, "root.pem"), "last");
     }
 

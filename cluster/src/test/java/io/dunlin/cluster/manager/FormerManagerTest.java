@@ -38,7 +38,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A root CA rotation locks out whoever kept the old root's key, and nobody else. */
+/** Checks that a root CA rotation locks out former managers that kept the old root key, and no other node. */
 @Tag("slow")
 class FormerManagerTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
@@ -51,7 +51,7 @@ class FormerManagerTest {
     private LocalHosts hosts;
     private Membership first;
 
-    /** What every manager has on its disk before the rotation. */
+    /** The root CA that every manager stores before the rotation. */
     private RootCa oldRoot;
 
     @BeforeEach
@@ -235,7 +235,7 @@ class FormerManagerTest {
     void aRemovedNodeDoesNotGetTheGossipKeyThatReplacesItsOwn() throws Exception {
         Membership worker = join(2, Role.WORKER);
         await(() -> worker.assignments().isPresent());
-        var _ = first.requireManager().probe(Set.of(worker.node())); // it now waits for news
+        var _ = first.requireManager().probe(Set.of(worker.node())); // the worker is now long-polling for assignments
         assertThat(first.change(new Command.RemoveNode(worker.node(), false))).isEqualTo(Outcome.DONE);
         await(worker::isRemoved);
         assertThat(worker.assignments().orElseThrow().gossipKeys())
@@ -298,7 +298,9 @@ class FormerManagerTest {
         var _ = join(4, Role.WORKER);
     }
 
-    /** Before format level 6, each renewal made a new key, so that a node's id no longer follows from it. */
+    /**
+     * Before format level 6, each renewal generated a new key, so a node's ID may not be derived from its current key.
+     */
     @Test
     void aKeyFromAnEarlierVersionIsRecordedAndItsNodeMayRenewWithAnother() throws Exception {
         Membership worker = join(2, Role.WORKER);

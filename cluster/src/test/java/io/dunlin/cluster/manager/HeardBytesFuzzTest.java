@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
-/** Bytes that nodes get from managers, or find on their disks, are read whole or refused. */
+/** Checks that data received from managers or read from disk is either parsed completely or rejected. */
 class HeardBytesFuzzTest {
     private static byte[] book() {
         var book = new AddressBook();
@@ -26,7 +26,11 @@ class HeardBytesFuzzTest {
         return read.toBytes();
     }
 
-    /** @param read gives the bytes again */
+    /**
+     * Returns the re-encoded bytes, or empty if they are malformed.
+     *
+     * @param read a function that decodes and re-encodes the bytes
+     */
     private static Optional<byte[]> read(byte[] bytes, Function<byte[], byte[]> read) {
         try {
             return Optional.of(read.apply(bytes));

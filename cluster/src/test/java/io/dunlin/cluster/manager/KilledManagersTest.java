@@ -27,8 +27,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Three managers in processes of their own, killed at random moments while networks come and go: each change that was asked for is done once. With {@code -Plong} 200
- * times.
+ * Kills three manager processes at random times while networks are created and removed, and checks that each change is
+ * applied exactly once. {@code -Plong} raises the number of kills to 200.
  */
 @Tag("slow")
 class KilledManagersTest {
@@ -70,7 +70,8 @@ class KilledManagersTest {
         }
         token = line.substring(MANAGES.length());
         Thread.ofVirtual()
-                .start(() -> process.inputReader().lines().forEach(_ -> {})); // what it says must not hold it up
+                // drain the output so that the process never blocks
+                .start(() -> process.inputReader().lines().forEach(_ -> {}));
         return process;
     }
 
@@ -81,7 +82,7 @@ class KilledManagersTest {
         for (String address : ADDRESSES.subList(1, ADDRESSES.size())) {
             processes.add(start(address, token, ADDRESSES.getFirst()));
         }
-        // A manager by its certificate, so it may ask for everything; it never votes
+        // The client has a manager certificate, so it may send any command, but it never votes.
         JoinClient.Member member = JoinClient.join(
                 JoinToken.parse(token),
                 new InetSocketAddress(InetAddress.ofLiteral(ADDRESSES.getLast()), ManagerProgram.PORT),
@@ -113,7 +114,7 @@ class KilledManagersTest {
         }
     }
 
-    /** What was lost, or done twice, would be refused: the network would be there, or not. */
+    /** Creates or removes a network. A lost or duplicated change would make a later command fail. */
     private void change(Worker client, Set<String> there) throws IOException {
         String network = "n" + random.nextInt(10);
         boolean isNew = there.add(network);

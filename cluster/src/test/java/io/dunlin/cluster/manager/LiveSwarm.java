@@ -22,14 +22,14 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** Managers in this process, on loopback, with real files and real TLS. */
+/** Runs managers in this process on loopback, with real files and TLS. */
 final class LiveSwarm implements Closeable {
-    /** Managers of a busy machine change their leader again and again. */
+    /** A generous timeout, because leader elections repeat on a busy machine. */
     private static final Duration PATIENCE = Duration.ofMinutes(1);
 
     volatile Duration ahead = Duration.ZERO;
 
-    /** The clock of all hosts. */
+    /** The clock shared by all hosts. */
     private final Clock clock = ((InstantSource) () -> Instant.now().plus(ahead)).withZone(ZoneOffset.UTC);
 
     private final Host host = Host.of(clock, new SecureRandom());
@@ -74,7 +74,7 @@ final class LiveSwarm implements Closeable {
         return put(member.startManager(setup(name)));
     }
 
-    /** Its host has gone, and its files stay. */
+    /** Stops a manager and keeps its files. */
     void stop(Manager manager) throws IOException {
         managers.remove(manager);
         manager.close();
@@ -84,7 +84,7 @@ final class LiveSwarm implements Closeable {
         return put(Manager.resume(setup(name)));
     }
 
-    /** The node of one that joined, as its files are below the directory with that name. */
+    /** Starts the worker of a node that has joined, with its files in the named subdirectory. */
     Worker worker(Member member, String name) throws IOException {
         return put(Worker.start(worker(name), member));
     }

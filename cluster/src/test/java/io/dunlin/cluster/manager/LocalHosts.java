@@ -12,7 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Hosts of a swarm on loopback addresses, each with a directory of its own. */
+/** Creates swarm hosts on loopback addresses, each with its own directory. */
 final class LocalHosts implements AutoCloseable {
     static final int PORT = 2377;
 
@@ -21,7 +21,11 @@ final class LocalHosts implements AutoCloseable {
     private final String network;
     private final List<Membership> all = new ArrayList<>();
 
-    /** @param network the first three bytes of their addresses, such as 127.78.0 */
+    /**
+     * Creates an empty set of hosts.
+     *
+     * @param network the first three octets of the hosts' addresses, such as 127.78.0
+     */
     LocalHosts(Path directory, String network) {
         this.directory = directory;
         this.network = network;
@@ -40,7 +44,7 @@ final class LocalHosts implements AutoCloseable {
                 Duration.ofMinutes(1));
     }
 
-    /** Has it closed with the others. */
+    /** Registers the node to be closed with the others. */
     Membership put(Membership node) {
         all.add(node);
         return node;

@@ -16,17 +16,17 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 
-/** A manager in a process of its own, which may be killed. */
+/** Runs a manager in a separate process, so that a test can kill it. */
 final class ManagerProgram {
     static final int PORT = 2377;
 
     private ManagerProgram() {}
 
     /**
-     * Runs until it is killed, or the test has ended.
+     * Runs until the process is killed or the test exits.
      *
-     * @param args its directory, the manager's address, and what to join with: a token and another manager's address. Without them it founds the swarm, or goes on
-     *     where it was
+     * @param args the state directory, the manager's address, and optionally a join token and another manager's
+     *     address. Without these, the manager initializes a swarm or resumes from its stored state
      */
     public static void main(String[] args) throws Exception {
         Path directory = Path.of(args[0]);
@@ -43,7 +43,7 @@ final class ManagerProgram {
                 .isPresent());
         System.out.println(
                 "manages " + node.requireManager().token(Role.MANAGER).text());
-        System.in.transferTo(OutputStream.nullOutputStream()); // which ends with the test
+        System.in.transferTo(OutputStream.nullOutputStream()); // returns when the test exits
     }
 
     private static Membership start(Membership.Setup setup, String[] args) throws IOException {

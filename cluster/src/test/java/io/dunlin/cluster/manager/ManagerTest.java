@@ -39,7 +39,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Managers as they run: with TLS, files and threads. */
+/** Tests running managers with real TLS, files and threads. */
 class ManagerTest {
     @TempDir
     private Path directory;
@@ -98,7 +98,7 @@ class ManagerTest {
         assertThat(granted).hasSize(1);
     }
 
-    /** A worker hears of what concerns it, and has it when it starts without any manager. */
+    /** A worker receives its assignments and still has them when it restarts without any manager. */
     @Test
     void aWorkerKeepsWhatWasDecidedForItAndCanBePromoted() throws Exception {
         Manager manager = swarm.managers.getFirst();
@@ -141,11 +141,11 @@ class ManagerTest {
                     .containsExactly(7);
         }
         worker.close();
-        var _ = first.probe(Set.of(worker.node())); // it may have asked a moment ago
+        var _ = first.probe(Set.of(worker.node())); // the worker may have polled just before it closed
         assertThat(first.probe(Set.of(worker.node()))).isEmpty();
     }
 
-    /** A port that anybody reaches: scanners, and those who want to keep others out. */
+    /** The manager's port is exposed to port scanners and denial-of-service attempts. */
     @Test
     void whoSaysNothingOrNonsenseKeepsNobodyOut() throws Exception {
         Manager manager = swarm.managers.getFirst();
@@ -167,7 +167,7 @@ class ManagerTest {
         }
     }
 
-    /** Certificates hold for 90 days. */
+    /** Certificates are valid for 90 days. */
     @Test
     void aNodeThatWasOffForHalfAYearGetsAnotherCertificate() throws Exception {
         Manager manager = swarm.managers.getFirst();
@@ -178,7 +178,7 @@ class ManagerTest {
         assertThat(worker.change(new Command.SetLevel(worker.node(), 1))).isEqualTo(Outcome.DONE);
     }
 
-    /** One that runs 5 h ahead would else have keys turn 5 h late, and addresses wait as long. */
+    /** Otherwise a worker whose clock is 5 hours ahead would delay key rotation and address quarantine by 5 hours. */
     @Test
     void aWorkersClockIsNotTheSwarms() throws Exception {
         Manager manager = swarm.managers.getFirst();
@@ -199,7 +199,7 @@ class ManagerTest {
                 .isLessThan(System.currentTimeMillis() + Duration.ofHours(1).toMillis());
     }
 
-    /** It has a certificate of the swarm, and could else collect tokens. */
+    /** A worker has a valid swarm certificate, so it could otherwise collect join tokens. */
     @Test
     void aWorkerThatAnswersAsAManagerIsFoundOut() throws Exception {
         JoinToken token = swarm.managers.getFirst().token(Role.MANAGER);

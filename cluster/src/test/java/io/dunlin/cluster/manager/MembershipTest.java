@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Nodes that come into a swarm, rise, sink, move and leave. */
+/** Tests nodes that join a swarm, are promoted and demoted, change their address, and leave. */
 @Tag("slow")
 class MembershipTest {
     @TempDir
@@ -86,7 +86,7 @@ class MembershipTest {
         await(() -> voting(worker) == 2);
     }
 
-    /** Both have another port then, and the one that stayed tells each of the other. */
+    /** Two managers restart on new ports, and the third gives each the other's address. */
     @Test
     void managersThatMoveAtOnceFindEachOther() throws Exception {
         Membership second = join("second", 2, Role.MANAGER);
@@ -120,21 +120,21 @@ class MembershipTest {
         assertThat(directory.resolve("host")).isEmptyDirectory();
     }
 
-    /** Both others are lost for good. */
+    /** The other two managers are lost permanently. */
     @Test
     void aSurvivorGoesOnAlone() throws Exception {
         Membership second = join("second", 2, Role.MANAGER);
         join("third", 3, Role.MANAGER);
         await(() -> voting(second) == 3);
         change(new Command.CreateNetwork(NetworkEntry.of("a", "backend")));
-        await(() -> hasNetwork(second)); // two of three decide, and it may have been the others
+        await(() -> hasNetwork(second)); // two of three commit a change, and this manager may not have been one of them
         hosts.close();
         Membership alone = hosts.put(Memberships.forceNewCluster(hosts.setup("second", 2), hosts.at(2)));
         assertThat(alone.change(new Command.CreateNetwork(NetworkEntry.of("b", "other"))))
                 .isEqualTo(Outcome.DONE);
         assertThat(alone.network("BACKEND").id()).isEqualTo("a");
 
-        // One of the others comes back after all
+        // One of the lost managers returns.
         Membership back = resume("third", 3);
         await(() -> back.manager().isEmpty());
     }
@@ -147,7 +147,7 @@ class MembershipTest {
         }
     }
 
-    /** The only manager's disk is gone, and a worker is left. */
+    /** The only manager's disk is lost, and one worker remains. */
     @Test
     void aBackupIsRestoredOnAnotherHost() throws Exception {
         Membership worker = join("w", 2, Role.WORKER);
@@ -155,7 +155,8 @@ class MembershipTest {
         assertThat(worker.change(new Command.Attach("a", worker.node(), "web", List.of())))
                 .isEqualTo(Outcome.DONE);
         byte[] kept = first.requireManager().backup().toBytes();
-        change(new Command.SetNode(worker.node(), Availability.PAUSE, new TreeMap<>())); // is lost
+        // this change is not in the backup
+        change(new Command.SetNode(worker.node(), Availability.PAUSE, new TreeMap<>()));
         first.close();
 
         Membership again = hosts.put(Memberships.restore(hosts.setup("other", 1), hosts.at(1), Backup.read(kept)));

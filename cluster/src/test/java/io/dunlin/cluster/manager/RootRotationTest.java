@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The swarm's root is replaced while nodes come and go. */
+/** Tests root CA rotation while nodes join, stop and restart. */
 @Tag("slow")
 class RootRotationTest {
     @TempDir
@@ -101,7 +101,7 @@ class RootRotationTest {
         assertThat(worker.change(new Command.SetLevel(worker.node(), ClusterState.NEWEST_LEVEL)))
                 .isEqualTo(Outcome.DONE);
 
-        first.close(); // and everybody starts again with what is on the disks
+        first.close(); // restart all nodes from their stored state
         second.close();
         first = resume(1);
         second = resume(2);

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Who may call what on a manager. */
+/** Tests the authorization of each manager RPC by the caller's role. */
 class RpcRolesTest {
     /** One row for each RPC, with the callers that it serves. */
     private static final String TABLE = """
@@ -57,7 +57,7 @@ class RpcRolesTest {
             ROOT_KEY manager
             """;
 
-    /** Refusals that an authorized caller gets, because this swarm has no secret and no rotation. */
+    /** The errors that an authorized caller gets, because this swarm has no secret and no rotation in progress. */
     private static final List<String> SERVED = List.of("no task on this node", "does not have the key");
 
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
@@ -161,7 +161,7 @@ class RpcRolesTest {
         callers.put("removed", Optional.of(removed.credentials()));
         callers.put("removed-manager", Optional.of(removedManager.credentials()));
         for (Member former : List.of(demoted, removedManager)) {
-            await(() -> !isServed(former, RpcMethod.AGREE)); // until Raft's membership has followed
+            await(() -> !isServed(former, RpcMethod.AGREE)); // until the Raft membership has caught up
         }
 
         var table = new StringBuilder();
@@ -259,7 +259,7 @@ class RpcRolesTest {
                 .isEqualTo(Outcome.DONE);
 
         Manager back = swarm.resume("m2");
-        var moved = new AddressBook(); // it listens on another port now, and knows no manager that it could tell
+        var moved = new AddressBook(); // it listens on a new port and knows no manager to announce it to
         moved.put(back.node(), back.address().getHostString(), back.address().getPort(), System.currentTimeMillis());
         for (Manager other : List.of(newest, newer)) {
             try (Link link = Link.connect(other.address(), Tls.of(back.credentials(), Clock.systemUTC()), TIMEOUT)) {

@@ -20,7 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
-/** A thousand nodes that wait for news. */
+/** Tests a thousand nodes that long-poll for assignments. */
 class WatchesTest {
     private static final int NODES = 1000;
 
@@ -50,7 +50,7 @@ class WatchesTest {
         return told;
     }
 
-    /** It would be told a view of a swarm that it has no name in. */
+    /** Otherwise the node would receive a view of the swarm that does not contain it. */
     @Test
     void aNodeThatAnotherManagerHasJustLetInIsToldNothingYet() {
         ask(new Command.InitSwarm(

@@ -20,7 +20,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node keeps following its managers through full disks, damaged files and new addresses, and says what is wrong. */
+/**
+ * Checks that a node keeps following its managers despite full disks, damaged files and address changes, and reports
+ * each problem.
+ */
 @Tag("slow")
 class WorkerRecoveryTest {
     private static final List<String> FILES = List.of("news", "managers", "level", "credentials.pem");
@@ -65,7 +68,10 @@ class WorkerRecoveryTest {
         await(node::trouble, () -> endpoints(node) > before);
     }
 
-    /** A directory in the place of the temporary file makes every write fail, also for root. */
+    /**
+     * Returns a path that makes every write of the file fail, even for root, by putting a directory in place of its
+     * temporary file.
+     */
     private Path obstacle(String file) {
         return directory.resolve("w/node/" + file + ".new/full");
     }

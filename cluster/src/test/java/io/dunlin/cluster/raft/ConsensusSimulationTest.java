@@ -13,8 +13,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * What the managers have answered holds, whatever is lost, whoever is killed and whoever becomes a manager or stops to be one: no change is lost, and none takes effect
- * twice. With {@code -Plong} a thousand histories.
+ * Checks that no acknowledged change is lost or applied twice, despite message loss, crashes, promotions and demotions.
+ * {@code -Plong} runs a thousand histories.
  */
 class ConsensusSimulationTest {
     private static final int HISTORIES = Boolean.getBoolean("dunlin.long") ? 1000 : 20;
@@ -34,7 +34,7 @@ class ConsensusSimulationTest {
         assertThat(changes).as("of managers").isGreaterThan(HISTORIES);
     }
 
-    /** Proves that the check above can fail. */
+    /** Proves that the test above can fail. */
     @Test
     void disksThatOnlySayThatTheyWroteAreFoundOut() {
         assertThatThrownBy(() -> {

@@ -14,11 +14,11 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
-/** Whatever arrives from another manager, or lies on the disk, is read whole and the same again, or refused as malformed. */
+/** Checks that data from another manager or from disk either survives a round trip or is rejected as malformed. */
 class ForeignBytesFuzzTest {
     private static final RaftEndpoint SENDER = new Peer("m1", 1);
 
-    /** One with entries, as it has everything else in it. */
+    /** Returns a message with log entries, which exercises every nested encoding. */
     private static byte[] message() {
         var request = new Request("m1", 3, 2, 7, new Command.CreateNetwork(NetworkEntry.of("a", "backend")));
         var entry = Entries.MODELS
@@ -48,7 +48,7 @@ class ForeignBytesFuzzTest {
         return Messages.encode(received.to(), received.message());
     }
 
-    /** Returns whether it was read. */
+    /** Returns whether the bytes were parsed successfully. */
     private static boolean isRead(byte[] bytes, Consumer<byte[]> read) {
         try {
             read.accept(bytes);

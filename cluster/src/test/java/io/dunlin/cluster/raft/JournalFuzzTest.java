@@ -8,7 +8,10 @@ import java.io.IOException;
 import java.util.Arrays;
 import java.util.Random;
 
-/** Any bytes as a file of records: damaged, or records that are the beginning of the file again. */
+/**
+ * Parses arbitrary bytes as a write-ahead log. They must be reported as damaged, or yield records that re-encode to a
+ * prefix of the file.
+ */
 class JournalFuzzTest {
     @FuzzTest
     void readsAnyFile(byte[] file) {

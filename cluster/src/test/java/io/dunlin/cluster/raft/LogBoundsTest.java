@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The Raft log is bounded in bytes on the disk, in memory and in messages. */
+/** Checks that the Raft log is bounded in bytes on disk, in memory and in messages. */
 class LogBoundsTest {
     private static Command label(String node, int bytes, int round) {
         return new Command.SetNode(node, Availability.ACTIVE, new TreeMap<>(Map.of("k", round + "x".repeat(bytes))));
@@ -42,7 +42,7 @@ class LogBoundsTest {
         assertThat(managers.consensus("m0").applied()).isLessThan(LIMITS.snapshotEntries());
     }
 
-    /** Depending on how far it is behind, it needs entries or a snapshot. */
+    /** Depending on its lag, the follower needs log entries or a snapshot. */
     @ParameterizedTest
     @ValueSource(ints = {2, 4, 6, 8, 10, 12, 14, 16, 18, 20, 40})
     void aFollowerThatIsBehindCatchesUpInSmallBatches(int missed) {
@@ -59,7 +59,10 @@ class LogBoundsTest {
         assertThat((long) managers.largestBatch).isLessThan(2 * LIMITS.batchBytes());
     }
 
-    /** With so few entries between two snapshots, MicroRaft by itself would take entries for present that it has dropped. */
+    /**
+     * With so few entries between snapshots, MicroRaft on its own would assume that it still has entries that were
+     * dropped.
+     */
     @Test
     void aFollowerCatchesUpAfterSnapshotsInQuickSuccession() {
         for (int missed = 1; missed <= 8; missed++) {

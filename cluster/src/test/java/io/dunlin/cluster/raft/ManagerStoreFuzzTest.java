@@ -8,8 +8,9 @@ import java.util.Arrays;
 import java.util.Random;
 
 /**
- * Any bytes as one of a manager's files, beside two that are as they should be: damaged, or a log without gaps. The first byte says which file. Its
- * records have the right sums, as the disk's mistakes are {@link JournalFuzzTest}'s.
+ * Replaces one of a manager's three files with arbitrary bytes. The result must be reported as damaged, or be a log
+ * without gaps. The first byte selects the file. Records get valid checksums, because {@link JournalFuzzTest} covers
+ * disk corruption.
  */
 class ManagerStoreFuzzTest {
     private static final String[] NAMES = {Vote.FILE, StoredLog.LOG, StoredLog.SNAPSHOT};

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** A manager's files that are whole, and say what this version does not know. */
+/** Tests manager files with valid checksums but content that this version cannot interpret. */
 class ManagerStoreTest {
     @Test
     void aSeatThatCannotBeReadIsDamage() throws Exception {

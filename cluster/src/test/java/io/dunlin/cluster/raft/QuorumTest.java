@@ -15,9 +15,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** How many managers may be lost. */
+/** Tests how many manager failures a swarm tolerates. */
 class QuorumTest {
-    /** What somebody sent last may be late by three seconds. */
+    /** The time until a lost manager is reported unreachable. Its last message may be delayed by three seconds. */
     private static final Duration UNTIL_MISSED = Duration.ofSeconds(10);
 
     private final List<Outcome> outcomes = new ArrayList<>();
@@ -36,7 +36,7 @@ class QuorumTest {
         var managers = new SimulatedManagers(size, size);
         managers.found(0);
         List<String> lost = new ArrayList<>();
-        for (int i = 0; i < spare; i++) { // m0 leads
+        for (int i = 0; i < spare; i++) { // m0 is the leader
             managers.host("m" + i).lose();
             lost.add("m" + i);
         }
@@ -67,7 +67,7 @@ class QuorumTest {
         managers.until(() -> outcomes.size() == 2);
     }
 
-    /** The others come back later: they hear that they are workers, and can be promoted again. */
+    /** When the other managers return, they learn that they are workers, and can be promoted again. */
     @Test
     void oneIsMadeToGoOnAloneWithEverything() throws IOException {
         var managers = new SimulatedManagers(1, 3);

@@ -14,7 +14,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node that attaches and detaches endpoints of its own, one after the other, and knows which have to be attached. It asks again until it is answered.
+ * A simulated node that attaches and detaches its endpoints one at a time, and tracks which must be attached. It
+ * retries each request until it gets a response.
  */
 final class SimulatedClient {
     private static final Duration PATIENCE = Duration.ofSeconds(2);
@@ -56,7 +57,7 @@ final class SimulatedClient {
 
     private void answered(Request request, Outcome outcome) {
         if (!request.equals(open)) {
-            return; // answered before
+            return; // a duplicate response
         }
         assertThat(outcome).as("%s", request).isEqualTo(Outcome.DONE);
         open = null;
@@ -69,7 +70,7 @@ final class SimulatedClient {
         managers.time.after(Duration.ofMillis(managers.random.nextInt(200)).toNanos(), this::next);
     }
 
-    /** Asks for nothing new. */
+    /** Stops issuing new requests. */
     void end() {
         hasEnded = true;
     }

@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 
-/** A disk that forgets in a crash what nobody had it make durable, or part of it, and that fills up. */
+/** A simulated disk that can fill up, and that loses some or all unsynced data in a crash. */
 final class SimulatedDisk implements ManagerFiles {
     private final Random random;
     private final Map<String, byte[]> written = new HashMap<>();
@@ -19,7 +19,7 @@ final class SimulatedDisk implements ManagerFiles {
     private final Set<String> overwritten = new HashSet<>();
     boolean isFull;
 
-    /** It says that something is durable, and it is not. */
+    /** Whether the disk acknowledges syncs without making the data durable. */
     boolean isLying;
 
     SimulatedDisk(Random random) {
@@ -103,16 +103,16 @@ final class SimulatedDisk implements ManagerFiles {
         }
     }
 
-    /** Makes everything durable, as Linux does by itself within half a minute. */
+    /** Makes all data durable, as Linux's writeback does within 30 seconds. */
     void sync() {
         durable.putAll(written);
     }
 
-    /** What was written last may be there in part, and its last bytes may be wrong. */
+    /** Simulates a crash. Unsynced data may be partially written, and its last bytes may be corrupt. */
     void crash() {
         written.replaceAll((name, all) -> {
             if (overwritten.contains(name)) {
-                // A lying disk also loses the watermark, which would give it away before any client does.
+                // A lying disk also loses the watermark, which would otherwise reveal the loss before any client does.
                 byte[] before = durable.getOrDefault(name, new byte[0]);
                 return isLying ? new byte[0] : random.nextBoolean() ? before : all;
             }

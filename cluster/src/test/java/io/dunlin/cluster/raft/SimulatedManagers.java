@@ -35,14 +35,15 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Managers on virtual time, with the real consensus, the real state and the real files' bytes. Messages are lost, doubled, late and out of order; managers are cut
- * off and killed, and their disks tear what was not durable. All that happens follows from the seed.
+ * A seeded simulation of managers on virtual time, with the real Raft implementation, state machine and file formats.
+ * Messages are lost, duplicated, delayed and reordered. Managers are partitioned and killed, and unsynced writes are
+ * torn.
  */
 final class SimulatedManagers {
     static final String SWARM = "s1";
     static final String NETWORK = "shared";
 
-    /** As often as a node compares its role with the swarm's. */
+    /** The interval at which a node reconciles its role with the cluster state. */
     private static final Duration RETRY = Duration.ofSeconds(1);
 
     /** Small enough that short histories take snapshots by count and by size, drop entries and split batches. */
@@ -63,7 +64,11 @@ final class SimulatedManagers {
                     () -> Instant.ofEpochMilli(1_800_000_000_000L + time.now() / 1_000_000))
             .withZone(ZoneOffset.UTC);
 
-    /** @param managers hosts that are managers in the end: the first one founds the swarm, and the others are added */
+    /**
+     * Creates the hosts.
+     *
+     * @param managers the eventual number of managers: the first initializes the swarm, and the others are added
+     */
     SimulatedManagers(long seed, int managers) {
         this.random = new Random(seed);
         for (int i = 0; i < managers; i++) {
@@ -78,7 +83,7 @@ final class SimulatedManagers {
         return requireNonNull(hosts.get(id));
     }
 
-    /** Now and then each host hears from some manager whether it is one, as nodes do through their sessions. */
+    /** Periodically lets a host learn its role from a random manager, as nodes do through their sessions. */
     private void tell() {
         Host from = any();
         Host to = any();
@@ -100,7 +105,7 @@ final class SimulatedManagers {
         time.pass(duration.toNanos());
     }
 
-    /** Cuts each manager off from those that are not on its side of the cut. */
+    /** Splits the managers into two random partitions. */
     void cutAtRandom() {
         var one = new HashSet<String>();
         hosts.keySet().forEach(id -> {
@@ -120,7 +125,7 @@ final class SimulatedManagers {
         return List.copyOf(hosts.values()).get(random.nextInt(hosts.size()));
     }
 
-    /** Begins the swarm, with all hosts as managers, and as many workers c0, c1 and so on. */
+    /** Initializes the swarm with all hosts as managers, and the given number of workers, named c0, c1 and so on. */
     void found(int workers) {
         var first = NodeEntry.of("m0", "host", Role.MANAGER, 1, nowMillis());
         operator.ask(new Command.InitSwarm(SWARM, first, "root", IpamConfig.defaults(), 4789), this::mustBeDone);
@@ -157,7 +162,7 @@ final class SimulatedManagers {
                 .collect(Collectors.joining("; "));
     }
 
-    /** Lets time pass until it is so, a minute at most. */
+    /** Advances time until the condition holds, for at most one minute. */
     void until(BooleanSupplier condition) {
         for (int i = 0; i < 600 && !condition.getAsBoolean(); i++) {
             run(Duration.ofMillis(100));
@@ -180,14 +185,14 @@ final class SimulatedManagers {
         private @Nullable RaftIdentity seat;
         private @Nullable Consensus consensus;
 
-        /** The log's index up to which it has heard what it is: what is older counts no more. */
+        /** The log index at which the host last learned its role. Older information is ignored. */
         private long heard;
 
         Host(String id) {
             this.id = id;
         }
 
-        /** Hears what it is by a manager's state. */
+        /** Learns this host's role from a manager's state. */
         private void hear(Consensus manager) {
             if (manager.applied() <= heard || seat != null && manager.needs(seat.self())) {
                 return;
@@ -233,7 +238,8 @@ final class SimulatedManagers {
                         LIMITS);
             } catch (DamagedLog e) {
                 throw new UncheckedIOException(id + " has lost something", e);
-            } catch (IOException e) { // Its disk is too full to take a new seat. Seating tries again as well.
+                // The disk is too full to store a new Raft identity. Production code retries as well.
+            } catch (IOException e) {
                 retry(RETRY);
             }
         }
@@ -249,12 +255,12 @@ final class SimulatedManagers {
             retry(absence);
         }
 
-        /** Its host is gone, as far as anybody knows. */
+        /** Kills the host for longer than any test runs. */
         void lose() {
             kill(Duration.ofDays(1));
         }
 
-        /** Has it go on alone. */
+        /** Forces a new cluster with this host as its only manager. */
         void takeOver() throws IOException {
             life++;
             consensus = null;
@@ -313,7 +319,7 @@ final class SimulatedManagers {
         }
     }
 
-    /** One that is there. */
+    /** Returns any running manager. */
     Consensus survivor() {
         return hosts.values().stream()
                 .flatMap(host -> host.consensus().stream())
@@ -321,12 +327,12 @@ final class SimulatedManagers {
                 .orElseThrow();
     }
 
-    /** The host that leads, by what one that is there says. */
+    /** Returns the leader's ID according to a running manager. */
     String leader() {
         return survivor().leader().orElseThrow().node();
     }
 
-    /** Asks the manager that leads, by what another one says, and hears the answer if there is one. */
+    /** Sends the request to the leader known to a running manager, and passes on the response if one arrives. */
     void askAny(Request request, Consumer<Outcome> answered) {
         List<Host> there =
                 hosts.values().stream().filter(each -> each.consensus != null).toList();
@@ -344,7 +350,8 @@ final class SimulatedManagers {
         host.consensus().ifPresent(each -> {
             var _ = each.propose(request).whenComplete((outcome, failure) -> {
                 if (failure == null) {
-                    time.after(0, () -> answered.accept(outcome)); // a future would keep what it throws to itself
+                    // outside the future, which would swallow assertion errors
+                    time.after(0, () -> answered.accept(outcome));
                 }
             });
         });

@@ -8,7 +8,9 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.function.Consumer;
 
-/** A node that asks for one thing after the other, each until it is answered, of whichever manager is there. */
+/**
+ * A simulated node that sends commands one at a time to any running manager, and retries each until it gets a response.
+ */
 final class SimulatedOperator {
     private static final Duration PATIENCE = Duration.ofSeconds(1);
 
@@ -19,7 +21,7 @@ final class SimulatedOperator {
 
     private record Asked(Request request, Consumer<Outcome> answered) {}
 
-    /** @param id of a node of the swarm */
+    /** Creates an operator that acts as the swarm node with the given ID. */
     SimulatedOperator(SimulatedManagers managers, String id) {
         this.managers = managers;
         this.id = id;

@@ -11,7 +11,7 @@ import java.util.Arrays;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A log that has lost entries never passes as complete. */
+/** Checks that a log with missing entries is never accepted as complete. */
 class StoredLogTest {
     private final SimulatedManagers managers = new SimulatedManagers(1, 1);
     private final SimulatedDisk disk = managers.host("m0").disk;

@@ -14,7 +14,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Managers recover from failures by themselves. The simulation restarts only the hosts that it has killed. */
+/**
+ * Checks that managers recover from failures automatically. The simulation restarts only the hosts that it has killed.
+ */
 class SupervisorTest {
     private final List<Outcome> outcomes = new ArrayList<>();
 
@@ -45,7 +47,7 @@ class SupervisorTest {
         assertThat(managers.consensus("m0").state().network("stored")).isPresent();
 
         managers.hosts.values().forEach(host -> host.disk.isFull = false);
-        managers.run(Duration.ofSeconds(10)); // five seconds of a host's clock
+        managers.run(Duration.ofSeconds(10)); // five seconds on a host's clock
         assertThat(outcomes).containsExactly(Outcome.DONE, Outcome.DONE);
         for (String id : managers.hosts.keySet()) {
             assertThat(managers.consensus(id).stoppedBy()).isEmpty();

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** The rules by which managers keep secrets. */
+/** Tests the rules for storing secrets in the cluster state. */
 class SecretsOfTasksTest {
     private final TaskSwarm swarm = new TaskSwarm();
 

@@ -16,7 +16,10 @@ import java.util.stream.Collectors;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 
-/** Any history of nodes that come, go, drain and return, and of services that grow, shrink and run something else. */
+/**
+ * Checks that the scheduler converges after random histories in which nodes join, fail, drain and return, and services
+ * are scaled and updated.
+ */
 class TaskPlannerPropertyTest {
     private static final int STEPS = 25;
 
@@ -87,7 +90,7 @@ class TaskPlannerPropertyTest {
         var random = new Random(seed);
         for (int i = 0; i < STEPS; i++) {
             change(random, i);
-            for (int hurry = random.nextInt(3); hurry > 0; hurry--) { // the next change may come before all is settled
+            for (int hurry = random.nextInt(3); hurry > 0; hurry--) { // the next change may arrive before convergence
                 swarm.step();
                 swarm.work();
             }

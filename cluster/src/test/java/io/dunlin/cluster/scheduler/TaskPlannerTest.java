@@ -39,7 +39,7 @@ class TaskPlannerTest {
         return swarm.running(service).stream().map(TaskEntry::node).sorted().toList();
     }
 
-    // ------------------------------------------------------------------ where they run
+    // ---- placement
 
     @Test
     void tasksAreSpreadOverZonesBeforeNodes() {
@@ -99,7 +99,7 @@ class TaskPlannerTest {
         assertThat(nodes("agent")).containsExactly("a", "c", "d");
     }
 
-    // ------------------------------------------------------------------ how they make way
+    // ---- rescheduling and updates
 
     @Test
     void aLostNodesTaskStaysInTheListUntilItsSuccessorRuns() {
@@ -119,7 +119,7 @@ class TaskPlannerTest {
         assertThat(nodes("web")).hasSize(3).doesNotContain("b");
     }
 
-    /** Its task ran all the time. */
+    /** The node's task kept running throughout. */
     @Test
     void aNodeThatIsBackBeforeTheSuccessorRunsKeepsItsTask() {
         swarm.create("web", tasks(3));
@@ -215,7 +215,7 @@ class TaskPlannerTest {
         assertThat(swarm.running("web")).hasSize(3);
     }
 
-    /** Its disk is full, perhaps. What runs there runs. */
+    /** The node does not acknowledge assignments, perhaps because its disk is full. Its existing tasks keep running. */
     @Test
     void aNodeThatDoesNotListenGetsNothingNewAndHoldsNobodyUp() {
         swarm.create("web", tasks(3));
@@ -273,7 +273,7 @@ class TaskPlannerTest {
         assertThat(swarm.state.tasks()).hasSize(3).allMatch(task -> task.run().equals("v1"));
     }
 
-    // ------------------------------------------------------------------ what else
+    // ---- other cases
 
     @Test
     void aPlanThatDoesNotKnowTheLastOneIsRefused() {

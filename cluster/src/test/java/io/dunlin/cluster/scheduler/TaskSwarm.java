@@ -24,7 +24,7 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** A state of managers, and nodes that do what it says at once. */
+/** A cluster state with simulated nodes that carry out their assignments immediately. */
 final class TaskSwarm {
     static final String PROGRAM = "program";
     private static final String MANAGER = "m1";
@@ -54,7 +54,7 @@ final class TaskSwarm {
         }
     }
 
-    /** Adds a worker with room for tasks of one processor and 1 MiB. */
+    /** Adds a worker with a capacity of one CPU and 1 MiB. */
     void add(String id, String zone) {
         done(new Command.AddNode(NodeEntry.of(id, id, Role.WORKER, ClusterState.NEWEST_LEVEL, 0), ""));
         set(id, Availability.ACTIVE, zone);
@@ -69,7 +69,7 @@ final class TaskSwarm {
         done(new Command.RemoveNode(id, false));
     }
 
-    /** Makes a service that has its name for an id. */
+    /** Creates a service whose ID equals its name. */
     void create(String service, ServiceTasks tasks) {
         ServiceEntry entry = ServiceEntry.of(service, "backend", service);
         done(new Command.CreateService(new ServiceEntry(
@@ -105,7 +105,7 @@ final class TaskSwarm {
         return step;
     }
 
-    /** Has the nodes that are there start what they are to run, and end what not. */
+    /** Makes the reachable nodes start and stop tasks as assigned. */
     void work(Predicate<TaskEntry> isGood) {
         for (TaskEntry task : List.copyOf(state.tasks())) {
             if (!lost.contains(task.node()) && !deaf.contains(task.node())) {
@@ -122,7 +122,7 @@ final class TaskSwarm {
         work(_ -> true);
     }
 
-    /** Goes on until nothing is left to do. */
+    /** Runs the scheduler and the nodes until the state converges. */
     void settle() {
         for (int i = 0; i < 100; i++) {
             boolean isSettled = state.tasks().stream()
@@ -138,7 +138,7 @@ final class TaskSwarm {
         throw new IllegalStateException("it goes on for ever: " + state.tasks());
     }
 
-    /** The tasks of a service that run where they can be reached. */
+    /** Returns the service's tasks that run on reachable nodes. */
     List<TaskEntry> running(String service) {
         return state.tasks().stream()
                 .filter(task -> task.service().equals(service) && task.isRunning() && !lost.contains(task.node()))

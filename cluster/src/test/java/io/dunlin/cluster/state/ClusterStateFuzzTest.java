@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import io.dunlin.cluster.bytes.MalformedBytes;
 
-/** Any bytes as a state, which managers get from each other and from backups: malformed, or a state that comes back the same. */
+/**
+ * Parses arbitrary bytes as a cluster state, as received in snapshots and backups. They must be rejected as malformed,
+ * or survive a round trip.
+ */
 class ClusterStateFuzzTest {
     @FuzzTest
     void readsAnyBytes(byte[] bytes) {

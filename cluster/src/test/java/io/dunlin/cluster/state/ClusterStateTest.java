@@ -69,7 +69,8 @@ class ClusterStateTest {
         assertThat(swarm.state.apply(again))
                 .isInstanceOfSatisfying(
                         Outcome.Refused.class,
-                        late -> assertThat(late.reason()).isEqualTo(Reason.STALE)); // its asker has gone on since
+                        // the sender has sent a newer request since
+                        late -> assertThat(late.reason()).isEqualTo(Reason.STALE));
     }
 
     @Test
@@ -146,7 +147,8 @@ class ClusterStateTest {
         done(new RaiseLevel(2));
         done(new ReplaceRoot("next", "sealed"));
         refused(new ReplaceRoot("another", "sealed"), Reason.IN_USE, "rotation is already in progress");
-        done(new AddNode(Swarm.node("w3", Role.WORKER), "")); // gets one of the next root at once
+        // is issued a certificate from the new root CA immediately
+        done(new AddNode(Swarm.node("w3", Role.WORKER), ""));
         assertThat(swarm.state.roots()).containsExactly(Swarm.ROOT, "next");
         done(new Certified("w1"));
         done(new Certified(Swarm.MANAGER));

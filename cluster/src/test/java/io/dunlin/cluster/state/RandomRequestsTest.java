@@ -30,7 +30,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Random requests to two managers, of which one is set back to its stored state now and then. Both agree to the byte, and nothing is granted twice.
+ * Applies random requests to two managers, one of which is occasionally reloaded from its serialized state. Both states
+ * must be byte-identical, and nothing may be allocated twice.
  */
 class RandomRequestsTest {
     private static final int REQUESTS = 3000;
@@ -63,7 +64,7 @@ class RandomRequestsTest {
 
     private Request next(Random random, Swarm swarm) {
         if (random.nextInt(10) == 0 && !sent.isEmpty()) {
-            return sent.get(random.nextInt(sent.size())); // somebody heard no answer
+            return sent.get(random.nextInt(sent.size())); // a retry after a lost response
         }
         Request request = swarm.request(command(random, swarm.state.taskPlans()));
         sent.add(request);

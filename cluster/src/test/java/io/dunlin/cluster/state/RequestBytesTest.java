@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** What managers have written down stays readable: constants and commands keep their numbers. */
+/** Checks that stored Raft logs stay readable: enum constants and commands must keep their numbers. */
 class RequestBytesTest {
     @Test
     void constantsKeepTheirNumbers() {

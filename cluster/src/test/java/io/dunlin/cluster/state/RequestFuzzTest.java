@@ -7,8 +7,8 @@ import io.dunlin.cluster.bytes.MalformedBytes;
 import io.dunlin.ipam.IpamConfig;
 
 /**
- * Any bytes as a request, which come from every node: malformed, or one that is written the same again, and that a manager answers. One that it failed at would fail all
- * managers alike, and again after each start.
+ * Parses arbitrary bytes as a request, which any node can send. They must be rejected as malformed, or survive a round
+ * trip and be applied without an exception. An exception would hit every manager, and recur on every restart.
  */
 class RequestFuzzTest {
     private static byte[] running() {

@@ -15,7 +15,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The steps of a root CA rotation at format level 6. Each command and each state passes through its stored form. */
+/** Tests the steps of a root CA rotation at format level 6. Every command and state is serialized and read back. */
 class RootRotationStateTest {
     private static final RotateRoot ROTATE = new RotateRoot("next", "", new SealSecretsKey("", new TreeMap<>()));
 

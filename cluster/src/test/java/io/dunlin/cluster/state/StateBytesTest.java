@@ -7,7 +7,7 @@ import io.dunlin.cluster.bytes.MalformedBytes;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
-/** States that no manager writes. */
+/** Tests serialized states that no manager would write. */
 class StateBytesTest {
     @Test
     void nodesOutOfOrderAreMalformed() throws IOException {

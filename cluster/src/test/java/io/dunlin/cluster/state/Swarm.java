@@ -4,7 +4,7 @@ import io.dunlin.ipam.Address;
 import io.dunlin.ipam.IpamConfig;
 import java.util.List;
 
-/** A swarm of one manager, "m1", which asks for everything. */
+/** A cluster state with one manager, "m1", which sends all requests. */
 final class Swarm {
     static final String MANAGER = "m1";
     static final String ROOT = "root certificate";
@@ -37,13 +37,13 @@ final class Swarm {
         nowMillis += millis;
     }
 
-    /** Makes a network of which the pools choose everything. */
+    /** Creates a network whose VNI and subnets are allocated from the pools. */
     NetworkEntry network(String name) {
         ask(new Command.CreateNetwork(NetworkEntry.of("id-of-" + name, name)));
         return state.network(name).orElseThrow();
     }
 
-    /** The addresses that the endpoint has in a network then. */
+    /** Attaches an endpoint and returns its addresses. */
     List<Address> attach(NetworkEntry network, String node, String endpoint) {
         ask(new Command.Attach(network.id(), node, endpoint, List.of()));
         return state.addresses(network.id(), node, endpoint);

@@ -13,7 +13,10 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** An endpoint follows its workload: looked at by hand, with a namespace and a node that the test makes up. */
+/**
+ * Checks that an endpoint follows its workload's namespace. The test triggers each reconciliation pass, with a fake
+ * namespace and node.
+ */
 class KeptEndpointTest {
     private final List<String> lines = new ArrayList<>();
     private final List<Exception> failures = new ArrayList<>();

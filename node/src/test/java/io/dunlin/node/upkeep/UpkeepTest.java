@@ -12,7 +12,7 @@ import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** {@link Upkeep} with services, which need no namespace. */
+/** Tests {@link Upkeep} with services, which need no namespace. */
 @Timeout(30)
 class UpkeepTest {
     private final List<String> lines = Collections.synchronizedList(new ArrayList<>());
@@ -77,7 +77,7 @@ class UpkeepTest {
             var _ = upkeep.keep(
                     service(() -> {
                         hasBegun.countDown();
-                        await(new CountDownLatch(1)); // for ever
+                        await(new CountDownLatch(1)); // blocks until interrupted
                         return () -> {};
                     }),
                     "slow");
@@ -93,7 +93,7 @@ class UpkeepTest {
         var _ = upkeep.keep(
                 service(() -> {
                     hasBegun.countDown();
-                    await(new CountDownLatch(1)); // for ever
+                    await(new CountDownLatch(1)); // blocks until interrupted
                     return () -> {};
                 }),
                 "waiting");

@@ -23,7 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What a node has comes along when it goes into a swarm. */
+/** Checks that a standalone node's resources are migrated when it joins a swarm. */
 class MovingTest {
     @Test
     void endpointsKeepTheAddressesThatTheyGotFromPools() throws IOException {

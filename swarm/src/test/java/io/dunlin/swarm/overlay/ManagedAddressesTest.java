@@ -27,7 +27,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A node that starts again has what it had, and gives back what nobody wants of it. */
+/** Checks that a restarted node keeps its addresses and releases those that are no longer used. */
 class ManagedAddressesTest {
     private static final String NETWORK = "backend";
 
@@ -75,7 +75,7 @@ class ManagedAddressesTest {
                         .toList());
     }
 
-    /** Releasing the address behind the node's back is what a restored backup amounts to. */
+    /** Releasing the address without the node's knowledge simulates a restored backup. */
     @Test
     void claimsAnAddressAgainThatTheManagersHaveForgotten() throws IOException {
         List<IpAddress> had = addresses.attach(NETWORK, "attached", List.of());

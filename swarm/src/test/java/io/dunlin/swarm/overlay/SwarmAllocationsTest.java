@@ -27,7 +27,7 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What one node lets the others announce in the ingress network, where every node has an endpoint. */
+/** Tests which announcements a node accepts from others on the ingress network, where every node has an endpoint. */
 class SwarmAllocationsTest {
     private static final Vni VNI = new Vni(5000);
 

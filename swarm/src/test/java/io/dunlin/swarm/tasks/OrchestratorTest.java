@@ -27,7 +27,7 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Runs the orchestrator round by round on virtual time. The test plays the agents of three nodes, and gossip. */
+/** Runs the orchestrator round by round on virtual time. The test simulates gossip and the agents of three nodes. */
 class OrchestratorTest {
     private static final TaskSpec V1 = TaskSpec.program("v1");
     private static final TaskSpec V2 = TaskSpec.program("v2");
