@@ -197,13 +197,13 @@ class WantedTest {
                         + ": use a unique name (names are case-insensitive)");
         refuses(
                 () -> wanted.attach("backend", EndpointSpec.named("db").device("a")),
-                "device a in the node's own namespace is taken by endpoint \"web.1\": give one of them another \"device\"");
+                "device a in the node's own namespace is already used by endpoint \"web.1\": set a different \"device\" for one of them");
         refuses(
                 () -> wanted.attach("back", EndpointSpec.named("db")),
                 "node \"host1\" is not part of network \"back\": its networks are [backend, front]");
         refuses(
                 () -> wanted.create(NetworkSpec.named("lab").vni(7)),
-                "VNI 7 of network \"lab\" is taken by network \"front\": give each network its own");
+                "VNI 7 of network \"lab\" is already used by network \"front\": use a unique VNI");
         refuses(
                 () -> wanted.remove("backend"),
                 "network \"backend\" still has endpoints on this node: web.1, web.2 (detach them with overlay-node endpoint detach)");
