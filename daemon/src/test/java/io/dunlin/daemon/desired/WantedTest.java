@@ -147,8 +147,8 @@ class WantedTest {
                 "port 8088/tcp of service \"api\" is already in use by service \"web\": choose another port");
         refuses(
                 () -> before.offer("front", ServiceSpec.named("api"), PublishedPort.parse("80")),
-                "service \"api\" publishes 80/tcp without saying at which port of the host: write 8080:80 (managers of a"
-                        + " swarm choose one)");
+                "service \"api\" publishes 80/tcp without a host port: specify one, as in 8080:80"
+                        + " (only swarm managers assign host ports)");
     }
 
     private static Map<String, List<OfferedService>> swarm(String service, PublishedPort... ports) {
