@@ -11,12 +11,12 @@ import io.dunlin.daemon.config.UnsatisfiableSettings;
 import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.daemon.errors.ExitCode;
 import io.dunlin.daemon.errors.OneLine;
-import io.dunlin.daemon.lifecycle.FileWatch;
+import io.dunlin.daemon.lifecycle.FileWatcher;
 import io.dunlin.daemon.lifecycle.HostAddress;
+import io.dunlin.daemon.lifecycle.MonitoringPorts;
 import io.dunlin.daemon.lifecycle.NodeHost;
 import io.dunlin.daemon.lifecycle.NodeSupervisor;
 import io.dunlin.daemon.lifecycle.StateDirectory;
-import io.dunlin.daemon.lifecycle.WatchPorts;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.gossip.wire.PrintableText;
 import io.dunlin.ipam.IpamConfig;
@@ -193,8 +193,8 @@ final class RunCommand implements Callable<Integer> {
         plan.ifPresent(each -> UnsatisfiableSettings.ofFile(each).forEach(line -> printNotice("warning: " + line)));
         checkOptions(plan);
         NodeHost host = host(plan, progress);
-        WatchPorts ports = watchPorts(plan);
-        FileWatch changes = watch && config != null ? new FileWatch(config) : null;
+        MonitoringPorts ports = watchPorts(plan);
+        FileWatcher changes = watch && config != null ? new FileWatcher(config) : null;
         var stopped = new CountDownLatch(1);
         // The hook runs on a signal, even during startup; the JVM then exits with 128 plus the signal number.
         var onSignal = new Thread(() -> {
@@ -235,7 +235,7 @@ final class RunCommand implements Callable<Integer> {
     }
 
     /** Cleans up after a failed start before the caller prints the reason, so that the reason is the last line of the output. */
-    private void abandon(NodeHost host, Thread onSignal, @Nullable FileWatch changes) {
+    private void abandon(NodeHost host, Thread onSignal, @Nullable FileWatcher changes) {
         try {
             Runtime.getRuntime().removeShutdownHook(onSignal);
         } catch (IllegalStateException _) {
@@ -285,8 +285,8 @@ final class RunCommand implements Callable<Integer> {
         ListenerCheck.check(metrics(plan), ui(plan), plan);
     }
 
-    private WatchPorts watchPorts(Optional<NodePlan> plan) {
-        return new WatchPorts(metrics(plan), ui(plan));
+    private MonitoringPorts watchPorts(Optional<NodePlan> plan) {
+        return new MonitoringPorts(metrics(plan), ui(plan));
     }
 
     private Optional<HostPort> metrics(Optional<NodePlan> plan) {

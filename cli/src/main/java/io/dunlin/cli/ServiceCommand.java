@@ -18,7 +18,7 @@ import io.dunlin.lb.ServicePort;
 import io.dunlin.lb.Strategy;
 import io.dunlin.node.PublishedPort;
 import io.dunlin.node.ServiceSpec;
-import io.dunlin.swarm.overlay.HealthParts;
+import io.dunlin.swarm.overlay.HealthCheckOptions;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -243,7 +243,7 @@ final class ServiceCommand extends CommandGroup {
                 }
                 spec = Service.Mode.parse(endpoints) == Service.Mode.VIP ? spec : spec.dnsRoundRobin();
                 spec = prefersLocal ? spec.preferLocal() : spec;
-                var parts = new HealthParts(
+                var parts = new HealthCheckOptions(
                         health,
                         interval == null ? null : time("--health-interval", interval),
                         timeout == null ? null : time("--health-timeout", timeout),

@@ -97,7 +97,7 @@ class PublishedModulesTest {
     }
 
     @Test
-    void whatIsMissingIsFound() throws Exception {
+    void missingElementsAreReported() throws Exception {
         assertThat(missing(parse("<project><parent><artifactId>dunlin</artifactId></parent><name>x</name></project>")))
                 .containsExactly("description");
         assertThat(missing(parse("<project><name>x</name><description> </description><url>u</url></project>")))

@@ -41,7 +41,7 @@ class CniNamespaceTest {
     private NamespaceLab lab;
 
     @BeforeEach
-    void begin() throws IOException {
+    void setUp() throws IOException {
         Optional<String> obstacle = NamespaceLab.obstacle("bash", "curl", "socat");
         Assumptions.assumeTrue(obstacle.isEmpty(), () -> "namespaces suite skipped: " + obstacle.orElse(""));
         lab = new NamespaceLab(1500);
@@ -52,7 +52,7 @@ class CniNamespaceTest {
     }
 
     @AfterEach
-    void end() {
+    void tearDown() {
         if (lab != null) {
             lab.close();
         }
@@ -104,11 +104,13 @@ class CniNamespaceTest {
     /**
      * Calls the plugin for the network "backend" and returns its response. Empty output is returned as an empty object.
      */
-    private JsonNode call(int host, String command, String container, String more, boolean isFine) throws IOException {
-        return call("backend", host, command, container, more, isFine);
+    private JsonNode call(int host, String command, String container, String more, boolean expectSuccess)
+            throws IOException {
+        return call("backend", host, command, container, more, expectSuccess);
     }
 
-    private JsonNode call(String network, int host, String command, String container, String more, boolean isFine)
+    private JsonNode call(
+            String network, int host, String command, String container, String more, boolean expectSuccess)
             throws IOException {
         String configuration = "{\"cniVersion\":\"1.1.0\",\"name\":\"" + network
                 + "\",\"type\":\"dunlin\",\n\"control\": \"" + control(host) + "\"" + more + "}";
@@ -129,17 +131,17 @@ class CniNamespaceTest {
         environment.forEach((name, value) -> all.add(name + "=" + value));
         all.addAll(List.of("sh", "-c", "printf '%s' \"$CONFIGURATION\" | \"$0\"", PLUGIN.toString()));
         var result = Program.run(Duration.ofMinutes(1), all);
-        assertThat(result.status() == 0).as(result.output()).isEqualTo(isFine);
+        assertThat(result.status() == 0).as(result.output()).isEqualTo(expectSuccess);
         return JSON.readTree(result.output().isBlank() ? "{}" : result.output());
     }
 
-    private void reaches(String from, String address) {
+    private void assertReaches(String from, String address) {
         var answer = lab.run(from, Duration.ofMinutes(1), "socat", "-T", "20", "-", "TCP:" + address + ":7,retry=20");
         assertThat(answer.output()).contains("found");
     }
 
     @Test
-    void containersReachEachOtherUntilTheirRuntimesTakeThemAway() throws Exception {
+    void containersReachEachOtherUntilTheirRuntimesRemoveThem() throws Exception {
         Process first = startNode(1, "h1.log");
         startNode(2, "h2.log");
 
@@ -151,7 +153,7 @@ class CniNamespaceTest {
         String address = web.at("/ips/0/address").asText().replaceFirst("/.*", "");
         assertThat(address).isNotEqualTo(db.at("/ips/0/address").asText().replaceFirst("/.*", ""));
         lab.start("web", "socat", "TCP-LISTEN:7,fork,reuseaddr", "SYSTEM:echo found");
-        reaches("db", address);
+        assertReaches("db", address);
         assertThat(call(1, "CHECK", "web", ",\"prevResult\":" + web, true)).isEmpty();
         assertThat(call(1, "STATUS", "web", "", true)).isEmpty();
 
@@ -160,7 +162,7 @@ class CniNamespaceTest {
         assertThat(call(1, "STATUS", "web", "", false).path("code").asInt()).isEqualTo(50);
         startNode(1, "h1-again.log");
         assertThat(call(1, "CHECK", "web", "", true)).isEmpty();
-        reaches("db", address);
+        assertReaches("db", address);
 
         // GC removes an attachment that the runtime does not list.
         assertThat(call(1, "GC", "web", "", false).path("msg").asText()).contains("valid-attachments");
@@ -204,7 +206,7 @@ class CniNamespaceTest {
     }
 
     @Test
-    void aContainerInAnInternalNetworkGetsNoWayOut() throws IOException {
+    void aContainerInAnInternalNetworkGetsNoDefaultRoute() throws IOException {
         startNode(1, "h1.log", "networks: [{name: control, internal: true}]");
         startNode(2, "h2.log");
 

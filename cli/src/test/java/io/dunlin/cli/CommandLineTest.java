@@ -254,7 +254,7 @@ class CommandLineTest {
             drain web web.1 --within 99999999999999h | invalid --within 99999999999999h: expected 0s to 24h
             drain web web.1 --within 5m --resume | --within 5m and --resume cannot be combined: use only one
             """)
-    void aServiceThatCannotBeIsSaidSoBeforeANodeIsAsked(String arguments, String reason) {
+    void anInvalidServiceIsRejectedBeforeContactingANode(String arguments, String reason) {
         assertThat(run(("service " + arguments + " --control /nonexistent").split(" ")))
                 .isEqualTo(2);
         assertThat(err.toString()).isEqualToNormalizingNewlines(reason + "\n");
@@ -274,7 +274,7 @@ class CommandLineTest {
             endpoint attach --name db --ip 10.1.0 | not an IP address: "10.1.0" (like 10.0.0.2 or fd00::2)
             endpoint attach --name db --weight 0 | endpoint "db": invalid weight 0: expected 1 to 100
             """)
-    void whatCannotBeWantedIsSaidSoBeforeANodeIsAsked(String arguments, String reason) {
+    void anInvalidNetworkOrEndpointIsRejectedBeforeContactingANode(String arguments, String reason) {
         assertThat(run((arguments + " --control /nonexistent").split(" "))).isEqualTo(2);
         assertThat(err.toString()).isEqualToNormalizingNewlines(reason + "\n");
         assertThat(out.toString()).isEmpty();
@@ -288,7 +288,7 @@ class CommandLineTest {
     }
 
     @Test
-    void poolsOnTheCommandLineTakeThePlaceOfThoseInTheFile(@TempDir Path directory) throws IOException {
+    void poolsOnTheCommandLineOverrideThoseInTheFile(@TempDir Path directory) throws IOException {
         Path file = Files.writeString(directory.resolve("node.yaml"), """
                 node: a
                 dataPath: {address: 192.168.39.1}
@@ -329,7 +329,7 @@ class CommandLineTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"203.0.113.1", "eth77"})
-    void checkLooksAtTheFileAndAtNothingElse(String address, @TempDir Path directory) throws IOException {
+    void checkValidatesOnlyTheFile(String address, @TempDir Path directory) throws IOException {
         Path file = Files.writeString(directory.resolve("node.yaml"), """
                 node: host1
                 dataPath: {address: %s}
@@ -342,7 +342,7 @@ class CommandLineTest {
     }
 
     @Test
-    void aPlanShowsWhatPoolsWouldHandOut() {
+    void aPlanShowsWhatPoolsWouldAllocate() {
         assertThat(run(
                         "ipam",
                         "plan",
@@ -367,7 +367,7 @@ class CommandLineTest {
     }
 
     @Test
-    void aPlanForScriptsSaysTheSame() throws IOException {
+    void aPlanAsJsonHasTheSameContent() throws IOException {
         assertThat(run(
                         "ipam",
                         "plan",

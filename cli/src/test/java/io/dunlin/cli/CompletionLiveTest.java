@@ -105,8 +105,8 @@ class CompletionLiveTest {
     }
 
     /** Returns the candidates without their descriptions and option prefixes. */
-    private static Stream<String> words(List<String> said) {
-        return said.stream()
+    private static Stream<String> words(List<String> output) {
+        return output.stream()
                 .map(line -> line.replaceFirst("\t.*", "").replaceFirst("^--.*=", ""))
                 .filter(word -> !word.isEmpty())
                 .distinct();
@@ -151,7 +151,7 @@ class CompletionLiveTest {
     }
 
     @Test
-    void fishAndZshShowWhatEachWordIs() throws IOException {
+    void fishAndZshShowDescriptions() throws IOException {
         assertThat(askFish("overlay-node node r")).containsExactly("rm\tRemove one or more nodes from the swarm");
         assertThat(askZsh("overlay-node node ")).contains("promote");
         assertThat(home.resolve("shown"))

@@ -36,7 +36,7 @@ class CompletionTableTest {
     }
 
     @Test
-    void tellsWhatAnOptionTakes() {
+    void describesTheValuesOfOptions() {
         assertThat(TABLE.get("run"))
                 .contains(
                         "--config:/:Read the configuration from FILE (YAML, see below)",
@@ -71,7 +71,7 @@ class CompletionTableTest {
 
     /** Some shells interpret these characters even within single quotes. */
     @Test
-    void noLineHasWhatAShellWouldReadOtherwise() {
+    void noLineContainsShellMetacharacters() {
         assertThat(TABLE.values().stream().flatMap(List::stream))
                 .allSatisfy(line -> assertThat(line).matches("[^:]*:[^:]*:.+").doesNotContain("\\", "\n", "\t"));
     }

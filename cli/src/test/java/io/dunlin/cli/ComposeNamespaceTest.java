@@ -50,7 +50,7 @@ class ComposeNamespaceTest {
                     host.startDaemon();
                     host.importBusybox();
                 }
-                assertThat(follow(page, file, hosts)).isEqualTo(first(ANSWER, page));
+                assertThat(runCommands(page, file, hosts)).isEqualTo(first(ANSWER, page));
             } finally {
                 hosts.forEach(DockerHost::close);
             }
@@ -67,14 +67,14 @@ class ComposeNamespaceTest {
      * Runs the page's commands and returns the last line of output. Each command is retried until it succeeds, because
      * services take a moment to start.
      */
-    private static String follow(String page, Path file, List<DockerHost> hosts) {
+    private static String runCommands(String page, Path file, List<DockerHost> hosts) {
         var last = new AtomicReference<Program.Result>();
         Matcher command = COMMAND.matcher(page);
         while (command.find()) {
             DockerHost host = hosts.get(Integer.parseInt(command.group(1)) - 1);
             String line = "docker-compose --no-ansi -f " + file + " "
                     + command.group(2).replace("run ", "run -T ");
-            await(() -> line + ": " + last.get().output() + host.lastWords(), () -> {
+            await(() -> line + ": " + last.get().output() + host.logTail(), () -> {
                 last.set(host.run("sh", "-c", line + " 2>&1"));
                 return last.get().status() == 0;
             });

@@ -30,17 +30,17 @@ final class DockerHost implements AutoCloseable {
     static final String EXTERNAL_ADDRESS = "192.0.2.80";
 
     /** The timeout for a command, long enough to start a daemon or a container on a busy machine. */
-    private static final Duration LIMIT = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     /** The host's init script. The shell keeps running to reap orphaned processes. */
-    private static final String OWN_RUN = "mount -t tmpfs tmpfs /run && echo ready && while :; do sleep 1000; done";
+    private static final String INIT_SCRIPT = "mount -t tmpfs tmpfs /run && echo ready && while :; do sleep 1000; done";
 
     private final int number;
     private final Path disk;
     private final Path key;
     private final String cgroup;
-    private final Process world;
-    private final long first;
+    private final Process namespaceProcess;
+    private final long initPid;
     private @Nullable Process node;
     private @Nullable Process daemon;
     private List<String> client = List.of("docker");
@@ -62,7 +62,7 @@ final class DockerHost implements AutoCloseable {
         lab.host("h" + number, address() + "/24");
         Path network = lab.path("h" + number);
         this.cgroup = String.valueOf(network.getFileName());
-        this.world = new ProcessBuilder(
+        this.namespaceProcess = new ProcessBuilder(
                         "nsenter",
                         "--net=" + network,
                         "unshare",
@@ -73,14 +73,14 @@ final class DockerHost implements AutoCloseable {
                         "--mount-proc",
                         "sh",
                         "-c",
-                        OWN_RUN)
+                        INIT_SCRIPT)
                 .redirectError(log("world").toFile())
                 .start();
-        if (!"ready".equals(world.inputReader().readLine())) {
-            world.destroyForcibly().onExit().join();
+        if (!"ready".equals(namespaceProcess.inputReader().readLine())) {
+            namespaceProcess.destroyForcibly().onExit().join();
             throw new IOException("cannot create the host's namespaces: " + Files.readString(log("world")));
         }
-        this.first = world.children().findFirst().orElseThrow().pid();
+        this.initPid = namespaceProcess.children().findFirst().orElseThrow().pid();
     }
 
     /** Returns the reason why this machine cannot run such a host, if any, for use in a test assumption. */
@@ -99,7 +99,7 @@ final class DockerHost implements AutoCloseable {
     }
 
     private List<String> inside(List<String> command) {
-        var all = new ArrayList<>(List.of("nsenter", "--target", String.valueOf(first), "--net", "--mount", "--pid"));
+        var all = new ArrayList<>(List.of("nsenter", "--target", String.valueOf(initPid), "--net", "--mount", "--pid"));
         all.addAll(command);
         return all;
     }
@@ -147,12 +147,12 @@ final class DockerHost implements AutoCloseable {
                         "--listen-address=127.0.0.53," + address(),
                         "--host-record=" + EXTERNAL_NAME + "," + EXTERNAL_ADDRESS,
                         "--local=/#/"));
-        Await.await(() -> said("dnsmasq"), () -> said("dnsmasq").contains("started"));
+        Await.await(() -> logText("dnsmasq"), () -> logText("dnsmasq").contains("started"));
     }
 
     /** Returns the log of the stub resolver, which has a line for each query. */
     String stubResolverLog() {
-        return said("dnsmasq");
+        return logText("dnsmasq");
     }
 
     /** Starts the node, which joins the first host's node, and waits until it is ready. */
@@ -176,28 +176,28 @@ final class DockerHost implements AutoCloseable {
      * Starts a node without a configuration file, and waits until its log contains the given text. The node rejoins its
      * swarm, or waits for one.
      */
-    void startNodeOfSwarm(String sign) throws IOException {
-        startNode(sign, "--docker", "--name", "h" + number);
+    void startSwarmNode(String readyText) throws IOException {
+        startNode(readyText, "--docker", "--name", "h" + number);
     }
 
     /**
      * Starts an application that embeds a node, instead of {@code overlay-node run}. Returns its process once it has
      * printed the given text.
      */
-    Process startEmbeddedNode(String sign, Class<?> main, String... arguments) {
+    Process startEmbeddedNode(String readyText, Class<?> main, String... arguments) {
         Process started = start("node", OwnProgram.of(main, arguments));
         node = started;
-        Await.await(this::lastWords, () -> nodeLog().contains(sign));
+        Await.await(this::logTail, () -> nodeLog().contains(readyText));
         return started;
     }
 
-    private void startNode(String sign, String... arguments) throws IOException {
+    private void startNode(String readyText, String... arguments) throws IOException {
         Files.deleteIfExists(log("node"));
         var command = new ArrayList<>(
                 OwnProgram.command("run", "--state", disk.resolve("state").toString()));
         command.addAll(List.of(arguments));
         node = start("node", command);
-        Await.await(this::lastWords, () -> said("node").contains(sign));
+        Await.await(this::logTail, () -> logText("node").contains(readyText));
     }
 
     /** Runs an overlay-node command on the host and returns its output. */
@@ -227,7 +227,7 @@ final class DockerHost implements AutoCloseable {
                         "--bridge=none",
                         "--iptables=false",
                         "--live-restore"));
-        Await.await(this::lastWords, () -> run("docker", "info").status() == 0);
+        Await.await(this::logTail, () -> run("docker", "info").status() == 0);
     }
 
     /** Starts Podman's service instead of the Docker daemon. Later calls to {@link #docker} use Podman. */
@@ -254,7 +254,7 @@ final class DockerHost implements AutoCloseable {
                 Stream.concat(client.stream(), Stream.of("system", "service", "--time=0"))
                         .toList());
         Await.await(
-                this::lastWords,
+                this::logTail,
                 () -> run("test", "-S", "/run/podman/podman.sock").status() == 0);
     }
 
@@ -289,7 +289,7 @@ final class DockerHost implements AutoCloseable {
 
     /** Runs a program on the host. */
     Program.Result run(String... command) {
-        return Program.run(LIMIT, inside(List.of(command)));
+        return Program.run(TIMEOUT, inside(List.of(command)));
     }
 
     /** Runs a Docker command and returns its output. */
@@ -298,8 +298,8 @@ final class DockerHost implements AutoCloseable {
         command.addAll(List.of(arguments));
         Program.Result result = run(command.toArray(String[]::new));
         if (result.status() != 0) {
-            throw new AssertionError(String.join(" ", command) + " exited with " + result.status() + ": "
-                    + result.output() + lastWords());
+            throw new AssertionError(
+                    String.join(" ", command) + " exited with " + result.status() + ": " + result.output() + logTail());
         }
         return result.output().strip();
     }
@@ -321,10 +321,10 @@ final class DockerHost implements AutoCloseable {
     }
 
     String nodeLog() {
-        return said("node");
+        return logText("node");
     }
 
-    private String said(String program) {
+    private String logText(String program) {
         try {
             return Files.exists(log(program)) ? Files.readString(log(program)) : "";
         } catch (IOException e) {
@@ -333,10 +333,10 @@ final class DockerHost implements AutoCloseable {
     }
 
     /** Returns the last lines of the node's log and the daemon's log. */
-    String lastWords() {
+    String logTail() {
         var words = new StringBuilder();
         for (String program : List.of("node", "dockerd")) {
-            List<String> lines = said(program).lines().toList();
+            List<String> lines = logText(program).lines().toList();
             words.append("\nh").append(number).append(' ').append(program).append(": ");
             words.append(String.join("\n    ", lines.subList(Math.max(0, lines.size() - 12), lines.size())));
         }
@@ -346,16 +346,18 @@ final class DockerHost implements AutoCloseable {
     /** Kills all processes on the host, and removes the control groups of its containers. */
     @Override
     public void close() {
-        world.descendants().forEach(ProcessHandle::destroyForcibly); // killing init kills all other processes
-        world.destroyForcibly().onExit().join();
+        namespaceProcess
+                .descendants()
+                .forEach(ProcessHandle::destroyForcibly); // killing init kills all other processes
+        namespaceProcess.destroyForcibly().onExit().join();
         for (Process process : Stream.of(node, daemon).toList()) {
             if (process != null) {
                 process.onExit().join();
             }
         }
-        Program.run(LIMIT, List.of("rm", "-rf", disk.resolve("docker").toString()));
+        Program.run(TIMEOUT, List.of("rm", "-rf", disk.resolve("docker").toString()));
         Program.run(
-                LIMIT,
+                TIMEOUT,
                 List.of("sh", "-c", "find /sys/fs/cgroup -depth -type d -path '*/" + cgroup + "*' -exec rmdir {} +"));
     }
 }

@@ -82,7 +82,7 @@ class DockerNamespaceTest {
     private static void awaitAnswer(DockerHost host, String container, String url, String answer) {
         String command = "wget -qO- " + url;
         await(
-                () -> url + ": " + host.exec(container, command) + one().lastWords() + two().lastWords(),
+                () -> url + ": " + host.exec(container, command) + one().logTail() + two().logTail(),
                 () -> host.exec(container, command).equals(answer));
     }
 
@@ -165,9 +165,7 @@ class DockerNamespaceTest {
             two().startNode();
         }
 
-        await(
-                two()::lastWords,
-                () -> two().nodeLog().contains("container blocker cannot resolve names on other hosts"));
+        await(two()::logTail, () -> two().nodeLog().contains("container blocker cannot resolve names on other hosts"));
         Matcher remedy = Pattern.compile("\"--dns ([0-9.]+)\"").matcher(two().nodeLog());
         assertThat(remedy.find()).isTrue();
         assertThat(two().exec("blocker", "nslookup -type=a blocker. " + remedy.group(1)))
@@ -192,7 +190,7 @@ class DockerNamespaceTest {
     }
 
     @Test
-    void comeAndGoWhileTheyRun() {
+    void connectAndDisconnectWhileRunning() {
         create("second");
         one().serve("backend", "mover");
         two().serve("second", "watcher");
@@ -221,7 +219,7 @@ class DockerNamespaceTest {
     }
 
     @Test
-    void publishPortsAtTheirHost() {
+    void publishPortsOnTheirHost() {
         one().serve("backend", "public", "--publish", "8080:80");
 
         assertThat(two().run("curl", "--silent", "--max-time", "5", "http://192.168.39.1:8080/")
@@ -238,13 +236,13 @@ class DockerNamespaceTest {
     }
 
     @Test
-    void publishPortsAtAllHostsWhereTheNetworkHasAMesh() {
+    void publishPortsOnAllHostsIfTheNetworkHasAMesh() {
         create("meshed", "--opt", "mesh");
         one().serve("meshed", "shared", "--publish", "8088:80");
 
         for (DockerHost host : HOSTS) {
             String[] call = {"curl", "--silent", "--max-time", "5", "http://" + host.address() + ":8088/"};
-            await(host::lastWords, () -> two().run(call).output().strip().equals("shared"));
+            await(host::logTail, () -> two().run(call).output().strip().equals("shared"));
         }
         one().docker("rm", "--force", "shared");
         String[] call = {"curl", "--silent", "--max-time", "5", "http://192.168.39.2:8088/"};
@@ -252,7 +250,7 @@ class DockerNamespaceTest {
     }
 
     @Test
-    void stayInternalAndEncryptedWhereTheNetworkIs() {
+    void communicateInAnInternalEncryptedNetwork() {
         create("secret", "--internal", "--opt", "encrypted", "--subnet", "10.77.0.0/24");
         one().serve("secret", "vault");
         two().serve("secret", "agent");
@@ -264,7 +262,7 @@ class DockerNamespaceTest {
     }
 
     @Test
-    void runOnWhileNodeAndDaemonStartAnew() throws IOException {
+    void surviveRestartsOfNodeAndDaemon() throws IOException {
         one().serve("backend", "lasting", "--network-alias", "rock");
         two().serve("backend", "asker");
         awaitAnswer(two(), "asker", "http://rock/", "lasting");
@@ -291,7 +289,7 @@ class DockerNamespaceTest {
     }
 
     @Test
-    void findNamesInAnInternalNetworkAlsoWhenTheNodeHasStartedAnew() throws IOException {
+    void resolveNamesInAnInternalNetworkAfterANodeRestart() throws IOException {
         create("closed", "--opt", "internal");
         one().serve("closed", "keeper");
         two().serve("closed", "seeker");
@@ -303,7 +301,7 @@ class DockerNamespaceTest {
     }
 
     @Test
-    void haveTheirDefaultRouteInTheSameNetworkWhenTheNodeHasStartedAnew() throws IOException {
+    void keepTheirDefaultRouteAfterANodeRestart() throws IOException {
         create("alpha"); // sorts before "backend", so Docker prefers it
         one().serve("backend", "twofold");
         one().docker("network", "connect", "alpha", "twofold");
@@ -319,17 +317,17 @@ class DockerNamespaceTest {
     }
 
     @Test
-    void stayInANetworkThatGetsOtherSettings() throws IOException {
+    void stayAttachedWhenTheNetworkIsReconfigured() throws IOException {
         create("tuned");
         one().serve("tuned", "steady");
         assertThat(one().exec("steady", "ip link show eth0")).doesNotContain("mtu 1300");
 
         one().reload("networks: [{name: tuned, mtu: 1300}]");
-        await(one()::lastWords, () -> one().exec("steady", "ip link show eth0").contains("mtu 1300"));
+        await(one()::logTail, () -> one().exec("steady", "ip link show eth0").contains("mtu 1300"));
     }
 
     @Test
-    void areToldWhatToDoWhereDockerWouldChooseAddresses() {
+    void aNetworkWithDockersDefaultIpamIsRejectedWithARemedy() {
         Program.Result refused = one().run("docker", "network", "create", "--driver", "dunlin", "other");
 
         assertThat(refused.status()).isNotZero();

@@ -25,7 +25,7 @@ class DockerSwarmNamespaceTest {
         try (var lab = new NamespaceLab(1500);
                 var host = new DockerHost(lab, directory, 1)) {
             host.useStubResolver();
-            host.startNodeOfSwarm("waits: no node runs here yet");
+            host.startSwarmNode("waits: no node runs here yet");
             host.overlay("swarm", "init", "--advertise-addr", host.address());
             host.overlay("network", "create", "--attachable", "backend");
             host.startDaemon();
@@ -40,7 +40,7 @@ class DockerSwarmNamespaceTest {
             tasksResolveNamesThatDockerDoesNotKnow(host);
 
             host.killNode();
-            host.startNodeOfSwarm("is ready");
+            host.startSwarmNode("is ready");
             awaitAnswer(host);
             host.docker("rm", "--force", "web", "caller");
             host.docker("network", "rm", "backend");
@@ -65,14 +65,14 @@ class DockerSwarmNamespaceTest {
                 "sh",
                 "-c",
                 script);
-        await(host::lastWords, () -> host.overlay("service", "logs", "asker").contains(DockerHost.EXTERNAL_ADDRESS));
+        await(host::logTail, () -> host.overlay("service", "logs", "asker").contains(DockerHost.EXTERNAL_ADDRESS));
         assertThat(host.overlay("service", "logs", "asker")).contains("@h1 | web\n");
         String task = host.docker("ps", "--quiet", "--filter", "label=dunlin.task");
         assertThat(host.docker("inspect", "--format", "{{.HostConfig.Dns}}", task))
                 .isEqualTo("[10.0.1.1]");
         host.overlay("service", "rm", "asker");
         await(
-                host::lastWords,
+                host::logTail,
                 () -> host.docker("ps", "--all", "--quiet", "--filter", "label=dunlin.task")
                         .isEmpty());
     }
@@ -92,7 +92,7 @@ class DockerSwarmNamespaceTest {
     private static void awaitAnswer(DockerHost host) {
         String gateway = host.exec("caller", "ip route | grep default");
         await(
-                () -> gateway + host.exec("caller", "nslookup shop 10.0.1.1") + host.lastWords(),
+                () -> gateway + host.exec("caller", "nslookup shop 10.0.1.1") + host.logTail(),
                 () -> host.exec("caller", "wget -qO- http://web/").equals("web")
                         && host.exec("caller", "nslookup shop 10.0.1.1").contains("Name:"));
     }

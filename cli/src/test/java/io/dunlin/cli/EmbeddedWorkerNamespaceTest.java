@@ -29,7 +29,7 @@ class EmbeddedWorkerNamespaceTest {
         try (var lab = new NamespaceLab(1500);
                 var manager = new DockerHost(lab, directory, 1);
                 var worker = new DockerHost(lab, directory, 2)) {
-            manager.startNodeOfSwarm("control socket");
+            manager.startSwarmNode("control socket");
             manager.overlay("swarm", "init", "--advertise-addr", manager.address());
             Path token = Files.writeString(
                     directory.resolve("token"), manager.overlay("swarm", "join-token", "--quiet", "worker"));
@@ -68,8 +68,8 @@ class EmbeddedWorkerNamespaceTest {
                 Map.of("remote", 8080, "program", 8081, "image", 8082)
                         .forEach((service, port) -> await(
                                 () -> service + " through " + entry.address()
-                                        + manager.overlay("service", "ps", service) + manager.lastWords()
-                                        + worker.lastWords(),
+                                        + manager.overlay("service", "ps", service) + manager.logTail()
+                                        + worker.logTail(),
                                 () -> manager.run("curl", "-sS", "-m5", "http://" + entry.address() + ":" + port + "/")
                                         .output()
                                         .equals(service + "\n")));
@@ -79,7 +79,7 @@ class EmbeddedWorkerNamespaceTest {
             assertThat(manager.overlay("service", "logs", "image")).contains("@h2 | ", "response:200");
 
             application.getOutputStream().close();
-            await(worker::lastWords, () -> worker.nodeLog().contains(EmbeddedWorker.CLOSED));
+            await(worker::logTail, () -> worker.nodeLog().contains(EmbeddedWorker.CLOSED));
             assertThat(worker.docker("ps", "--quiet")).isEmpty();
             assertThat(worker.run("ip", "netns", "list").output()).doesNotContain("dunlin-");
         }

@@ -29,7 +29,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class ExecGatewayNamespaceTest {
     private static final String OUTSIDE = "203.0.113.10";
-    private static final String[] HEAR = {"socat", "-u", "TCP:" + OUTSIDE + ":80,retry=50,interval=0.1", "-"};
+    private static final String[] RECEIVE_COMMAND = {"socat", "-u", "TCP:" + OUTSIDE + ":80,retry=50,interval=0.1", "-"
+    };
 
     @BeforeEach
     void needsNamespaces() {
@@ -38,7 +39,7 @@ class ExecGatewayNamespaceTest {
     }
 
     @Test
-    void workloadsOfFilesAndCommandsReachTheOutside(@TempDir Path directory) throws IOException {
+    void configuredWorkloadsAndExecProgramsReachExternalHosts(@TempDir Path directory) throws IOException {
         try (var lab = new NamespaceLab(1500)) {
             lab.host("h1", "203.0.113.1/24").host("out", OUTSIDE + "/24").namespace("w1");
             lab.start("out", "socat", "TCP4-LISTEN:80,reuseaddr,fork", "SYSTEM:echo welcome");
@@ -56,12 +57,12 @@ class ExecGatewayNamespaceTest {
             lab.start(
                     "h1", OwnProgram.command("run", "--config", file.toString()).toArray(String[]::new));
             Await.await(() -> lab.ip("w1", "route").contains("default dev dunlin0"));
-            assertThat(lab.run("w1", HEAR).orFail().output()).isEqualTo("welcome\n");
-            assertThat(exec(socket, "other", "--gateway", HEAR)).isZero();
-            assertThat(exec(socket, "backend", "--debug", HEAR))
+            assertThat(lab.run("w1", RECEIVE_COMMAND).orFail().output()).isEqualTo("welcome\n");
+            assertThat(exec(socket, "other", "--gateway", RECEIVE_COMMAND)).isZero();
+            assertThat(exec(socket, "backend", "--debug", RECEIVE_COMMAND))
                     .as("the network enables the gateway")
                     .isZero();
-            assertThat(exec(socket, "other", "--debug", HEAR)).isNotZero();
+            assertThat(exec(socket, "other", "--debug", RECEIVE_COMMAND)).isNotZero();
         }
     }
 

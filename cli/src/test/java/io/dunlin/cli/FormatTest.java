@@ -102,7 +102,7 @@ class FormatTest {
     }
 
     @Test
-    void jsonIsAnObjectALine() {
+    void jsonHasOneObjectPerLine() {
         assertThat(printed("node ls --format json")).isEqualTo(MANAGER + "\n" + WORKER + "\n");
         assertThat(printed("network ls --format json")).isEqualTo(NETWORK + "\n");
         assertThat(printed("endpoint ls --format json")).isEqualTo(ENDPOINT + "\n");
@@ -122,7 +122,7 @@ class FormatTest {
     }
 
     @Test
-    void tablesAreForPeople() {
+    void tablesAreHumanReadable() {
         assertThat(printed("node ls --format table"))
                 .isEqualTo(printed("node ls"))
                 .isEqualTo("""
@@ -137,7 +137,7 @@ class FormatTest {
     }
 
     @Test
-    void quietIsWhatOtherCommandsTake() {
+    void quietPrintsIdentifiersForOtherCommands() {
         assertThat(printed("node ls -q")).isEqualTo("n1\nn2\n");
         assertThat(printed("network ls -q")).isEqualTo("backend\n");
         assertThat(printed("endpoint ls --quiet")).isEqualTo("db\n");
@@ -145,7 +145,7 @@ class FormatTest {
     }
 
     @Test
-    void infoHasWhatPeopleSeeForScripts() throws IOException {
+    void infoAsJsonMatchesTheText() throws IOException {
         assertThat(Main.run(new PrintWriter(out), new PrintWriter(err), "info", "--format", "json"))
                 .isZero();
         assertThat(out.toString().lines()).hasSize(1);
@@ -166,7 +166,7 @@ class FormatTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"node ls", "node inspect self", "network ls", "endpoint ls", "service inspect web", "info"})
-    void anotherFormatIsRefusedWithThoseThatAreAllowed(String command) {
+    void anUnknownFormatIsRejectedWithTheValidOnes(String command) {
         assertThat(Main.run(new PrintWriter(out), new PrintWriter(err), (command + " --format {{.Name}}").split(" ")))
                 .isEqualTo(2);
         assertThat(err.toString().lines())
@@ -177,7 +177,7 @@ class FormatTest {
     }
 
     @Test
-    void twoFormatsAreOneTooMany() {
+    void twoFormatsCannotBeCombined() {
         assertThat(Main.run(new PrintWriter(out), new PrintWriter(err), "node", "ls", "--json", "--format", "table"))
                 .isEqualTo(2);
         assertThat(err.toString().lines())

@@ -7,7 +7,7 @@ import io.dunlin.metrics.Exposition;
 import io.dunlin.metrics.TextFormat;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.Problem;
-import io.dunlin.node.upkeep.KeptEndpoint;
+import io.dunlin.node.upkeep.EndpointReconciler;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.List;
@@ -50,7 +50,7 @@ class HealthReportTest extends NodeUnderControl {
     @Test
     void anEndpointThatIsNotUpIsAProblem() {
         EndpointSpec late = EndpointSpec.named("late").namespace("/run/netns/dunlin-none");
-        upkeep.keep(new KeptEndpoint(late, () -> () -> {}, _ -> {}), "endpoint late")
+        upkeep.register(new EndpointReconciler(late, () -> () -> {}, _ -> {}), "endpoint late")
                 .settled()
                 .join();
         assertThat(status("--check").exitCode()).isOne();

@@ -51,26 +51,26 @@ class JoinNamespaceTest {
     private NamespaceLab lab;
 
     @BeforeEach
-    void begin() throws IOException {
+    void setUp() throws IOException {
         Optional<String> obstacle = NamespaceLab.obstacle("bash", "curl", "dig", "dnsmasq", "setpriv");
         Assumptions.assumeTrue(obstacle.isEmpty(), () -> "namespaces suite skipped: " + obstacle.orElse(""));
-        key = keyOf(directory, "root");
+        key = writeKeyFile(directory, "root");
         usersClassPath = OrdinaryUser.copyClassPath(usersDirectory);
-        usersKey = keyOf(usersDirectory, "nobody");
+        usersKey = writeKeyFile(usersDirectory, "nobody");
         lab = new NamespaceLab(1500);
         lab.host("h1", "192.168.39.1/24").host("h2", "192.168.39.2/24").host("laptop", "192.168.39.3/24");
         lab.namespace("web").namespace("dns");
     }
 
     @AfterEach
-    void end() {
+    void tearDown() {
         if (lab != null) {
             lab.close();
         }
     }
 
     /** Writes the cluster key to a file that only the given user can read. */
-    private static Path keyOf(Path directory, String user) throws IOException {
+    private static Path writeKeyFile(Path directory, String user) throws IOException {
         Path file =
                 Files.writeString(directory.resolve("cluster.keys"), "bm9ib2R5IGhhcyB0aGlzIGtleSBidXQgdGhlIHRlc3Q=");
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
@@ -137,8 +137,8 @@ class JoinNamespaceTest {
         return directory.resolve("h" + number + ".sock");
     }
 
-    private String ask(int number, String... question) {
-        var all = new ArrayList<>(List.of(question));
+    private String runCommand(int number, String... arguments) {
+        var all = new ArrayList<>(List.of(arguments));
         all.addAll(List.of("--control", control(number).toString()));
         var out = new StringWriter();
         var err = new StringWriter();
@@ -175,7 +175,7 @@ class JoinNamespaceTest {
         Process forward = start("laptop", log, asNobody("forward", "8080", "web:80"));
         awaitLine(log, "127.0.0.1:8080 forwards to web:80 in network backend");
         await(() -> read(log), () -> fetch("http://127.0.0.1:8080/index.html").equals(SERVED));
-        assertThat(ask(2, "status")).contains("192.168.39.3");
+        assertThat(runCommand(2, "status")).contains("192.168.39.3");
 
         // A second forwarder needs its own address, because the first one has bound the data path port.
         lab.ip("laptop", "address", "add", "192.168.39.4/24", "dev", NamespaceLab.UNDERLAY);
@@ -204,8 +204,8 @@ class JoinNamespaceTest {
 
         forward.destroy(); // SIGTERM
         assertThat(forward.waitFor()).isEqualTo(128 + 15);
-        await(() -> ask(2, "status"), () -> !ask(2, "status").contains("192.168.39.3"));
-        assertThat(ask(1, "ipam", "ls")).contains("3 of 253 granted, 1 in quarantine");
+        await(() -> runCommand(2, "status"), () -> !runCommand(2, "status").contains("192.168.39.3"));
+        assertThat(runCommand(1, "ipam", "ls")).contains("3 of 253 granted, 1 in quarantine");
 
         Path answer = directory.resolve("answer");
         var connect = new ArrayList<>(

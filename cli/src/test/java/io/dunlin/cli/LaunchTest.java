@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests the launcher class on an unsupported Java version, and which classes a node loads at startup. */
 class LaunchTest {
     @Test
-    void anOldJavaIsToldInOneLineWhichItNeeds() throws IOException, InterruptedException {
+    void anOldJavaGetsAOneLineErrorWithTheRequiredVersion() throws IOException, InterruptedException {
         var old = oldJava();
         assumeThat(old).as("no Java older than 25 in /usr/lib/jvm to try with").isPresent();
         var process = new ProcessBuilder(

@@ -60,9 +60,9 @@ final class Machine {
             throw new UncheckedIOException(e);
         }
         Await.await(
-                this::lastWords,
-                () -> ask("stats", "--control", socket().toString())
-                        || said().contains("waits: no node runs here yet"));
+                this::logTail,
+                () -> succeeds("stats", "--control", socket().toString())
+                        || logText().contains("waits: no node runs here yet"));
     }
 
     /** Kills the node with SIGKILL, as in a power failure. */
@@ -78,7 +78,7 @@ final class Machine {
         return disk.resolve("dunlin").resolve(name + ".sock");
     }
 
-    private static boolean ask(String... arguments) {
+    private static boolean succeeds(String... arguments) {
         var silent = new PrintWriter(new StringWriter());
         return Main.run(silent, silent, arguments) == 0;
     }
@@ -93,7 +93,7 @@ final class Machine {
         int code = Main.run(new PrintWriter(out, true), new PrintWriter(err, true), all.toArray(String[]::new));
         if (code != 0) {
             throw new AssertionError(
-                    name + ": " + List.of(arguments) + " exited with " + code + ": " + err + lastWords());
+                    name + ": " + List.of(arguments) + " exited with " + code + ": " + err + logTail());
         }
         return out.toString();
     }
@@ -102,7 +102,7 @@ final class Machine {
         return disk.resolve("log");
     }
 
-    String said() {
+    String logText() {
         try {
             return Files.readString(log());
         } catch (IOException e) {
@@ -111,8 +111,8 @@ final class Machine {
     }
 
     /** Returns the last lines of the node's log. */
-    String lastWords() {
-        List<String> lines = said().lines().toList();
+    String logTail() {
+        List<String> lines = logText().lines().toList();
         return "\n" + name + ": " + String.join("\n    ", lines.subList(Math.max(0, lines.size() - 12), lines.size()));
     }
 }

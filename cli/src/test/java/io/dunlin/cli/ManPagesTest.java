@@ -29,7 +29,7 @@ class ManPagesTest {
     }
 
     @Test
-    void wordsOfRoffAreText() {
+    void roffSyntaxIsEscaped() {
         assertThat(new Roff("page", "1", "test").line(".nf \\fB it's --all").toString())
                 .endsWith("\n\\&.nf \\efB it\\(aqs \\-\\-all\n");
     }

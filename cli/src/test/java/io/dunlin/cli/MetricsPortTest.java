@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dunlin.daemon.api.ControlSocket;
 import io.dunlin.daemon.api.NodeUnderControl;
 import io.dunlin.daemon.api.RouteTable;
-import io.dunlin.daemon.lifecycle.WatchPorts;
+import io.dunlin.daemon.lifecycle.MonitoringPorts;
 import io.dunlin.gossip.transport.HostPort;
 import java.io.IOException;
 import java.net.Socket;
@@ -21,10 +21,10 @@ import org.junit.jupiter.api.Test;
 /** Tests that a scraper can read the metrics at the {@code run --metrics} address once the node has started. */
 class MetricsPortTest extends NodeUnderControl {
     @Test
-    void aScraperReadsTheNodeThere() throws Exception {
+    void aScraperReadsTheNodesMetrics() throws Exception {
         var steps = new ArrayList<String>();
         try (var desk = new ControlSocket(directory.resolve("desk").resolve("n.sock"), RouteTable.of());
-                var ports = new WatchPorts(Optional.of(new HostPort("127.0.0.1", 0)), Optional.empty())) {
+                var ports = new MonitoringPorts(Optional.of(new HostPort("127.0.0.1", 0)), Optional.empty())) {
             ports.open(desk, steps::add);
             assertThat(steps).singleElement().asString().startsWith("metrics at http://127.0.0.1:");
             URI metrics = URI.create(steps.getFirst().substring("metrics at ".length()));

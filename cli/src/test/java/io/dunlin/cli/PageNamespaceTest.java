@@ -35,7 +35,7 @@ class PageNamespaceTest {
     }
 
     @Test
-    void showsTheNodeAndLeavesTextWhatItIs(@TempDir Path directory) throws IOException {
+    void showsTheNodeAndEscapesMarkup(@TempDir Path directory) throws IOException {
         Path file = Files.writeString(
                 directory.resolve("node.yaml"), """
                 node: host1

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests that Podman containers on two hosts find each other by name, in a network that is created on demand. */
 @Tag("slow")
 class PodmanNamespaceTest {
-    private static final Duration LIMIT = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     @TempDir
     private Path directory;
@@ -31,7 +31,7 @@ class PodmanNamespaceTest {
     private NamespaceLab lab;
 
     @BeforeEach
-    void begin() throws IOException {
+    void setUp() throws IOException {
         Optional<String> obstacle = NamespaceLab.obstacle("bash", "curl", "podman", "runc", "busybox", "socat");
         Assumptions.assumeTrue(obstacle.isEmpty(), () -> "namespaces suite skipped: " + obstacle.orElse(""));
         lab = new NamespaceLab(1500);
@@ -39,10 +39,10 @@ class PodmanNamespaceTest {
     }
 
     @AfterEach
-    void end() {
+    void tearDown() {
         if (lab != null) {
             for (int host = 1; host <= 2; host++) {
-                Program.run(LIMIT, podman(host, "rm", "--all", "--force", "--time", "0"));
+                Program.run(TIMEOUT, podman(host, "rm", "--all", "--force", "--time", "0"));
             }
             lab.close();
         }
@@ -115,7 +115,7 @@ class PodmanNamespaceTest {
      */
     private void importImage(int host) {
         Program.run(
-                        LIMIT,
+                        TIMEOUT,
                         List.of(
                                 "bash",
                                 "-c",
@@ -132,7 +132,7 @@ class PodmanNamespaceTest {
                                 "bash",
                                 directory.resolve("h" + host).toString()))
                 .orFail();
-        Program.run(LIMIT, podman(host, "import", directory.resolve("h" + host) + "/rootfs.tar", "box"))
+        Program.run(TIMEOUT, podman(host, "import", directory.resolve("h" + host) + "/rootfs.tar", "box"))
                 .orFail();
     }
 
@@ -143,7 +143,7 @@ class PodmanNamespaceTest {
             importImage(host);
         }
         Program.run(
-                        LIMIT,
+                        TIMEOUT,
                         podman(
                                 1,
                                 "run",
@@ -161,7 +161,7 @@ class PodmanNamespaceTest {
         // The name propagates to the other host within a second.
         String ask = "printf 'GET / HTTP/1.0\\r\\n\\r\\n' | /usr/bin/socat -t 10 - TCP:web:80,retry=20";
         var answer = Program.run(
-                LIMIT, podman(2, "run", "--rm", "--name", "client", "--network", "backend", "box", "sh", "-c", ask));
+                TIMEOUT, podman(2, "run", "--rm", "--name", "client", "--network", "backend", "box", "sh", "-c", ask));
         assertThat(answer.output()).contains("hello from the other host");
     }
 }

@@ -36,7 +36,7 @@ class ProxyProtocolNamespaceTest {
     private Path directory;
 
     @BeforeEach
-    void begin() throws IOException {
+    void setUp() throws IOException {
         swarm = SwarmLab.start(directory, "curl", "haproxy", "nginx");
         lab = swarm.namespaces();
         lab.host(BALANCER, BALANCER_ADDRESS + "/24");
@@ -44,7 +44,7 @@ class ProxyProtocolNamespaceTest {
     }
 
     @AfterEach
-    void end() {
+    void tearDown() {
         if (swarm != null) {
             swarm.close();
         }
@@ -85,7 +85,7 @@ class ProxyProtocolNamespaceTest {
      * Starts HAProxy, which forwards ports 8001 and 8002 to the given ports of the second host, with a PROXY header of
      * version 1 and 2 respectively.
      */
-    private void balance(int first, int second) throws IOException {
+    private void startHaproxy(int first, int second) throws IOException {
         Path configuration = Files.writeString(
                 directory.resolve("haproxy.cfg"), """
                 defaults
@@ -108,12 +108,12 @@ class ProxyProtocolNamespaceTest {
     }
 
     private String answer(String address, int port) {
-        await(swarm::lastWords, () -> curl(SwarmLab.CLIENT, address, port).status() == 0);
+        await(swarm::logTails, () -> curl(SwarmLab.CLIENT, address, port).status() == 0);
         return curl(SwarmLab.CLIENT, address, port).orFail().output();
     }
 
     @Test
-    void nginxHearsOfTheClientThroughTheNodeAndThroughHaproxy() throws IOException {
+    void nginxSeesTheClientAddressThroughTheNodeAndThroughHaproxy() throws IOException {
         String trusting = ",balancer=" + BALANCER_ADDRESS;
         Machine manager = swarm.host(1);
         manager.command("network", "create", "--attachable", "--subnet", "10.1.0.0/24", "backend");
@@ -130,7 +130,7 @@ class ProxyProtocolNamespaceTest {
                 .contains("\"PublishedPort\":8082,\"PublishMode\":\"ingress\",\"proxy\":\"v2\",\"snat\":true},")
                 .contains("\"PublishedPort\":8083,\"PublishMode\":\"ingress\",\"balancers\":[\"203.0.113.20/32\"]}");
         serve();
-        balance(8083, 8084);
+        startHaproxy(8083, 8084);
         String node = Machine.address(2);
         assertThat(answer(node, 8080)).isEqualTo(SwarmLab.CLIENT_ADDRESS);
         assertThat(answer(node, 8081))

@@ -42,14 +42,14 @@ class ReverseProxiesNamespaceTest {
     private Path directory;
 
     @BeforeEach
-    void begin() throws IOException {
+    void setUp() throws IOException {
         swarm = SwarmLab.start(directory, "bash", "caddy", "curl", "haproxy", "nginx");
         lab = swarm.namespaces();
         command("sh network-command");
     }
 
     @AfterEach
-    void end() {
+    void tearDown() {
         if (swarm != null) {
             swarm.close();
         }
@@ -95,7 +95,7 @@ class ReverseProxiesNamespaceTest {
     }
 
     private void awaitAnswers(String url, Set<String> backends) {
-        await(swarm::lastWords, () -> swarm.answers(url).equals(backends));
+        await(swarm::logTails, () -> swarm.respondingBackends(url).equals(backends));
     }
 
     /**
@@ -122,7 +122,7 @@ class ReverseProxiesNamespaceTest {
     }
 
     @Test
-    void hostsThatFailCostNoRequest() throws Exception {
+    void hostFailuresLoseNoRequest() throws Exception {
         lab.host(FRONT, FRONT_ADDRESS + "/24");
         swarm.routeToClient(FRONT);
         command("sh front-command");
@@ -138,7 +138,7 @@ class ReverseProxiesNamespaceTest {
         assertNoneIsLost(url, "killed-host", () -> swarm.host(3).kill());
         await(() -> read(log), () -> read(log).contains("mesh/host3 is DOWN"));
         assertNoneIsLost(url, "isolated-host", () -> lab.ip("h2", "link", "set", NamespaceLab.UNDERLAY, "down"));
-        assertThat(swarm.answers(url)).containsExactly("web.1");
+        assertThat(swarm.respondingBackends(url)).containsExactly("web.1");
     }
 
     @Test
@@ -153,7 +153,7 @@ class ReverseProxiesNamespaceTest {
                 "-f",
                 configuration.toString());
         String url = "http://" + Machine.address(1) + "/";
-        await(swarm::lastWords, () -> swarm.curl(url).output().contains("503"));
+        await(swarm::logTails, () -> swarm.curl(url).output().contains("503"));
 
         command("sh dnsrr-command");
         swarm.serve(1);
@@ -189,22 +189,22 @@ class ReverseProxiesNamespaceTest {
                     include SITE;
                 }
                 """.replace("DIRECTORY", directory.toString()).replace("SITE", site.toString()));
-        followsAService("nginx", "-p", directory.toString(), "-c", nginx.toString());
+        assertFollowsService("nginx", "-p", directory.toString(), "-c", nginx.toString());
 
         Path caddy = write("Caddyfile", block("caddyfile behind"));
         String data = "XDG_DATA_HOME=" + directory;
         String state = "XDG_CONFIG_HOME=" + directory;
-        followsAService("env", data, state, "caddy", "run", "--config", caddy.toString());
+        assertFollowsService("env", data, state, "caddy", "run", "--config", caddy.toString());
     }
 
     /**
      * Asserts that a proxy that starts before its upstream service finds that service, and finds it again when its
      * address changes.
      */
-    private void followsAService(String... proxy) throws Exception {
+    private void assertFollowsService(String... proxy) throws Exception {
         Process running = start(swarm.host(3).workload(), directory.resolve("proxy.log"), proxy);
         String url = "http://" + Machine.address(1) + "/";
-        await(swarm::lastWords, () -> swarm.curl(url).output().matches("(?s).*50[23].*"));
+        await(swarm::logTails, () -> swarm.curl(url).output().matches("(?s).*50[23].*"));
 
         swarm.host(1).command("service", "create", "--network", "backend", "web");
         awaitAnswers(url, BOTH);

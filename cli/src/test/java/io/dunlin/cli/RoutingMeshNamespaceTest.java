@@ -38,13 +38,13 @@ class RoutingMeshNamespaceTest {
     private Path directory;
 
     @BeforeEach
-    void begin() throws IOException {
+    void setUp() throws IOException {
         swarm = SwarmLab.start(directory, "bash", "curl", "nginx", "python3", "socat", "wrk");
         lab = swarm.namespaces();
     }
 
     @AfterEach
-    void end() {
+    void tearDown() {
         if (swarm != null) {
             swarm.close();
         }
@@ -54,8 +54,8 @@ class RoutingMeshNamespaceTest {
         return swarm.host(number);
     }
 
-    private String lastWords() {
-        return swarm.lastWords();
+    private String logTails() {
+        return swarm.logTails();
     }
 
     private static String url(int number, int port) {
@@ -68,15 +68,15 @@ class RoutingMeshNamespaceTest {
 
     /** Returns the names of the backends that respond through a host's published port. */
     private String answers(int number, int port) {
-        return String.join(" ", swarm.answers(url(number, port)));
+        return String.join(" ", swarm.respondingBackends(url(number, port)));
     }
 
     private void awaitRefused(int number, int port) {
-        await(this::lastWords, () -> curl(number, port).status() == REFUSED);
+        await(this::logTails, () -> curl(number, port).status() == REFUSED);
     }
 
     @Test
-    void everyHostLeadsToAllBackends() throws Exception {
+    void everyHostForwardsToAllBackends() throws Exception {
         host(1).command("network", "create", "--attachable", "--opt", "encrypted", "backend");
         assertThat(host(1).command("service", "create", "--network", "backend", "--publish", "8080:80", "web"))
                 .contains("published: *:8080->80/tcp");
@@ -86,7 +86,7 @@ class RoutingMeshNamespaceTest {
         swarm.serve(2);
         for (int i = 1; i <= 3; i++) {
             int number = i;
-            await(this::lastWords, () -> answers(number, 8080).equals("web.1 web.2"));
+            await(this::logTails, () -> answers(number, 8080).equals("web.1 web.2"));
         }
         for (int i = 1; i <= 3; i++) {
             assertThat(curl(i, 8080).orFail().output())
@@ -103,7 +103,7 @@ class RoutingMeshNamespaceTest {
         assertThat(answers(1, 8081)).isEqualTo("web.1 web.2");
         assertThat(answers(3, 30_000)).isEqualTo("web.1 web.2");
         await(
-                this::lastWords,
+                this::logTails,
                 () -> host(2).command("status")
                         .contains("port 8081/tcp: the port is in use by another program on this host"));
         other.descendants().forEach(ProcessHandle::destroyForcibly);
@@ -127,11 +127,11 @@ class RoutingMeshNamespaceTest {
         host(2).command("endpoint", "detach", "web.2");
         awaitRefused(3, 8080);
         host(1).command("service", "rm", "web");
-        await(this::lastWords, () -> !host(3).command("network", "ls").contains("backend"));
+        await(this::logTails, () -> !host(3).command("network", "ls").contains("backend"));
     }
 
     @Test
-    void bulkCrossesWholeAndDrainingLosesNoRequest() throws Exception {
+    void largeDownloadsArriveCompleteAndDrainingLosesNoRequest() throws Exception {
         lab.ip("h3", "address", "add", "2001:db8::3/64", "dev", NamespaceLab.UNDERLAY, "nodad");
         lab.ip(SwarmLab.CLIENT, "address", "add", "2001:db8::10/64", "dev", NamespaceLab.UNDERLAY, "nodad");
         swarm.createNetwork();
@@ -139,7 +139,7 @@ class RoutingMeshNamespaceTest {
         for (int i = 1; i <= 2; i++) {
             Files.write(swarm.serve(i).resolve("big"), new byte[BYTES]);
         }
-        await(this::lastWords, () -> answers(3, 8080).equals("web.1 web.2"));
+        await(this::logTails, () -> answers(3, 8080).equals("web.1 web.2"));
         assertThat(lab.run(SwarmLab.CLIENT, "curl", "--silent", "--max-time", "15", "http://[2001:db8::3]:8080/")
                         .orFail()
                         .output())
@@ -208,7 +208,7 @@ class RoutingMeshNamespaceTest {
             """;
 
     @Test
-    void scalingAndAFloodLoseNoRequestAndANodeThatStopsLosesItsOwn() throws Exception {
+    void scalingAndASynFloodLoseNoRequestAndAKilledNodeIsAvoided() throws Exception {
         host(1).command("network", "create", "--attachable", "backend");
         host(1).command("service", "create", "--network", "backend", "--publish", "8080:80", "web");
         swarm.serve(1);
@@ -218,7 +218,7 @@ class RoutingMeshNamespaceTest {
                 lab.start(SwarmLab.CLIENT, "wrk", "-t1", "-c20", "-d15s", "-H", "Connection: close", url(3, 8080));
         swarm.serve(2);
         swarm.serve(3);
-        await(this::lastWords, () -> answers(3, 8080).equals("web.1 web.2 web.3"));
+        await(this::logTails, () -> answers(3, 8080).equals("web.1 web.2 web.3"));
         String flood = Files.writeString(directory.resolve("flood.py"), FLOOD).toString();
         int sent = Integer.parseInt(lab.run(SwarmLab.CLIENT, "python3", flood, Machine.address(3), "8080")
                 .orFail()
@@ -233,10 +233,10 @@ class RoutingMeshNamespaceTest {
         assertThat(report(wrk)).doesNotContain("Socket errors", "Non-2xx");
 
         swarm.attach(2, "web.2", "web");
-        await(this::lastWords, () -> answers(3, 8080).equals("web.1 web.2"));
+        await(this::logTails, () -> answers(3, 8080).equals("web.1 web.2"));
         host(2).kill();
         await( // some requests go to the killed node until it is declared dead
-                this::lastWords,
+                this::logTails,
                 () -> IntStream.range(0, 10).allMatch(_ -> curl(3, 8080).status() == 0));
         assertThat(answers(3, 8080)).isEqualTo("web.1");
     }
@@ -246,7 +246,7 @@ class RoutingMeshNamespaceTest {
     }
 
     @Test
-    void datagramsReachBackendsWhoSeeTheClient() throws Exception {
+    void datagramsReachBackendsWithTheClientAddress() throws Exception {
         lab.ip("h3", "address", "add", "2001:db8::3/64", "dev", NamespaceLab.UNDERLAY, "nodad");
         lab.ip("h3", "address", "add", "192.168.39.33/24", "dev", NamespaceLab.UNDERLAY);
         lab.ip(SwarmLab.CLIENT, "address", "add", "2001:db8::10/64", "dev", NamespaceLab.UNDERLAY, "nodad");
@@ -280,7 +280,7 @@ class RoutingMeshNamespaceTest {
         }
         awaitAnswer("UDP6:[2001:db8::3]:53", "who.1 [2001:0db8:0000:0000:0000:0000:0000:0010]");
         awaitAnswer("UDP:" + Machine.address(2) + ":54", "who.2 [0000:0000:0000:0000:0000:ffff:cb00:710a]");
-        assertThat(ask("UDP:" + Machine.address(3) + ":54"))
+        assertThat(sendDatagram("UDP:" + Machine.address(3) + ":54"))
                 .as("a host without a backend")
                 .doesNotContain("who");
         for (int bytes : new int[] {4000, 20_000}) { // larger than the MTU, so the datagrams are fragmented
@@ -295,28 +295,28 @@ class RoutingMeshNamespaceTest {
         String command = "head -c " + bytes + " /dev/urandom > " + sent + "; socat -b 65536 -t 2 - " + to + " < " + sent
                 + " | cmp - " + sent;
         await(
-                this::lastWords,
+                this::logTails,
                 () -> lab.run(SwarmLab.CLIENT, "bash", "-c", command).status() == 0);
     }
 
     private void awaitAnswer(String to, String expected) {
-        await(this::lastWords, () -> ask(to).contains(expected));
+        await(this::logTails, () -> sendDatagram(to).contains(expected));
     }
 
-    private String ask(String to) {
+    private String sendDatagram(String to) {
         return lab.run(SwarmLab.CLIENT, "bash", "-c", "echo | socat -t 2 - " + to)
                 .output();
     }
 
     @Test
-    void theEndOfOneDirectionLeavesTheOtherOpen() throws Exception {
+    void aHalfCloseLeavesTheOtherDirectionOpen() throws Exception {
         host(1).command("network", "create", "--attachable", "backend");
         host(1).command("service", "create", "--network", "backend", "--publish", "9000:9000", "count");
         lab.start(host(2).workload(), "socat", "TCP-LISTEN:9000,fork,reuseaddr", "SYSTEM:wc -c");
         swarm.attach(2, "count.1", "count");
         String count = "head -c 3000000 /dev/zero | socat -t 10 - TCP:" + Machine.address(3) + ":9000";
         await(
-                this::lastWords,
+                this::logTails,
                 () -> lab.run(SwarmLab.CLIENT, "bash", "-c", count)
                         .output()
                         .strip()

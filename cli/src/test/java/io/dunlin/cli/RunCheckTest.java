@@ -107,7 +107,7 @@ class RunCheckTest {
 
     @Test
     @Timeout(60)
-    void aFailedStartEndsWithItsReason() throws IOException, InterruptedException {
+    void aFailedStartExitsWithItsReason() throws IOException, InterruptedException {
         try (var taken = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
             Path file = Files.writeString(directory.resolve("node.yaml"), """
                     node: n

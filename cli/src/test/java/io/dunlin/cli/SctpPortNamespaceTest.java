@@ -42,7 +42,7 @@ class SctpPortNamespaceTest {
     private Path directory;
 
     @BeforeEach
-    void begin() throws IOException {
+    void setUp() throws IOException {
         Assumptions.assumeTrue(
                 Files.exists(Path.of("/usr/include/usrsctp.h")), "no usrsctp: libusrsctp-dev is not installed");
         swarm = SwarmLab.start(directory, "bash", "gcc", "python3");
@@ -60,7 +60,7 @@ class SctpPortNamespaceTest {
     }
 
     @AfterEach
-    void end() {
+    void tearDown() {
         if (swarm != null) {
             swarm.close();
         }
@@ -103,7 +103,7 @@ class SctpPortNamespaceTest {
 
     private void awaitAnswers(String address, int port, int bytes, String client, List<String> servers) {
         var seen = new TreeSet<String>();
-        await(swarm::lastWords, () -> {
+        await(swarm::logTails, () -> {
             List<String> answers = call(address, port, bytes);
             if (answers.size() != 2) {
                 return false;
@@ -161,7 +161,7 @@ class SctpPortNamespaceTest {
             swarm.host(number).command("service", "drain", "echo", backend);
             String other = NAMES.get(2 - number);
             await(
-                    swarm::lastWords,
+                    swarm::logTails,
                     () -> IntStream.range(0, NAMES.size())
                             .allMatch(_ -> call(address, port, 10).toString().startsWith("[" + other)));
             lines.write('\n');
@@ -171,7 +171,7 @@ class SctpPortNamespaceTest {
     }
 
     @Test
-    void associationsReachBackendsWhoSeeTheClient() throws Exception {
+    void associationsReachBackendsWithTheClientAddress() throws Exception {
         swarm.createNetwork();
         assertThat(swarm.host(1)
                         .command(

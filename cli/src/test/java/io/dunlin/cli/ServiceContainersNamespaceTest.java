@@ -25,7 +25,7 @@ class ServiceContainersNamespaceTest {
         Assumptions.assumeTrue(obstacle.isEmpty(), () -> "namespaces suite skipped: " + obstacle.orElse(""));
         try (var lab = new NamespaceLab(1500);
                 var host = new DockerHost(lab, directory, 1)) {
-            host.startNodeOfSwarm("waits: no node runs here yet");
+            host.startSwarmNode("waits: no node runs here yet");
 
             host.overlay("swarm", "init", "--advertise-addr", host.address());
             for (String whom : List.of("sandpiper", "turnstone")) {
@@ -60,11 +60,11 @@ class ServiceContainersNamespaceTest {
                     "-c",
                     serve);
             await(
-                    host::lastWords,
+                    host::logTail,
                     () -> host.overlay("service", "ps", "web").contains("unable to run tasks of this kind (image)"));
             await(
-                    host::lastWords,
-                    () -> host.lastWords()
+                    host::logTail,
+                    () -> host.logTail()
                             .contains("no container engine socket at /run/docker.sock or /run/podman/podman.sock"));
             host.overlay("service", "scale", "web=0"); // until the image is imported, so that no registry is contacted
             if (engine.equals("podman")) {
@@ -85,7 +85,7 @@ class ServiceContainersNamespaceTest {
             assertThat(host.overlay("service", "logs", "web")).contains("@h1 | ", "response:200");
 
             host.killNode();
-            host.startNodeOfSwarm("is ready");
+            host.startSwarmNode("is ready");
             awaitAnswer(host, "hello sandpiper", "2/2");
             assertThat(host.docker("ps", "--quiet")).isEqualTo(containers);
             host.overlay(
@@ -109,7 +109,7 @@ class ServiceContainersNamespaceTest {
                     .isEmpty();
             programsHaveLimitsAndSecrets(host);
             host.overlay("service", "rm", "web");
-            await(host::lastWords, () -> host.docker("ps", "--all", "--quiet").isEmpty());
+            await(host::logTail, () -> host.docker("ps", "--all", "--quiet").isEmpty());
             assertThat(host.run("find", "/run/dunlin-secrets", "/run/secrets", "-mindepth", "1")
                             .output())
                     .isEmpty();
@@ -138,7 +138,7 @@ class ServiceContainersNamespaceTest {
                 "sh",
                 "-c",
                 "cat /proc/self/cgroup /run/secrets/*; stat -c ' %a' /run/secrets/*; stat -fc %T /run/secrets; ls /run/dunlin-secrets");
-        await(host::lastWords, () -> host.overlay("service", "ps", "job").contains("complete"));
+        await(host::logTail, () -> host.overlay("service", "ps", "job").contains("complete"));
         assertThat(host.overlay("service", "logs", "job"))
                 .containsPattern(":.*/dunlin/[0-9a-z]{25}")
                 .contains("| turnstone 400", "| tmpfs", "Permission denied");
@@ -150,7 +150,7 @@ class ServiceContainersNamespaceTest {
                 () -> host.overlay("service", "ps", "web")
                         + host.overlay("service", "inspect", "web")
                         + host.docker("ps", "--all")
-                        + host.lastWords(),
+                        + host.logTail(),
                 () -> host.overlay("service", "ls").contains(" " + tasks + " tasks")
                         && host.run("curl", "-sS", "-m5", "http://" + host.address() + ":8080/")
                                 .output()

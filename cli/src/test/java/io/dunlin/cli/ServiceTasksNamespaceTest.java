@@ -28,13 +28,13 @@ class ServiceTasksNamespaceTest {
     private SwarmLab swarm;
 
     @BeforeEach
-    void begin() throws IOException {
+    void setUp() throws IOException {
         swarm = SwarmLab.start(directory, "bash", "curl", "python3");
         Files.writeString(directory.resolve("one"), "one\n");
     }
 
     @AfterEach
-    void end() {
+    void tearDown() {
         if (swarm != null) {
             swarm.close();
             processes().forEach(ProcessHandle::destroyForcibly); // tasks outlive a killed node
@@ -42,21 +42,21 @@ class ServiceTasksNamespaceTest {
         }
     }
 
-    private String ask(String... command) {
+    private String runOnManager(String... command) {
         return swarm.host(1).command(command);
     }
 
     private String state() {
-        return ask("service", "ps", "web") + ask("service", "inspect", "web") + swarm.lastWords();
+        return runOnManager("service", "ps", "web") + runOnManager("service", "inspect", "web") + swarm.logTails();
     }
 
     private void awaitTasks(String count) {
-        await(this::state, () -> ask("service", "ls").contains(" " + count + " tasks"));
+        await(this::state, () -> runOnManager("service", "ls").contains(" " + count + " tasks"));
     }
 
     private Set<String> nodes() {
         var nodes = new TreeSet<String>();
-        ask("service", "ps", "web")
+        runOnManager("service", "ps", "web")
                 .lines()
                 .skip(1)
                 .filter(line -> line.contains("running"))
@@ -71,7 +71,7 @@ class ServiceTasksNamespaceTest {
         var command = new java.util.ArrayList<>(List.of("service", "create", "--name", "web", "--publish", "8080:80"));
         command.addAll(List.of(more));
         command.addAll(List.of("--", "/usr/bin/python3", "-m", "http.server", "80"));
-        ask(command.toArray(String[]::new));
+        runOnManager(command.toArray(String[]::new));
     }
 
     @Test
@@ -81,22 +81,23 @@ class ServiceTasksNamespaceTest {
         assertThat(nodes()).containsExactly("h1", "h2", "h3");
         for (int i = 1; i <= 3; i++) {
             String url = "http://" + Machine.address(i) + ":8080/one";
-            await(swarm::lastWords, () -> swarm.curl(url).output().equals("one\n"));
+            await(swarm::logTails, () -> swarm.curl(url).output().equals("one\n"));
         }
-        ask("service", "scale", "web=5");
+        runOnManager("service", "scale", "web=5");
         awaitTasks("5/5");
-        assertThat(ask("service", "logs", "--tail", "9", "web")).containsPattern("web\\.[1-5]@h[123] \\| .*GET /one");
-        ask("service", "create", "--name", "other", "--mode", "global", "--", "sleep", "1000");
-        await(swarm::lastWords, () -> ask("service", "ls").contains(" 3/every node tasks"));
-        ask("service", "rm", "web");
-        await(swarm::lastWords, () -> swarm.curl("http://192.168.39.1:8080/one").status() == 7); // refused
-        ask("service", "rm", "other");
-        await(swarm::lastWords, () -> programs().isEmpty() && namespaces().isEmpty());
+        assertThat(runOnManager("service", "logs", "--tail", "9", "web"))
+                .containsPattern("web\\.[1-5]@h[123] \\| .*GET /one");
+        runOnManager("service", "create", "--name", "other", "--mode", "global", "--", "sleep", "1000");
+        await(swarm::logTails, () -> runOnManager("service", "ls").contains(" 3/every node tasks"));
+        runOnManager("service", "rm", "web");
+        await(swarm::logTails, () -> swarm.curl("http://192.168.39.1:8080/one").status() == 7); // refused
+        runOnManager("service", "rm", "other");
+        await(swarm::logTails, () -> programs().isEmpty() && namespaces().isEmpty());
     }
 
     @Test
     void aJobRunsOnceAsItsUser() {
-        ask(
+        runOnManager(
                 "service",
                 "create",
                 "--name",
@@ -111,43 +112,43 @@ class ServiceTasksNamespaceTest {
                 "sh",
                 "-c",
                 "id -un; echo $WORD");
-        await(this::state, () -> ask("service", "ps", "web").contains("complete"));
-        String said = ask("service", "logs", "web");
+        await(this::state, () -> runOnManager("service", "ps", "web").contains("complete"));
+        String said = runOnManager("service", "logs", "web");
         assertThat(said).contains("| nobody", "| ducks");
         int host = Integer.parseInt(said.replaceAll("(?s).*web\\.1@h([123]).*", "$1"));
         swarm.host(host).kill();
         swarm.host(host).start();
-        await(this::state, () -> ask("service", "ls").contains(" 1/1 tasks"));
-        assertThat(ask("service", "logs", "web").lines().filter(line -> line.endsWith("| ducks")))
+        await(this::state, () -> runOnManager("service", "ls").contains(" 1/1 tasks"));
+        assertThat(runOnManager("service", "logs", "web").lines().filter(line -> line.endsWith("| ducks")))
                 .hasSize(1);
     }
 
     /** Each request uses a new connection. */
     @Test
-    void anExchangeOfAllTasksLosesNoRequest() throws IOException {
+    void aRollingUpdateLosesNoRequest() throws IOException {
         create("--replicas", "4", "--workdir", directory.toString(), "--update-order", "start-first");
         awaitTasks("4/4");
         Path calls = directory.resolve("calls");
         String loop = "for i in 1 2 3; do (while [ ! -e " + calls + ".stop ]; do"
                 + " curl -sS --fail -m9 http://192.168.39.$i:8080/one || echo lost; done) & done > " + calls
                 + " 2>&1; wait";
-        await(swarm::lastWords, () -> swarm.curl("http://192.168.39.3:8080/one").status() == 0);
+        await(swarm::logTails, () -> swarm.curl("http://192.168.39.3:8080/one").status() == 0);
         Process client = swarm.namespaces().start(SwarmLab.CLIENT, "bash", "-c", loop);
-        ask("service", "update", "--args=-u -m http.server 80", "--update-parallelism", "2", "web");
+        runOnManager("service", "update", "--args=-u -m http.server 80", "--update-parallelism", "2", "web");
         await(
                 this::state,
                 () -> programs().size() == 4 && programs().stream().allMatch(program -> program.contains(" -u ")));
         Files.createFile(directory.resolve("calls.stop"));
         assertThat(client.onExit().join().exitValue()).isZero();
         assertThat(Files.readAllLines(calls)).hasSizeGreaterThan(20).containsOnly("one");
-        ask("service", "rollback", "web");
+        runOnManager("service", "rollback", "web");
         await(
                 this::state,
                 () -> programs().size() == 4 && programs().stream().noneMatch(program -> program.contains(" -u ")));
     }
 
     @Test
-    void tasksOutliveTheirNodeAndMoveWhenItStaysAway() {
+    void tasksOutliveTheirNodeAndAreRescheduledIfItStaysDown() {
         create("--replicas", "2", "--workdir", directory.toString(), "--constraint", "node.hostname==h3");
         awaitTasks("2/2");
         List<String> before = programs();
@@ -155,10 +156,10 @@ class ServiceTasksNamespaceTest {
         assertThat(programs()).isEqualTo(before);
         swarm.host(3).start();
         awaitTasks("2/2");
-        await(swarm::lastWords, () -> swarm.curl("http://192.168.39.3:8080/one").status() == 0);
+        await(swarm::logTails, () -> swarm.curl("http://192.168.39.3:8080/one").status() == 0);
         assertThat(programs()).isEqualTo(before);
 
-        ask("service", "update", "--constraint-rm", "node.hostname==h3", "web");
+        runOnManager("service", "update", "--constraint-rm", "node.hostname==h3", "web");
         swarm.host(3).kill();
         await(
                 this::state,

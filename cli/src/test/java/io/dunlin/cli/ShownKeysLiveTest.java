@@ -53,7 +53,7 @@ class ShownKeysLiveTest {
     private static final String A = "127.0.39.1";
     private static final String B = "127.0.39.2";
     private static final int PACKETS = 10;
-    private static final String LAST_WORD = "the-end";
+    private static final String END_MARKER = "the-end";
     private static final NetworkSpec SECRET =
             NetworkSpec.named("secret").vni(4096).subnet("10.0.0.0/24").encrypted();
 
@@ -99,7 +99,7 @@ class ShownKeysLiveTest {
         }
     }
 
-    private static String carry(Endpoint from, Endpoint to, String text) throws InterruptedException {
+    private static String transfer(Endpoint from, Endpoint to, String text) throws InterruptedException {
         byte[] packet = Ipv4Packet.of(
                         from.spec().addresses().getFirst().toString(),
                         to.spec().addresses().getFirst().toString())
@@ -113,7 +113,7 @@ class ShownKeysLiveTest {
     }
 
     @Test
-    void tsharkReadsANetworkWhoseKeysTurned() throws Exception {
+    void tsharkDecryptsANetworkAcrossAKeyRotation() throws Exception {
         NamespaceLab.obstacle("tcpdump", "tshark").ifPresent(reason -> assumeTrue(false, reason));
         Path onA = directory.resolve("a.sock");
         Path onB = directory.resolve("b.sock");
@@ -150,15 +150,15 @@ class ShownKeysLiveTest {
                     await(() -> isSettled(onA, now) && isSettled(onB, now));
                     keys("wireshark", onA).lines().forEach(lines::add);
                     for (int i = 0; i < PACKETS; i++) {
-                        carried.add(carry(atA, atB, "a%d.%d".formatted(epoch, i)));
-                        carried.add(carry(atB, atA, "b%d.%d".formatted(epoch, i)));
+                        carried.add(transfer(atA, atB, "a%d.%d".formatted(epoch, i)));
+                        carried.add(transfer(atB, atA, "b%d.%d".formatted(epoch, i)));
                     }
                     if (epoch == 1) {
                         assertThat(keys("rotate", onB)).contains("epoch 1");
                     }
                 }
-                say(LAST_WORD);
-                await(() -> holdsTheLastWord(capture));
+                sendMarker(END_MARKER);
+                await(() -> containsEndMarker(capture));
             } finally {
                 tcpdump.destroy();
                 tcpdump.onExit().join();
@@ -169,16 +169,16 @@ class ShownKeysLiveTest {
     }
 
     /** Sends a cleartext datagram to the discard port, as a marker in the capture. */
-    private static void say(String text) throws IOException {
+    private static void sendMarker(String text) throws IOException {
         try (var socket = new DatagramSocket(new InetSocketAddress(A, 0))) {
             byte[] bytes = text.getBytes(US_ASCII);
             socket.send(new DatagramPacket(bytes, bytes.length, new InetSocketAddress(B, 9)));
         }
     }
 
-    private static boolean holdsTheLastWord(Path capture) {
+    private static boolean containsEndMarker(Path capture) {
         try {
-            return new String(Files.readAllBytes(capture), US_ASCII).contains(LAST_WORD);
+            return new String(Files.readAllBytes(capture), US_ASCII).contains(END_MARKER);
         } catch (IOException e) {
             throw new AssertionError(e);
         }

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ShownKeysTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void aNodeShowsItsKeysOnlyIfItWasStartedSo(boolean isStartedSo, @TempDir Path directory) throws Exception {
+    void aNodeShowsItsKeysOnlyIfEnabledAtStartup(boolean showKeys, @TempDir Path directory) throws Exception {
         String digits = "00112233445566778899aabbccddeeff01020304";
         Path key = Files.writeString(directory.resolve("key"), digits);
         Files.setPosixFilePermissions(key, PosixFilePermissions.fromString("rw-------"));
@@ -47,7 +47,7 @@ class ShownKeysTest {
                 "--log-level=trace",
                 "--config",
                 file.toString()));
-        if (isStartedSo) {
+        if (showKeys) {
             command.add("--unsafe-show-keys");
         }
         Path said = directory.resolve("said");
@@ -73,7 +73,7 @@ class ShownKeysTest {
         } finally {
             process.destroyForcibly().waitFor();
         }
-        if (isStartedSo) {
+        if (showKeys) {
             assertThat(code).isZero();
             assertThat(out.toString().lines())
                     .hasSize(2)

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 class StartClassesTest {
 
     @Test
-    void aNodeThatNobodyAsksLoadsNoJsonMapperAndNoTls(@TempDir Path directory) throws IOException {
+    void anIdleNodeLoadsNoJsonMapperAndNoTls(@TempDir Path directory) throws IOException {
         assertThat(classesAtTheStart(directory, """
                 node: lean
                 dataPath: {address: 127.0.213.1, mtu: 1500}

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 class StatusCommandTest {
     @Test
-    void oneScreenShowsWhoIsThereWhatIsWhereAndWhatWaits() {
+    void oneScreenShowsPeersEndpointsAndProblems() {
         var backend = new StatusReply.Network(
                 "backend",
                 4096,

@@ -29,7 +29,7 @@ class SupervisorLiveTest {
     private final Deque<Process> processes = new ArrayDeque<>();
 
     @AfterEach
-    void end() throws InterruptedException {
+    void tearDown() throws InterruptedException {
         while (!processes.isEmpty()) {
             Process process = processes.pop();
             process.destroy();
@@ -65,10 +65,11 @@ class SupervisorLiveTest {
     }
 
     @Test
-    void tellsWhenItIsReadyReadsItsFileAgainAndStops() throws IOException {
+    void notifiesOfReadinessReloadAndShutdown() throws IOException {
         Assumptions.assumeTrue(Program.isInstalled("socat"), "needs socat: apt-get install socat");
         Path config = Files.writeString(directory.resolve("node.yaml"), "# nothing yet\n");
-        Path told = start("systemd", List.of("socat", "-u", "UNIX-RECV:" + directory.resolve("notify"), "STDOUT"));
+        Path notifications =
+                start("systemd", List.of("socat", "-u", "UNIX-RECV:" + directory.resolve("notify"), "STDOUT"));
         await(() -> Files.exists(directory.resolve("notify")));
 
         Path said = start(
@@ -81,21 +82,22 @@ class SupervisorLiveTest {
                         config.toString(),
                         "--state",
                         directory.resolve("state") + ""));
-        awaitText(told, "READY=1\n");
+        awaitText(notifications, "READY=1\n");
         assertThat(text(said)).contains("node host1 waits: no node runs here yet");
-        assertThat(text(told)).contains("STATUS=node host1 waits: ").doesNotContain("RELOADING", "STOPPING");
+        assertThat(text(notifications)).contains("STATUS=node host1 waits: ").doesNotContain("RELOADING", "STOPPING");
 
         Program.run(
                         Duration.ofSeconds(10),
                         List.of("kill", "-HUP", processes.getFirst().pid() + ""))
                 .orFail();
-        awaitText(told, "RELOADING=1\nMONOTONIC_USEC=");
+        awaitText(notifications, "RELOADING=1\nMONOTONIC_USEC=");
         await(
-                () -> text(told),
-                () -> text(told).lastIndexOf("READY=1\n") > text(told).indexOf("RELOADING"));
+                () -> text(notifications),
+                () -> text(notifications).lastIndexOf("READY=1\n")
+                        > text(notifications).indexOf("RELOADING"));
         awaitText(said, "SIGHUP: nothing is changed: no node runs here");
 
         processes.getFirst().destroy();
-        awaitText(told, "STOPPING=1\n");
+        awaitText(notifications, "STOPPING=1\n");
     }
 }

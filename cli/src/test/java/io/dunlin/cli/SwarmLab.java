@@ -92,8 +92,8 @@ final class SwarmLab implements AutoCloseable {
     }
 
     /** Returns the last lines of every node's log. */
-    String lastWords() {
-        return hosts.stream().map(Machine::lastWords).collect(Collectors.joining());
+    String logTails() {
+        return hosts.stream().map(Machine::logTail).collect(Collectors.joining());
     }
 
     /** Attaches a host's workload to the network "backend", as a backend of a service. */
@@ -156,8 +156,8 @@ final class SwarmLab implements AutoCloseable {
     }
 
     /** Waits until a URL responds, requests it ten more times, and returns the names of the backends that responded. */
-    Set<String> answers(String url) {
-        await(this::lastWords, () -> curl(url).status() == 0);
+    Set<String> respondingBackends(String url) {
+        await(this::logTails, () -> curl(url).status() == 0);
         var names = new TreeSet<String>();
         for (int i = 0; i < 10; i++) {
             names.add(curl(url).orFail().output().split(" ", -1)[0]);

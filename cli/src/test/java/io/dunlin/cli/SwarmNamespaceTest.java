@@ -36,7 +36,7 @@ class SwarmNamespaceTest {
     private Path directory;
 
     @BeforeEach
-    void begin() throws IOException {
+    void setUp() throws IOException {
         Optional<String> obstacle = NamespaceLab.obstacle("bash", "getent");
         Assumptions.assumeTrue(obstacle.isEmpty(), () -> "namespaces suite skipped: " + obstacle.orElse(""));
         lab = new NamespaceLab(1500);
@@ -47,7 +47,7 @@ class SwarmNamespaceTest {
     }
 
     @AfterEach
-    void end() {
+    void tearDown() {
         hosts.forEach(Machine::kill);
         if (lab != null) {
             lab.close();
@@ -58,8 +58,8 @@ class SwarmNamespaceTest {
         return hosts.get(number - 1);
     }
 
-    private String lastWords() {
-        return hosts.stream().map(Machine::lastWords).collect(Collectors.joining());
+    private String logTails() {
+        return hosts.stream().map(Machine::logTail).collect(Collectors.joining());
     }
 
     private void join(int number, String role) throws IOException {
@@ -99,7 +99,7 @@ class SwarmNamespaceTest {
             "-c",
             "exec 3<>/dev/tcp/www/80 && printf 'GET /index.html HTTP/1.0\\r\\n\\r\\n' >&3 && timeout 5 cat <&3"
         };
-        await(this::lastWords, () -> lab.run(from, fetch).output().contains(SERVED));
+        await(this::logTails, () -> lab.run(from, fetch).output().contains(SERVED));
     }
 
     private String addressOf(int number, String endpoint) {
@@ -158,7 +158,7 @@ class SwarmNamespaceTest {
 
         host(4).command("endpoint", "detach", "db"); // the node leaves the network with its last endpoint
         await(
-                this::lastWords,
+                this::logTails,
                 () -> !host(1).command("network", "inspect", "backend").contains(" db "));
 
         host(4).command("swarm", "leave");

@@ -19,7 +19,7 @@ class TaskCommandTest {
     }
 
     @Test
-    void tellsImagesFromPrograms() {
+    void distinguishesImagesFromPrograms() {
         assertThat(parse("web", "nginx", "create", "--name", "web", "nginx"))
                 .isEqualTo(new TaskCommand("web", List.of("nginx"), List.of()));
         assertThat(parse(
@@ -55,7 +55,7 @@ class TaskCommandTest {
             update | --args='a web | unterminated quote ' in: 'a
             logs | --tail 10001 web | invalid --tail 10001: expected 0 to 10000
             """, quoteCharacter = '`')
-    void aTaskThatCannotBeIsSaidSoBeforeANodeIsAsked(String command, String arguments, String reason) {
+    void anInvalidTaskIsRejectedBeforeContactingANode(String command, String arguments, String reason) {
         var err = new StringWriter();
         String[] words = ("service " + command + " --control /nonexistent " + arguments).split(" ");
         assertThat(Main.run(new PrintWriter(new StringWriter()), new PrintWriter(err, true), words))
@@ -65,7 +65,7 @@ class TaskCommandTest {
 
     /** Arguments such as {@code curl -d @body} must reach the program unexpanded. */
     @Test
-    void aFileIsNotReadInPlaceOfAnotherProgramsWord(@TempDir Path directory) throws Exception {
+    void anAtFileInAProgramsArgumentsIsNotExpanded(@TempDir Path directory) throws Exception {
         Path body = Files.createFile(
                 directory.resolve("body")); // empty, so expansion would drop the program and treat the name as one
         var out = new StringWriter();

@@ -37,7 +37,7 @@ class UsageMistakeTest {
             run -c node.yaml other.yaml  | unexpected argument "other.yaml" (see overlay-node run --help
             run node.yaml                | unexpected argument "node.yaml" (see overlay-node run --help
             """)
-    void saysWhichWordIsUnknownAndWhichWasMeant(String arguments, String message) {
+    void namesTheUnknownWordAndSuggestsAnother(String arguments, String message) {
         assertThat(run(arguments)).isEqualTo(2);
 
         assertThat(err.toString()).isEqualToNormalizingNewlines(message + ")\n");
@@ -57,7 +57,7 @@ class UsageMistakeTest {
     }
 
     @Test
-    void theFileOfANodeMayFollowAShortOption(@TempDir Path directory) throws Exception {
+    void theConfigurationFileMayFollowAShortOption(@TempDir Path directory) throws Exception {
         Path file =
                 Files.writeString(directory.resolve("node.yaml"), "node: host1\ndataPath: {address: 203.0.113.1}\n");
 

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  * </pre>
  */
 class WorkloadsNamespaceTest {
-    private static final Duration LIMIT = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private final BlockingQueue<String> lines = new LinkedBlockingQueue<>();
 
@@ -75,7 +75,7 @@ class WorkloadsNamespaceTest {
         RunningNode running = RunningNode.start(
                         NodeFile.read(file),
                         () -> NodeFile.read(file),
-                        ClusterMode.NOTHING,
+                        ClusterMode.STANDALONE,
                         new ControlSocket(directory.resolve("control.sock"), RouteTable.of()),
                         false,
                         lines::add)
@@ -87,12 +87,12 @@ class WorkloadsNamespaceTest {
         return running;
     }
 
-    private String await(String begin) throws InterruptedException {
-        long deadline = System.nanoTime() + LIMIT.toNanos();
+    private String await(String prefix) throws InterruptedException {
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
         while (true) {
             String line = lines.poll(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
-            assertThat(line).as("a line that begins with: " + begin).isNotNull();
-            if (String.valueOf(line).startsWith(begin)) {
+            assertThat(line).as("a line that begins with: " + prefix).isNotNull();
+            if (String.valueOf(line).startsWith(prefix)) {
                 return String.valueOf(line);
             }
         }

@@ -11,25 +11,25 @@ class AcceptedTest {
     }
 
     @Test
-    void takesTheVeryChangeOut() {
+    void removesAnAcceptedChange() {
         assertThat(left("1234567 api gone: a.A m(): void # it never worked", "gone: a.A m(): void", "gone: a.B"))
                 .containsExactly("1234567 api gone: a.B");
     }
 
     @Test
-    void matchesNothingButTheWholeChange() {
+    void requiresAnExactMatch() {
         assertThat(left("1234567 api gone: a.A # moved", "gone: a.A m(): void")).hasSize(2);
         assertThat(left("1234567 api gone: a.A # moved")).hasSize(1);
     }
 
     @Test
-    void asksForAReason() {
+    void requiresAReason() {
         assertThat(left("1234567 api gone: a.A", "gone: a.A")).hasSize(2);
         assertThat(left("1234567 api gone: a.A # ", "gone: a.A")).hasSize(2);
     }
 
     @Test
-    void leavesLinesAboutOtherReleasesAlone() {
+    void ignoresLinesAboutOtherReleases() {
         assertThat(left("7654321 api gone: a.A # moved")).isEmpty();
     }
 }

@@ -20,7 +20,7 @@ import java.util.stream.Collectors;
  * test JVM exits, even if the test is interrupted.
  */
 public final class ChildJvm implements AutoCloseable {
-    private static final Duration LIMIT = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final int LAST_LINES = 30;
 
     private final Process process;
@@ -70,7 +70,7 @@ public final class ChildJvm implements AutoCloseable {
         }
     }
 
-    public void say(String line) {
+    public void writeLine(String line) {
         input.println(line);
         input.flush();
     }
@@ -82,11 +82,11 @@ public final class ChildJvm implements AutoCloseable {
      */
     public String await(String prefix) throws InterruptedException {
         var before = new ArrayList<String>();
-        long end = System.nanoTime() + LIMIT.toNanos();
+        long end = System.nanoTime() + TIMEOUT.toNanos();
         while (true) {
             String line = output.poll(Math.max(0, end - System.nanoTime()), TimeUnit.NANOSECONDS);
             if (line == null) {
-                throw new AssertionError("no line \"" + prefix + "…\" within " + LIMIT.toSeconds() + " s:\n"
+                throw new AssertionError("no line \"" + prefix + "…\" within " + TIMEOUT.toSeconds() + " s:\n"
                         + String.join("\n", before.subList(Math.max(0, before.size() - LAST_LINES), before.size())));
             }
             if (line.startsWith(prefix)) {
@@ -99,8 +99,8 @@ public final class ChildJvm implements AutoCloseable {
     /** Sends SIGTERM, waits for the process to exit, and returns its exit code. */
     public int terminate() throws InterruptedException {
         process.toHandle().destroy(); // process.destroy() would close its output, too
-        if (!process.waitFor(LIMIT.toSeconds(), TimeUnit.SECONDS)) {
-            throw new AssertionError("the process did not exit within " + LIMIT.toSeconds() + " s");
+        if (!process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
+            throw new AssertionError("the process did not exit within " + TIMEOUT.toSeconds() + " s");
         }
         return process.exitValue();
     }

@@ -8,10 +8,10 @@ import io.dunlin.daemon.config.NodePlan;
 import io.dunlin.daemon.config.UnsatisfiableSettings;
 import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.daemon.lifecycle.HostAddress;
+import io.dunlin.daemon.lifecycle.MonitoringPorts;
 import io.dunlin.daemon.lifecycle.NodeHost;
 import io.dunlin.daemon.lifecycle.NodeSupervisor;
 import io.dunlin.daemon.lifecycle.StateDirectory;
-import io.dunlin.daemon.lifecycle.WatchPorts;
 import io.dunlin.gossip.wire.PrintableText;
 import io.dunlin.node.OverlayNode;
 import java.io.IOException;
@@ -105,7 +105,7 @@ public final class Daemon implements AutoCloseable {
 
     private static void startOrClose(NodeHost host, NodePlan plan) throws IOException {
         try {
-            host.open(new WatchPorts(plan.metrics(), plan.ui()));
+            host.open(new MonitoringPorts(plan.metrics(), plan.ui()));
             awaitReady(host.start(Optional.of(plan)).orElseThrow());
         } catch (IOException | RuntimeException e) {
             try {

@@ -2,7 +2,7 @@ package io.dunlin.node;
 
 import io.dunlin.node.records.EndpointRecord;
 import io.dunlin.node.services.EndpointHealth;
-import io.dunlin.node.upkeep.KeptRoutes;
+import io.dunlin.node.upkeep.RouteMonitor;
 import io.dunlin.tcp.sockets.OverlayDatagramSocket;
 import io.dunlin.tcp.sockets.SocketHost;
 import io.dunlin.vxlan.Route;
@@ -28,7 +28,7 @@ public final class Endpoint implements AutoCloseable {
     private final PacketDevice device;
     private final EndpointOptions options;
     private final EndpointHealth health;
-    private final Optional<KeptRoutes> routes;
+    private final Optional<RouteMonitor> routes;
 
     /** The record that is announced for this endpoint. Guarded by the node's lock. */
     private EndpointRecord record;
@@ -57,7 +57,7 @@ public final class Endpoint implements AutoCloseable {
                 network.node().platform(), spec, () -> network.services().onHealthChanged(this));
         this.routes = spec.routes().isEmpty() || device instanceof MemoryDevice
                 ? Optional.empty()
-                : Optional.of(KeptRoutes.start(
+                : Optional.of(RouteMonitor.start(
                         spec.name(), () -> network.node().platform().restoreRoutes(spec)));
         if (spec.isForSockets() && device instanceof MemoryDevice memory) {
             this.sockets = network.sockets().open(network, spec, options, memory);
@@ -231,7 +231,7 @@ public final class Endpoint implements AutoCloseable {
      */
     @Override
     public void close() throws IOException {
-        routes.ifPresent(KeptRoutes::close);
+        routes.ifPresent(RouteMonitor::close);
         network.sockets().shutDown(List.of(this));
         network.detach(this);
     }

@@ -1,11 +1,11 @@
 package io.dunlin.node;
 
 import io.dunlin.node.upkeep.AttachedEndpoint;
-import io.dunlin.node.upkeep.Attachment;
-import io.dunlin.node.upkeep.Kept;
-import io.dunlin.node.upkeep.KeptEndpoint;
-import io.dunlin.node.upkeep.KeptService;
-import io.dunlin.node.upkeep.Upkeep;
+import io.dunlin.node.upkeep.EndpointReconciler;
+import io.dunlin.node.upkeep.ReconcileLoop;
+import io.dunlin.node.upkeep.ResourceFactory;
+import io.dunlin.node.upkeep.ResourceReconciler;
+import io.dunlin.node.upkeep.ServiceReconciler;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -27,8 +27,8 @@ import java.util.stream.Collectors;
 public final class NetworkUpkeep implements AutoCloseable {
     private final OverlayNetwork network;
     private final Consumer<String> news;
-    private final Upkeep upkeep = new Upkeep();
-    private final Map<String, Kept> kept = new ConcurrentHashMap<>();
+    private final ReconcileLoop upkeep = new ReconcileLoop();
+    private final Map<String, ResourceReconciler> reconcilers = new ConcurrentHashMap<>();
 
     /**
      * Creates a reconciler for the network.
@@ -55,9 +55,9 @@ public final class NetworkUpkeep implements AutoCloseable {
      * @throws IllegalStateException if an endpoint of that name is already registered
      */
     public void keep(EndpointSpec endpoint, EndpointOptions options) {
-        begin(
+        register(
                 "endpoint " + endpoint.name(),
-                new KeptEndpoint(endpoint, () -> attach(endpoint, options), news),
+                new EndpointReconciler(endpoint, () -> attach(endpoint, options), news),
                 () -> network.reserve(endpoint));
     }
 
@@ -67,21 +67,21 @@ public final class NetworkUpkeep implements AutoCloseable {
      * @throws IllegalStateException if a service of that name is already registered
      */
     public void keep(ServiceSpec service) {
-        begin(
+        register(
                 "service " + service.name(),
-                new KeptService(service.name(), () -> network.service(service)::close, news),
+                new ServiceReconciler(service.name(), () -> network.service(service)::close, news),
                 () -> {});
     }
 
-    private void begin(String name, Kept one, Runnable first) {
-        if (kept.putIfAbsent(name, one) != null) {
+    private void register(String name, ResourceReconciler one, Runnable first) {
+        if (reconcilers.putIfAbsent(name, one) != null) {
             throw new IllegalStateException(name + " is already registered");
         }
         first.run();
-        var _ = upkeep.keep(one, name);
+        var _ = upkeep.register(one, name);
     }
 
-    private Attachment.Undo attach(EndpointSpec endpoint, EndpointOptions options) throws IOException {
+    private ResourceFactory.Handle attach(EndpointSpec endpoint, EndpointOptions options) throws IOException {
         try {
             Endpoint attached = network.attach(endpoint, options);
             news.accept("endpoint " + endpoint.name() + ": " + attached.spec().addresses());
@@ -105,15 +105,16 @@ public final class NetworkUpkeep implements AutoCloseable {
     }
 
     private void drop(String name) {
-        Kept one = kept.remove(name);
+        ResourceReconciler one = reconcilers.remove(name);
         if (one != null) {
-            upkeep.drop(List.of(one));
+            upkeep.unregister(List.of(one));
         }
     }
 
     /** Returns why each pending resource is not up, keyed by {@code endpoint NAME} or {@code service NAME}. */
     public Map<String, String> waiting() {
-        return upkeep.waiting().stream().collect(Collectors.toMap(Upkeep.Waiting::what, Upkeep.Waiting::why));
+        return upkeep.waiting().stream()
+                .collect(Collectors.toMap(ReconcileLoop.Waiting::what, ReconcileLoop.Waiting::why));
     }
 
     /** Stops reconciling. Endpoints and services stay up until they or their network are closed. */

@@ -137,7 +137,7 @@ final class NodeCluster {
                 entropy,
                 context.errors(),
                 ClusterKeys.thread(config.name()));
-        shutdown.add(ShutdownSequence.Component.KEY_TURNS, started::stop);
+        shutdown.add(ShutdownSequence.Component.KEY_ROTATION, started::stop);
         shutdown.add(ShutdownSequence.Component.KEYS, started::wipe);
         started.start();
         keys = started;

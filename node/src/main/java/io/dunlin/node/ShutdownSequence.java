@@ -13,7 +13,7 @@ final class ShutdownSequence {
         /** The path prober, which uses gossip and the workers. */
         PROBES,
         /** Key rotation, which installs keys in gossip and the workers. */
-        KEY_TURNS,
+        KEY_ROTATION,
         /** Address allocation, whose requests and responses travel over gossip. */
         ADDRESSES,
         /** Health checks, whose results are announced through gossip. */

@@ -40,7 +40,7 @@ class AssignedServicesTest {
     }
 
     @Test
-    void anEndpointStandsBehindSeveralServicesUntilItIsAssignedOthers() throws IOException {
+    void anEndpointBacksSeveralServicesUntilReassigned() throws IOException {
         network.service(ServiceSpec.named("shop"));
         network.service(ServiceSpec.named("api"));
         network.attach(EndpointSpec.named("web").inMemory());

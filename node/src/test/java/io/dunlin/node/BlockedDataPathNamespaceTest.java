@@ -31,7 +31,7 @@ class BlockedDataPathNamespaceTest {
     }
 
     @AfterEach
-    void end() throws IOException {
+    void tearDown() throws IOException {
         if (hosts != null) {
             hosts.close();
         }
@@ -52,7 +52,7 @@ class BlockedDataPathNamespaceTest {
     }
 
     @Test
-    void bothNodesFindOutAndSeeWhenItIsMended() throws IOException {
+    void bothNodesDetectTheBlockAndTheRecovery() throws IOException {
         hosts.lab().host("h1", "192.168.39.1/24").host("h2", "192.168.39.2/24");
         OverlayNode a = start("h1", "a", "192.168.39.1");
         OverlayNode b = start("h2", "b", "192.168.39.2");

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class DownedDeviceNamespaceTest {
     @Test
-    void itsAddressesAndRoutesComeBack() throws Exception {
+    void addressesAndRoutesAreRestored() throws Exception {
         Optional<String> obstacle = NamespaceLab.obstacle();
         Assumptions.assumeTrue(obstacle.isEmpty(), () -> "namespaces suite skipped: " + obstacle.orElse(""));
         try (var lab = new NamespaceLab(1500)) {

@@ -90,7 +90,7 @@ class EncryptedNodesNamespaceTest {
     }
 
     @AfterEach
-    void end() throws IOException {
+    void tearDown() throws IOException {
         if (hosts != null) {
             hosts.close();
         }
@@ -109,7 +109,7 @@ class EncryptedNodesNamespaceTest {
      * Returns whether every sent packet was encrypted. Callers poll, because a late packet from a workload increments
      * the two counters one after the other.
      */
-    private boolean allWereSealed() {
+    private boolean allWereEncrypted() {
         var counters = a.stats().counters();
         return Objects.equals(counters.get(Counter.ESP_SEALED), counters.get(Counter.UNDERLAY_SENT_PACKETS));
     }
@@ -121,7 +121,7 @@ class EncryptedNodesNamespaceTest {
         Transfer.of(100).from(lab, "w1").to("w2", "10.0.0.3").check();
         Transfer.of(20).from(lab, "w2").to("w1", "[fd00::2]").check();
         long sealed = count(a, Counter.ESP_SEALED);
-        await(() -> "packets were sent unencrypted: " + a.stats(), this::allWereSealed);
+        await(() -> "packets were sent unencrypted: " + a.stats(), this::allWereEncrypted);
         assertThat(count(a, Counter.SEGMENTS_CUT)).isGreaterThan(sealed / 2);
         assertThat(count(b, Counter.SEGMENTS_JOINED)).isGreaterThan(sealed / 2);
         assertThat(b.stats().drops())
@@ -160,7 +160,7 @@ class EncryptedNodesNamespaceTest {
         lab.run("h1", "bash", "-c", "echo -n the-end > /dev/udp/" + underlay.b + "/9")
                 .orFail();
         String hex = hex(capture);
-        for (int looks = 0; looks < 1000 && !hex.contains(hexOf("the-end")); looks++) {
+        for (int attempts = 0; attempts < 1000 && !hex.contains(hexOf("the-end")); attempts++) {
             hex = hex(capture);
         }
         assertThat(hex.contains(hexOf("the-end"))).isTrue();
@@ -186,7 +186,7 @@ class EncryptedNodesNamespaceTest {
         lab.run("h1", "bash", "-c", send).orFail();
         lab.run("h2", "bash", "-c", send).orFail();
         long dropped = 0;
-        for (int looks = 0; looks < 1_000_000 && dropped < 2; looks++) {
+        for (int attempts = 0; attempts < 1_000_000 && dropped < 2; attempts++) {
             dropped = b.stats().drops().getOrDefault(DropReason.NOT_ENCRYPTED, 0L);
         }
         assertThat(dropped).isEqualTo(2);

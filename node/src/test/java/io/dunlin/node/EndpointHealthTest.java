@@ -100,7 +100,7 @@ class EndpointHealthTest {
     }
 
     @Test
-    void aPersonsWordAndTheChecksAreTwoThingsAndWithoutACheckItServes() throws IOException {
+    void drainingIsIndependentOfHealthAndAnUncheckedBackendIsHealthy() throws IOException {
         var config = NodeConfig.named("one")
                 .dataPath("127.0.13.1")
                 .port(FreePort.find())

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 /** Tests connecting and listening on the overlay with standard Java sockets. */
 class EndpointSocketsTest {
     private static final int LARGE = 50_000_000;
-    private static final Duration SOON = Duration.ofSeconds(10);
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private OverlayNode node;
     private Endpoint client;
@@ -60,7 +60,7 @@ class EndpointSocketsTest {
     }
 
     @Test
-    void whatIsSentComesBack() throws Exception {
+    void echoesData() throws Exception {
         try (ServerSocket listening = server.serverSocketFactory().createServerSocket(80)) {
             serve(listening);
             try (Socket socket = client.socketFactory().createSocket("web", 80)) {
@@ -82,16 +82,16 @@ class EndpointSocketsTest {
     }
 
     @Test
-    void datagramsGoThereAndBack() throws Exception {
+    void echoesDatagrams() throws Exception {
         try (var listening = server.datagramSocket(53);
                 var socket = client.datagramSocket(0)) {
             for (String address : List.of("10.0.0.3", "fd00::3")) {
                 socket.send("question".getBytes(UTF_8), new InetSocketAddress(address, 53));
-                var question = listening.receive(SOON);
+                var question = listening.receive(TIMEOUT);
                 assertThat(question.toBytes()).asString(UTF_8).isEqualTo("question");
                 assertThat(question.sender().getPort()).isEqualTo(socket.localPort());
                 listening.send("answer".getBytes(UTF_8), question.sender());
-                assertThat(socket.receive(SOON).toBytes()).asString(UTF_8).isEqualTo("answer");
+                assertThat(socket.receive(TIMEOUT).toBytes()).asString(UTF_8).isEqualTo("answer");
             }
             assertThatThrownBy(() -> socket.send(new byte[65_508], new InetSocketAddress("10.0.0.3", 53)))
                     .hasMessageStartingWith("Message too long");
@@ -99,12 +99,12 @@ class EndpointSocketsTest {
             assertThatThrownBy(() -> socket.receive(Duration.ZERO)).isInstanceOf(SocketTimeoutException.class);
             socket.connect(InetSocketAddress.createUnresolved("web", 54));
             socket.send(new byte[1]);
-            assertThatThrownBy(() -> socket.receive(SOON)).isInstanceOf(PortUnreachableException.class);
+            assertThatThrownBy(() -> socket.receive(TIMEOUT)).isInstanceOf(PortUnreachableException.class);
         }
     }
 
     @Test
-    void failuresAreThoseOfTheJdk() throws Exception {
+    void failuresMatchTheJdk() throws Exception {
         assertThatThrownBy(() -> client.socketFactory().createSocket("web", 81))
                 .isInstanceOf(ConnectException.class)
                 .hasMessage("Connection refused");
@@ -134,7 +134,7 @@ class EndpointSocketsTest {
     }
 
     @Test
-    void whoReadsHearsThatTheEndpointIsClosed() throws Exception {
+    void closingTheEndpointFailsABlockedRead() throws Exception {
         try (ServerSocket listening = server.serverSocketFactory().createServerSocket(80);
                 Socket socket = client.socketFactory().createSocket("web", 80);
                 Socket _ = listening.accept()) {

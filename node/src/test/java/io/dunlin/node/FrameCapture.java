@@ -48,7 +48,7 @@ final class FrameCapture {
     }
 
     /** Stops the capture and waits until all captured frames have been consumed. */
-    void end() throws InterruptedException {
+    void stop() throws InterruptedException {
         tcpdump.destroy(); // on SIGTERM, tcpdump flushes its buffer and prints its report
         reader.join();
         tcpdump.onExit().join();

@@ -26,7 +26,7 @@ class GatewayNamespaceTest {
     private static final String OUTSIDE = GatewayLab.OUTSIDE;
     private static final String OUTSIDE_IPV6 = GatewayLab.OUTSIDE_IPV6;
     private static final String LINK_LOCAL = "169.254.7.7";
-    private static final long BYTES = LongProofs.either(100, 1000) * 1_000_000L;
+    private static final long BYTES = LongTests.either(100, 1000) * 1_000_000L;
 
     @TempDir
     private Path directory;
@@ -44,7 +44,7 @@ class GatewayNamespaceTest {
     }
 
     @AfterEach
-    void end() {
+    void tearDown() {
         if (all != null) {
             all.close();
         }
@@ -70,7 +70,7 @@ class GatewayNamespaceTest {
 
     @ParameterizedTest
     @ValueSource(strings = {OUTSIDE, "[" + OUTSIDE_IPV6 + "]"})
-    void whatOneSideEndsTheOtherGoesOnWith(String address) {
+    void aHalfClosedConnectionKeepsWorking(String address) {
         lab.start("out", "socat", "-t20", "TCP6-LISTEN:9000,ipv6only=0,reuseaddr,fork", "SYSTEM:sha256sum");
         String hashes = "set -e -o pipefail; file=$(mktemp); trap 'rm -f $file' EXIT; head -c " + BYTES
                 + " /dev/urandom >$file; sha256sum <$file; socat -t20 - TCP:" + address
@@ -85,7 +85,7 @@ class GatewayNamespaceTest {
     }
 
     @Test
-    void hearsAServerThatSpeaksFirst() {
+    void receivesFromAServerThatSendsFirst() {
         lab.start("out", "socat", "TCP6-LISTEN:9001,ipv6only=0,reuseaddr,fork", "SYSTEM:echo welcome");
         for (String address : List.of(OUTSIDE, "[" + OUTSIDE_IPV6 + "]")) {
             assertThat(lab.run("w1", "socat", "-u", "TCP:" + address + ":9001,retry=50,interval=0.1", "-")
@@ -93,12 +93,14 @@ class GatewayNamespaceTest {
                             .output())
                     .isEqualTo("welcome\n");
         }
-        assertThat(node.hear(OUTSIDE)).as("by an endpoint without a device").isEqualTo("welcome");
-        assertThat(node.hear(OUTSIDE_IPV6)).isEqualTo("welcome");
+        assertThat(node.readGreeting(OUTSIDE))
+                .as("by an endpoint without a device")
+                .isEqualTo("welcome");
+        assertThat(node.readGreeting(OUTSIDE_IPV6)).isEqualTo("welcome");
     }
 
     @Test
-    void asksAnOutsideNameServerOverUdpAndTcp() {
+    void queriesAnExternalNameServerOverUdpAndTcp() {
         for (String server : List.of("@" + OUTSIDE, "@" + OUTSIDE_IPV6)) {
             assertThat(all.dig(server, "+short", "files.test")).isEqualTo(OUTSIDE + "\n");
             assertThat(all.dig(server, "+tcp", "+short", "files.test", "AAAA")).isEqualTo(OUTSIDE_IPV6 + "\n");
@@ -106,7 +108,7 @@ class GatewayNamespaceTest {
     }
 
     @Test
-    void hearsAtOnceThatNobodyListensOrNobodyIsThere() {
+    void closedPortsAndUnreachableHostsFailImmediately() {
         for (String host : List.of(OUTSIDE, OUTSIDE_IPV6)) {
             assertThat(dial(host, 9)).contains("Connection refused");
         }
@@ -117,7 +119,7 @@ class GatewayNamespaceTest {
     }
 
     @Test
-    void whatMayNotBeReachedIsRefusedAtOnceAndCounted() {
+    void forbiddenDestinationsAreRejectedImmediatelyAndCounted() {
         long before = node.refused();
         lab.ip("out", "address", "add", LINK_LOCAL + "/16", "dev", NamespaceLab.UNDERLAY);
         lab.ip("h1", "address", "add", "169.254.1.1/16", "dev", NamespaceLab.UNDERLAY);
@@ -130,7 +132,7 @@ class GatewayNamespaceTest {
     }
 
     @Test
-    void pingsTheOutside() {
+    void pingsAnExternalHost() {
         lab.run("h1", "sysctl", "-q", "-w", "net.ipv4.ping_group_range=0 2147483647")
                 .orFail();
         assertThat(lab.run("w1", "ping", "-c3", "-i0.2", "-W5", OUTSIDE_IPV6).output())
@@ -139,7 +141,7 @@ class GatewayNamespaceTest {
     }
 
     @Test
-    void hearsWhatTheOutsideSaysByIcmpOverIpv4() {
+    void receivesExternalIcmpOverIpv4() {
         Hosts.assumeKernelAnswersEcho(); // a kernel that ignores echo requests sends no ICMP errors either
         assertThat(dial("203.0.113.77", 80)).contains("No route to host");
         assertThat(all.dig("@" + OUTSIDE, "-p", "9", "files.test")).contains("connection refused");
@@ -160,7 +162,7 @@ class GatewayNamespaceTest {
     }
 
     @Test
-    void thereIsNoWayOutForOthers() {
+    void otherWorkloadsHaveNoEgress() {
         for (String workload : List.of("w2", "c1")) {
             int tookTooLong = 28;
             assertThat(all.curl(workload, "--connect-timeout", "2", "http://" + OUTSIDE + ":" + Nginx.HTTP + "/")
@@ -172,7 +174,7 @@ class GatewayNamespaceTest {
     /** The destination, 198.51.100.10 in namespace "far", is behind the external host on a link with an MTU of 1280. */
     @ParameterizedTest
     @ValueSource(strings = {"198.51.100.10", "[2001:db8:51::10]"})
-    void aPathMayCarryLessThanTheOverlay(String address) {
+    void thePathMtuMayBeSmallerThanTheOverlayMtu(String address) {
         lab.namespace("far");
         String far = String.valueOf(lab.path("far").getFileName());
         lab.ip(

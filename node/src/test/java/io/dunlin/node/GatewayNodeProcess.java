@@ -66,8 +66,8 @@ final class GatewayNodeProcess implements AutoCloseable {
         }
         Endpoint app = backend.attach(EndpointSpec.named("app").sockets(), EndpointOptions.DEFAULT.gateway());
         System.out.println(READY);
-        var questions = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
-        for (String line = questions.readLine(); line != null; line = questions.readLine()) {
+        var commands = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
+        for (String line = commands.readLine(); line != null; line = commands.readLine()) {
             System.out.println(
                     line.isEmpty()
                             ? REFUSED + node.stats().drops().getOrDefault(DropReason.OUTSIDE_REFUSED, 0L)
@@ -130,7 +130,7 @@ final class GatewayNodeProcess implements AutoCloseable {
     }
 
     /** Returns the first line that an external server on port 9001 sends to an endpoint without a device. */
-    String hear(String host) {
+    String readGreeting(String host) {
         input.println(host);
         return JavaProgram.await(output, HEARD);
     }

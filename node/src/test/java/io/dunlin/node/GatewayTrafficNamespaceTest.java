@@ -44,7 +44,7 @@ class GatewayTrafficNamespaceTest {
     }
 
     @AfterEach
-    void end() {
+    void tearDown() {
         if (all != null) {
             all.close();
         }
@@ -90,7 +90,7 @@ class GatewayTrafficNamespaceTest {
                 "wrk",
                 "-t2",
                 "-c" + CONNECTIONS,
-                "-d" + LongProofs.either(10, 60) + "s",
+                "-d" + LongTests.either(10, 60) + "s",
                 "--timeout=60s",
                 url(GatewayLab.OUTSIDE, "/"));
         Await.await(() -> "sockets: " + all.node().sockets(), () -> all.node().sockets() >= before + CONNECTIONS);
@@ -101,7 +101,7 @@ class GatewayTrafficNamespaceTest {
 
     @ParameterizedTest
     @ValueSource(strings = {GatewayLab.OUTSIDE, "[" + GatewayLab.OUTSIDE_IPV6 + "]"})
-    void aReaderThatWaitsHoldsBackItsServerAndNobodyElse(String host) throws IOException {
+    void aStalledReaderBlocksOnlyItsOwnConnection(String host) throws IOException {
         Path file = file();
         Path gate = directory.resolve("gate");
         Program.run(NamespaceLab.SHORT, List.of("mkfifo", gate.toString())).orFail();
@@ -120,7 +120,7 @@ class GatewayTrafficNamespaceTest {
     }
 
     @Test
-    void aServerThatWaitsHoldsBackItsClient() throws IOException {
+    void aStalledServerAppliesBackpressureToItsClient() throws IOException {
         Path file = file();
         Path gate = directory.resolve("gate");
         Program.run(NamespaceLab.SHORT, List.of("mkfifo", gate.toString())).orFail();
@@ -135,7 +135,7 @@ class GatewayTrafficNamespaceTest {
 
     @ParameterizedTest
     @ValueSource(strings = {GatewayLab.OUTSIDE, "[" + GatewayLab.OUTSIDE_IPV6 + "]"})
-    void aServerThatDiesEndsTheDownload(String host) throws IOException {
+    void aServerCrashAbortsTheDownload(String host) throws IOException {
         file();
         Path got = directory.resolve("got");
         long before = all.node().sockets();
@@ -150,7 +150,7 @@ class GatewayTrafficNamespaceTest {
     }
 
     @Test
-    void aResetArrivesAsOne() {
+    void aResetIsPropagated() {
         lab.start("out", "socat", "TCP4-LISTEN:9003,reuseaddr,fork,linger=0", "SYSTEM:read -r");
         assertThat(lab.run(
                                 "w1",
@@ -164,7 +164,7 @@ class GatewayTrafficNamespaceTest {
 
     @ParameterizedTest
     @ValueSource(strings = {GatewayLab.OUTSIDE, GatewayLab.OUTSIDE_IPV6})
-    void anAnswerOfSeveralPacketsArrivesByUdpAndByTcp(String server) {
+    void aMultiPacketResponseArrivesOverUdpAndTcp(String server) {
         String[] question = {"@" + server, "+bufsize=4096", GatewayLab.LARGE_RECORD, "TXT"};
         assertThat(all.dig(question)).contains("a".repeat(200), "l".repeat(200), "(UDP)");
         question[1] = "+bufsize=1232";

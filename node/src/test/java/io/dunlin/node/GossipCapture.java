@@ -39,15 +39,15 @@ final class GossipCapture {
     private synchronized void keep(byte[] bytes) {
         var frame = ByteBuffer.wrap(bytes);
         int transport = ETHERNET + 4 * (frame.get(ETHERNET) & 0xf);
-        int end = ETHERNET + frame.getShort(ETHERNET + 2);
+        int stop = ETHERNET + frame.getShort(ETHERNET + 2);
         if (frame.get(ETHERNET + 9) == UDP) {
-            packets.add(Arrays.copyOfRange(bytes, transport + UDP_HEADER, end));
+            packets.add(Arrays.copyOfRange(bytes, transport + UDP_HEADER, stop));
             return;
         }
         int data = transport + 4 * (frame.get(transport + 12) >> 4 & 0xf);
-        if (data < end) {
+        if (data < stop) {
             streams.computeIfAbsent(frame.getInt(transport), _ -> new TreeMap<>()) // keyed by both ports
-                    .put(frame.getInt(transport + 4), Arrays.copyOfRange(bytes, data, end));
+                    .put(frame.getInt(transport + 4), Arrays.copyOfRange(bytes, data, stop));
         }
     }
 
@@ -56,14 +56,14 @@ final class GossipCapture {
     }
 
     /** A count of packets and streams. Each direction of a stream counts separately. */
-    record Opened(int packets, int streams) {}
+    record Counts(int packets, int streams) {}
 
-    synchronized Opened all() {
-        return new Opened(packets.size(), streams.size());
+    synchronized Counts all() {
+        return new Counts(packets.size(), streams.size());
     }
 
     /** Counts the packets and streams that can be decrypted with these keys. */
-    synchronized Opened openedBy(KeyRing ring) {
+    synchronized Counts decryptableBy(KeyRing ring) {
         var random = new SplittableRandom(1);
         var packetCodec = new PacketCodec("", ring, false, random);
         var streamCodec = new StreamCodec("", ring, false, random);
@@ -82,10 +82,10 @@ final class GossipCapture {
                 // encrypted with another key
             }
         }
-        return new Opened(packetsOpened, streamsOpened);
+        return new Counts(packetsOpened, streamsOpened);
     }
 
-    void end() throws InterruptedException {
-        frames.end();
+    void stop() throws InterruptedException {
+        frames.stop();
     }
 }

@@ -79,7 +79,7 @@ class GossipCaptureNamespaceTest {
     }
 
     @Test
-    void whatNodesGossipIsOpenedByKeysThatTurnAndNotByTheKeyThatOneJoinsBy() throws Exception {
+    void gossipIsEncryptedWithRotatingKeysAndNotWithTheJoinKey() throws Exception {
         Hosts.assumePossible("tcpdump");
         try (var hosts = new Hosts(1500)) {
             NamespaceLab lab = hosts.lab().host("h1", "192.168.39.1/24").host("h2", "192.168.39.2/24");
@@ -88,8 +88,8 @@ class GossipCaptureNamespaceTest {
             OverlayNode b = start(hosts, "h2", "192.168.39.2", "192.168.39.1");
             await(() -> isSettled(1, a, b));
             await(() -> joining.all().streams() >= 2); // the capture lags behind the traffic
-            joining.end();
-            assertThat(joining.openedBy(KeyRing.of(JOIN_KEY)).streams())
+            joining.stop();
+            assertThat(joining.decryptableBy(KeyRing.of(JOIN_KEY)).streams())
                     .as("streams captured during the join")
                     .isGreaterThanOrEqualTo(2);
 
@@ -101,11 +101,12 @@ class GossipCaptureNamespaceTest {
             await(() -> isSettled(3, a, b));
             keys.addAll(gossipKeys("h2"));
             await(() -> capture.size() >= ENOUGH && capture.all().streams() >= 2);
-            capture.end();
+            capture.stop();
 
-            assertThat(capture.openedBy(KeyRing.of(JOIN_KEY))).isEqualTo(new GossipCapture.Opened(0, 0));
-            assertThat(capture.openedBy(KeyRing.of(keys.get(0), keys.get(1)))).isEqualTo(capture.all());
-            assertThat(capture.openedBy(KeyRing.of(keys.get(1))).packets())
+            assertThat(capture.decryptableBy(KeyRing.of(JOIN_KEY))).isEqualTo(new GossipCapture.Counts(0, 0));
+            assertThat(capture.decryptableBy(KeyRing.of(keys.get(0), keys.get(1))))
+                    .isEqualTo(capture.all());
+            assertThat(capture.decryptableBy(KeyRing.of(keys.get(1))).packets())
                     .as("packets decrypted by only the third key")
                     .isBetween(1, capture.all().packets() - 1);
         }

@@ -53,7 +53,7 @@ class GossipingNodesNamespaceTest {
     }
 
     @AfterEach
-    void end() throws IOException {
+    void tearDown() throws IOException {
         if (hosts != null) {
             hosts.close();
         }
@@ -75,7 +75,7 @@ class GossipingNodesNamespaceTest {
     }
 
     @Test
-    void anEndpointThatComesLaterIsReachedAndOneThatGoesIsNot() throws IOException {
+    void anEndpointIsReachableOnlyWhileAttached() throws IOException {
         Endpoint later = hosts.attach(b.networks().getFirst(), "w3", "10.0.0.4", "fd00::4");
         awaitEndpoints(a, 2);
         assertThat(hosts.reaches("w1", "10.0.0.4")).isTrue();

@@ -88,7 +88,7 @@ class GossipingNodesTest {
     }
 
     @Test
-    void endpointsAndNetworksThatComeLaterAreReachedAndThoseThatGoAreNot() throws Exception {
+    void addedEndpointsAndNetworksAreReachableAndRemovedOnesAreNot() throws Exception {
         try (var a = start("a", "127.0.8.1");
                 var b = start("b", "127.0.8.2")) {
             var e1 = attach(a.network(BACKEND), "e1", "10.0.0.2");
@@ -108,7 +108,7 @@ class GossipingNodesTest {
     }
 
     @Test
-    void aNodeThatStartsAgainHasItsNewEndpointsAndNoneOfTheOld() throws Exception {
+    void aRestartedNodeHasOnlyItsNewEndpoints() throws Exception {
         try (var a = start("a", "127.0.8.1")) {
             var e1 = attach(a.network(BACKEND), "e1", "10.0.0.2");
             try (var b = start("b", "127.0.8.2")) {
@@ -129,7 +129,7 @@ class GossipingNodesTest {
     }
 
     @Test
-    void whatIsWrittenByHandGoesBeforeWhatIsGossiped() throws Exception {
+    void staticRemotesTakePrecedenceOverGossip() throws Exception {
         try (var a = start("a", "127.0.8.1");
                 var b = start("b", "127.0.8.2");
                 var c = start("c", "127.0.8.3")) {
@@ -167,7 +167,7 @@ class GossipingNodesTest {
     }
 
     @Test
-    void nobodyToJoinIsNoFailureAndAPortInUseIs() throws Exception {
+    void anUnreachableSeedIsToleratedButAPortInUseIsNot() throws Exception {
         loopback.joinAt("127.0.0.1:" + FreePort.find()); // nothing listens there
         try (var a = start("a", "127.0.8.1")) {
             var net = a.network(BACKEND);
@@ -183,7 +183,7 @@ class GossipingNodesTest {
     }
 
     @Test
-    void aMemberIsCalledAsItsNodeIs() {
+    void theGossipNameMustEqualTheNodeName() {
         assertThatThrownBy(() -> NodeConfig.named("a").gossip(GossipConfig.named("b")))
                 .hasMessage("node \"a\" has the gossip name \"b\": the two names must be equal");
     }

@@ -10,7 +10,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class HealthCheckTest {
     @Test
-    void isReadAsItIsWritten() {
+    void parsesItsTextForm() {
         assertThat(HealthCheck.parse("tcp:8080")).isEqualTo(HealthCheck.tcp(8080));
         assertThat(HealthCheck.parse("udp:53")).isEqualTo(HealthCheck.udp(53));
         assertThat(HealthCheck.udp(53).text()).isEqualTo("udp:53");
@@ -20,14 +20,14 @@ class HealthCheckTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "tcp", "icmp:1", "tcp:", "tcp:http", "TCP:80", "tcp:123456", " tcp:80"})
-    void whatIsNoCheckIsRefused(String text) {
+    void rejectsInvalidChecks(String text) {
         assertThatThrownBy(() -> HealthCheck.parse(text))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage("invalid health check \"" + text + "\": expected tcp:PORT or udp:PORT");
     }
 
     @Test
-    void aServiceIsToldInTheWordsItIsAskedForWith() {
+    void aServiceIsDescribedInItsInputSyntax() {
         assertThat(ServiceSpec.named("web")
                         .vip("10.0.0.5")
                         .port(80)

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 @SuppressWarnings("NullAway.Init") // set before the first test
 @Tag("slow")
 class HttpSocketsNamespaceTest {
-    private static final int LARGE = LongProofs.either(50, 1000) * 1_000_000;
+    private static final int LARGE = LongTests.either(50, 1000) * 1_000_000;
     private static final String SERVED = "http://10.0.0.2:80/";
 
     @TempDir
@@ -47,7 +47,7 @@ class HttpSocketsNamespaceTest {
     }
 
     @AfterAll
-    void end() throws IOException {
+    void tearDown() throws IOException {
         if (lab != null) {
             lab.close();
         }

@@ -37,7 +37,7 @@ class KernelVxlanNamespaceTest {
     private OverlayNetwork network;
 
     @AfterEach
-    void end() throws IOException {
+    void tearDown() throws IOException {
         if (hosts != null) {
             hosts.close();
         }
@@ -115,7 +115,7 @@ class KernelVxlanNamespaceTest {
      * datagrams.
      */
     @Test
-    void datagramsThatTheKernelNeverCutArriveOneByOne() throws IOException {
+    void unsegmentedKernelDatagramsArriveIndividually() throws IOException {
         Hosts.assumePossible("python3");
         start("192.168.39.1", "192.168.39.2", 24, BACKEND);
         Process receiver = lab.start("w1", "python3", "-uc", """
@@ -138,7 +138,7 @@ class KernelVxlanNamespaceTest {
     }
 
     @Test
-    void aQuestionForAnAddressThatIsNotHereIsNotAnswered() throws IOException {
+    void neighborRequestsForUnknownAddressesAreNotAnswered() throws IOException {
         start("192.168.39.1", "192.168.39.2", 24, BACKEND);
         assertThat(lab.run("h2", "ping", "-c1", "-W1", "10.0.0.77").status()).isNotZero();
         assertThat(lab.run("h2", "ping", "-c1", "-W1", "fd00::77").status()).isNotZero();
@@ -162,7 +162,7 @@ class KernelVxlanNamespaceTest {
     }
 
     @Test
-    void aSenderThatTakesNoPartInTheNetworkIsNotHeard() throws IOException {
+    void packetsFromAnUnknownVtepAreDropped() throws IOException {
         start("192.168.39.1", "192.168.39.2", 24, BACKEND);
         network.remotes().getFirst().close();
         assertThat(lab.run("h2", "ping", "-c1", "-W1", "10.0.0.2").status()).isNotZero();
@@ -171,7 +171,7 @@ class KernelVxlanNamespaceTest {
     }
 
     @Test
-    void anIpv6UnderlayLeavesSeventyBytesLess() throws IOException {
+    void anIpv6UnderlayReducesTheMtuBySeventyBytes() throws IOException {
         start("fd39::1", "fd39::2", 64, BACKEND);
         assertThat(network.mtu()).isEqualTo(1430);
         assertThat(hosts.reaches("h2", "10.0.0.2")).isTrue();

@@ -57,7 +57,7 @@ class KilledBackendNamespaceTest {
         hosts.attach(network, "c", "10.0.0.2");
         for (int i = 2; i <= 3; i++) {
             lab.namespace("b" + i);
-            processes.add(ServedNodeProcess.start(
+            processes.add(BackendNodeProcess.start(
                     lab, "h" + i, "n" + i, "192.168.39." + i, "192.168.39.1", "b" + i, "10.0.0.1" + i));
             BackendProgram.start(lab, directory, "b" + i);
         }
@@ -69,7 +69,7 @@ class KilledBackendNamespaceTest {
     }
 
     @AfterEach
-    void end() throws IOException {
+    void tearDown() throws IOException {
         if (hosts != null) {
             hosts.close();
         }
@@ -102,7 +102,7 @@ class KilledBackendNamespaceTest {
      * wrk has 30 connections with one request in flight on each. Only those to the killed node's backend may be lost.
      */
     @Test
-    void aKillLosesTheRequestsInFlightOnThatNodeAndNoneAfterItIsFound() {
+    void aKillLosesOnlyTheRequestsInFlightOnThatNode() {
         var load = Wrk.start(lab, "c", "http://10.0.0.80/", 120, true);
         await(() -> flows("b3") >= Wrk.CONNECTIONS / 2 && flows("b2") >= Wrk.CONNECTIONS / 2);
         int inFlight = flows("b3");

@@ -60,13 +60,13 @@ final class LinuxMachine {
     private final BufferedReader answers;
     private final Writer commands;
     /** The guest kernel's console output, available once the machine has exited. */
-    private final CompletableFuture<String> complaints;
+    private final CompletableFuture<String> consoleOutput;
 
     private LinuxMachine(Process process, Path console) {
         this.process = process;
         this.answers = process.inputReader(UTF_8);
         this.commands = process.outputWriter(UTF_8);
-        this.complaints = process.onExit().thenApply(_ -> take(console));
+        this.consoleOutput = process.onExit().thenApply(_ -> take(console));
     }
 
     /** Boots the machine, which takes a few seconds. Skips the test, with the reason, if that is impossible. */
@@ -121,24 +121,24 @@ final class LinuxMachine {
                 process::destroyForcibly, // unblocks the read
                 CompletableFuture.delayedExecutor(COMMAND.toMillis(), TimeUnit.MILLISECONDS));
         try {
-            var said = new StringBuilder();
+            var output = new StringBuilder();
             for (String line = answers.readLine(); line != null; line = answers.readLine()) {
                 int end = line.indexOf(END_OF_ANSWER);
                 if (end < 0) {
-                    said.append(line).append('\n');
+                    output.append(line).append('\n');
                     continue;
                 }
-                said.append(line, 0, end);
+                output.append(line, 0, end);
                 if (!line.substring(end + 1).equals("0")) {
-                    throw new AssertionError(command + ": exit status " + line.substring(end + 1) + "\n" + said);
+                    throw new AssertionError(command + ": exit status " + line.substring(end + 1) + "\n" + output);
                 }
-                return said.toString();
+                return output.toString();
             }
-            String kernel = complaints.join();
+            String kernel = consoleOutput.join();
             String end = process.exitValue() == KILLED
                     ? "killed, as there was no answer within " + COMMAND.toSeconds() + " s"
                     : "the virtual machine ended by itself, status " + process.exitValue();
-            throw new AssertionError(command + ": " + end + "\n" + said + kernel);
+            throw new AssertionError(command + ": " + end + "\n" + output + kernel);
         } finally {
             guard.cancel(false);
         }

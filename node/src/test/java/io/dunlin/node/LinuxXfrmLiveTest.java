@@ -76,7 +76,7 @@ class LinuxXfrmLiveTest {
     }
 
     @AfterAll
-    static void end() throws IOException {
+    static void tearDown() throws IOException {
         if (hosts != null) {
             hosts.close();
         }
@@ -119,11 +119,11 @@ class LinuxXfrmLiveTest {
     }
 
     /** A manually keyed security association for one direction, which can be installed on either side. */
-    private record ByHand(Spi spi, String key, boolean isExtended, long first) {
-        static ByHand of(int spi, boolean isExtended, long first) {
+    private record StaticSa(Spi spi, String key, boolean isExtended, long first) {
+        static StaticSa of(int spi, boolean isExtended, long first) {
             var key = new byte[20];
             RANDOM.nextBytes(key);
-            return new ByHand(new Spi(spi), HexFormat.of().formatHex(key), isExtended, first);
+            return new StaticSa(new Spi(spi), HexFormat.of().formatHex(key), isExtended, first);
         }
 
         private SaKey saKey() {
@@ -148,7 +148,7 @@ class LinuxXfrmLiveTest {
         String add(boolean isToLinux, int nodePort) {
             String number = isToLinux ? "replay-seq" : "replay-oseq";
             long last = first - 1;
-            return "ip xfrm state add " + ends(isToLinux) + " proto esp spi " + spi + " reqid 1 mode transport "
+            return "ip xfrm state add " + selector(isToLinux) + " proto esp spi " + spi + " reqid 1 mode transport "
                     + (isExtended
                             ? "flag esn replay-window 128 " + number + "-hi " + (last >>> 32)
                             : "replay-window 32")
@@ -158,10 +158,10 @@ class LinuxXfrmLiveTest {
         }
 
         String delete(boolean isToLinux) {
-            return "ip xfrm state delete " + ends(isToLinux) + " proto esp spi " + spi;
+            return "ip xfrm state delete " + selector(isToLinux) + " proto esp spi " + spi;
         }
 
-        private static String ends(boolean isToLinux) {
+        private static String selector(boolean isToLinux) {
             return isToLinux ? "src " + NODE + " dst " + LINUX : "src " + LINUX + " dst " + NODE;
         }
     }
@@ -170,7 +170,7 @@ class LinuxXfrmLiveTest {
      * Installs the initial associations. The node is configured first, because Linux starts neighbor discovery as soon
      * as it can.
      */
-    private void associate(ByHand toLinux, ByHand fromLinux) throws IOException {
+    private void associate(StaticSa toLinux, StaticSa fromLinux) throws IOException {
         node.associate(new SecurityAssociations(List.of(toLinux.outbound()), List.of(fromLinux.inbound())));
         linux.run(toLinux.add(true, port) + " && " + fromLinux.add(false, port));
     }
@@ -179,7 +179,7 @@ class LinuxXfrmLiveTest {
         return node.stats().drops().getOrDefault(reason, 0L);
     }
 
-    private void assertNothingOfEspWasDropped() throws IOException {
+    private void assertNoEspDrops() throws IOException {
         assertThat(node.stats().drops())
                 .doesNotContainKeys(
                         DropReason.ESP_MALFORMED,
@@ -206,7 +206,7 @@ class LinuxXfrmLiveTest {
     @CsvSource({"false, 4500", "true, 4789"})
     void pingsOfAllSizesUpToTheMtuPassBothWays(boolean isExtended, int nodePort) throws IOException {
         start(nodePort);
-        associate(ByHand.of(0x1001, isExtended, 1), ByHand.of(0x8000_0001, isExtended, 1));
+        associate(StaticSa.of(0x1001, isExtended, 1), StaticSa.of(0x8000_0001, isExtended, 1));
         for (int size : new int[] {0, 1, 2, 3, 4, 56, 57, 58, 59, 1000, 1377, 1378, 1379, 1380}) {
             ping("-c3", "-i0.01", "-w5", "-Mdo", "-s" + size).orFail();
         }
@@ -214,7 +214,7 @@ class LinuxXfrmLiveTest {
         for (int size : new int[] {0, 1, 2, 3, 1357, 1358, 1359, 1360}) {
             linux.run("ping -6 -c 3 -W 5 -A -s " + size + " fd00::2");
         }
-        assertNothingOfEspWasDropped();
+        assertNoEspDrops();
         assertThat(node.stats().counters().get(Counter.ESP_OPENED)).isGreaterThan(3 * (14 + 8));
         assertThat(node.stats().counters().get(Counter.ESP_SEALED)).isGreaterThan(3 * (14 + 8));
     }
@@ -225,7 +225,7 @@ class LinuxXfrmLiveTest {
     void megabytesArriveUnchangedEachWay(boolean isExtended, int megabytes) throws IOException {
         start(ESP_PORT);
         long first = isExtended ? STEP - 10_000 : 1;
-        associate(ByHand.of(0x1001, isExtended, first), ByHand.of(0x8000_0001, isExtended, first));
+        associate(StaticSa.of(0x1001, isExtended, first), StaticSa.of(0x8000_0001, isExtended, first));
 
         Process sending = lab.start(
                 "w1",
@@ -243,7 +243,7 @@ class LinuxXfrmLiveTest {
                         + " socat -u FILE:/tmp/random TCP4:10.0.0.2:5001,retry=100,interval=0.1; rm /tmp/random");
         assertThat(firstLine(receiving)).isEqualTo(sent.strip()).hasSizeGreaterThan(64);
 
-        assertNothingOfEspWasDropped();
+        assertNoEspDrops();
         assertThat(node.stats().counters().get(Counter.ESP_SEALED)).isGreaterThan(megabytes * 700L);
         assertThat(node.stats().counters().get(Counter.ESP_OPENED)).isGreaterThan(megabytes * 700L);
         if (isExtended) {
@@ -270,10 +270,10 @@ class LinuxXfrmLiveTest {
     }
 
     @Test
-    void withoutExtendedNumbersBothStopAtTheLastAndGoOnByNewKeys() throws IOException {
+    void withoutEsnBothSidesStopAtTheLastSequenceNumberAndResumeWithNewKeys() throws IOException {
         start(ESP_PORT);
-        ByHand toLinux = ByHand.of(0x1001, false, STEP - 50);
-        ByHand fromLinux = ByHand.of(0x8000_0001, false, STEP - 20);
+        StaticSa toLinux = StaticSa.of(0x1001, false, STEP - 50);
+        StaticSa fromLinux = StaticSa.of(0x8000_0001, false, STEP - 20);
         associate(toLinux, fromLinux);
         ping("-c5", "-i0.01", "-w5").orFail();
         assertThat(ping("-c100", "-i0.01", "-W1").output())
@@ -285,8 +285,8 @@ class LinuxXfrmLiveTest {
                 .as("packets that Linux dropped because its sequence numbers were exhausted")
                 .isPositive();
 
-        ByHand newToLinux = ByHand.of(0x1002, false, 1);
-        ByHand newFromLinux = ByHand.of(0x8000_0002, false, 1);
+        StaticSa newToLinux = StaticSa.of(0x1002, false, 1);
+        StaticSa newFromLinux = StaticSa.of(0x8000_0002, false, 1);
         linux.run(toLinux.delete(true) + " && " + fromLinux.delete(false));
         associate(newToLinux, newFromLinux);
         ping("-c5", "-i0.01", "-w5").orFail();
@@ -298,10 +298,10 @@ class LinuxXfrmLiveTest {
      */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void keysTurnedByHandOnBothSidesLoseNoPing(boolean isExtended) throws IOException {
+    void manualKeyRotationOnBothSidesLosesNoPing(boolean isExtended) throws IOException {
         start(4789);
-        ByHand toLinux = ByHand.of(0x1001, isExtended, 1);
-        ByHand fromLinux = ByHand.of(0x8000_0001, isExtended, 1);
+        StaticSa toLinux = StaticSa.of(0x1001, isExtended, 1);
+        StaticSa fromLinux = StaticSa.of(0x8000_0001, isExtended, 1);
         SecurityAssociations.Outbound out = toLinux.outbound();
         SecurityAssociations.Inbound in = fromLinux.inbound();
         // Configure the node first, because Linux starts neighbor discovery as soon as it can.
@@ -310,11 +310,11 @@ class LinuxXfrmLiveTest {
         ping("-c1", "-W5").orFail();
 
         Process pinging = lab.start("w1", "ping", "-c" + PINGS, "-i0.02", "-w60", "10.0.0.9");
-        int turns = 0;
+        int rotations = 0;
         while (pinging.isAlive()) {
-            turns++;
-            ByHand newToLinux = ByHand.of(0x1001 + turns, isExtended, 1);
-            ByHand newFromLinux = ByHand.of(0x8000_0001 + turns, isExtended, 1);
+            rotations++;
+            StaticSa newToLinux = StaticSa.of(0x1001 + rotations, isExtended, 1);
+            StaticSa newFromLinux = StaticSa.of(0x8000_0001 + rotations, isExtended, 1);
             SecurityAssociations.Outbound newOut = newToLinux.outbound();
             SecurityAssociations.Inbound newIn = newFromLinux.inbound();
             linux.run(newToLinux.add(true, port));
@@ -334,8 +334,8 @@ class LinuxXfrmLiveTest {
                 .as("dropped here: %s; by Linux: %s", node.stats().drops(), lostByLinux.strip())
                 .containsExactlyElementsOf(
                         IntStream.rangeClosed(1, PINGS).boxed().toList());
-        assertThat(turns).isGreaterThanOrEqualTo(3);
-        assertNothingOfEspWasDropped();
+        assertThat(rotations).isGreaterThanOrEqualTo(3);
+        assertNoEspDrops();
     }
 
     /**
@@ -356,7 +356,7 @@ class LinuxXfrmLiveTest {
     @Test
     void aCaptureHoldsEspInUdpBothWaysAndNothingInTheClear(@TempDir Path directory) throws IOException {
         start(ESP_PORT);
-        associate(ByHand.of(0x1001, true, 1), ByHand.of(0x8000_0001, true, 1));
+        associate(StaticSa.of(0x1001, true, 1), StaticSa.of(0x8000_0001, true, 1));
         Path capture = directory.resolve("underlay.pcap");
         Process tcpdump = hosts.capture("h1", capture);
         String secret = "SECRETSECRET";

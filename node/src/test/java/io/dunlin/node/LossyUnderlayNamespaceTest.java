@@ -33,7 +33,7 @@ class LossyUnderlayNamespaceTest {
     private OverlayNode nodeB;
 
     @AfterEach
-    void end() throws IOException {
+    void tearDown() throws IOException {
         try {
             if (relay != null) {
                 relay.close();
@@ -46,7 +46,7 @@ class LossyUnderlayNamespaceTest {
     }
 
     /** Starts the relay and both nodes, and returns each node's network. */
-    private List<OverlayNetwork> begin(LossyRelay.Faults faults) throws IOException {
+    private List<OverlayNetwork> start(LossyRelay.Faults faults) throws IOException {
         Hosts.assumePossible("socat");
         hosts = new Hosts(1500);
         var lab = hosts.lab()
@@ -74,15 +74,15 @@ class LossyUnderlayNamespaceTest {
 
     @Test
     void bytesArriveAsTheyWereSent() throws IOException {
-        List<OverlayNetwork> networks = begin(new LossyRelay.Faults(0.005, 0.01, 0.01, 0));
+        List<OverlayNetwork> networks = start(new LossyRelay.Faults(0.005, 0.01, 0.01, 0));
         hosts.attach(networks.getFirst(), "w1", "10.0.0.2");
         var lab = hosts.lab();
 
-        Transfer.of(LongProofs.either(30, 2000))
+        Transfer.of(LongTests.either(30, 2000))
                 .from(lab, "w1")
                 .to("w2", "10.0.0.3")
                 .check();
-        Transfer.of(LongProofs.either(5, 200))
+        Transfer.of(LongTests.either(5, 200))
                 .from(lab, "w2")
                 .to("w1", "10.0.0.2")
                 .check();
@@ -97,12 +97,12 @@ class LossyUnderlayNamespaceTest {
      */
     @Test
     void socketsWithoutDeviceCarryBytesAsTheyWereSent() throws Exception {
-        List<OverlayNetwork> networks = begin(new LossyRelay.Faults(0.005, 0.01, 0.01, 0.002));
+        List<OverlayNetwork> networks = start(new LossyRelay.Faults(0.005, 0.01, 0.01, 0.002));
         Endpoint app = networks.getFirst()
                 .attach(EndpointSpec.named("w1").address("10.0.0.2").sockets());
         Process echo = hosts.lab().start("w2", "socat", "-t20", "TCP4-LISTEN:80,reuseaddr", "EXEC:cat");
         try (Socket socket = SocketsNamespaceTest.dial(app.socketFactory(), IpAddress.parse("10.0.0.3"), 80)) {
-            EchoedBytes.check(socket, LongProofs.either(20, 1000) * 1_000_000L);
+            EchoedBytes.check(socket, LongTests.either(20, 1000) * 1_000_000L);
         }
         assertThat(echo.waitFor()).isZero();
         assertThat(relay.faults()).isGreaterThan(100);

@@ -23,7 +23,7 @@ class NamesTest {
                 "A-1.b_.c",
                 "123456789.123456789.123456789.123456789.123456789.123456789.123"
             })
-    void whatIsLegalIsADnsNameAndAService(String name) {
+    void aValidNameIsADnsNameAndAServiceName(String name) {
         assertThat(LegalName.isLegal(name)).isTrue();
         assertThat(ZoneSpec.named(name).network()).isEqualTo(name);
         assertThat(Service.named(new Vni(1), name).name()).isEqualTo(name);
@@ -45,14 +45,14 @@ class NamesTest {
                 "a\n",
                 "123456789.123456789.123456789.123456789.123456789.123456789.1234"
             })
-    void whatIsNoDnsNameIsRefusedAsNetworkEndpointAndService(String name) {
+    void anInvalidDnsNameIsRejectedForNetworksEndpointsAndServices(String name) {
         assertThat(LegalName.isLegal(name)).isFalse();
         assertThatThrownBy(() -> NetworkSpec.named(name)).isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> Service.named(new Vni(1), name)).isInstanceOf(IllegalArgumentException.class);
     }
 
     @Test
-    void aRefusalSaysWhatIsAllowed() {
+    void theErrorStatesTheExpectedForm() {
         assertThatThrownBy(() -> EndpointSpec.named("web."))
                 .hasMessage(
                         "invalid endpoint name \"web.\": expected 1 to 63 letters, digits, dots, underscores or hyphens,"

@@ -55,7 +55,7 @@ class NatNamespaceTest {
     }
 
     @AfterEach
-    void end() throws IOException {
+    void tearDown() throws IOException {
         if (hosts != null) {
             hosts.close();
         }
@@ -63,7 +63,7 @@ class NatNamespaceTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void workloadsReachEachOtherThroughIt(boolean isEncrypted) throws IOException {
+    void workloadsReachEachOtherThroughNat(boolean isEncrypted) throws IOException {
         var gossip = GossipConfig.named("a").listen("192.168.39.1");
         var natted = GossipConfig.named("b")
                 .listen("10.99.0.2")

@@ -20,7 +20,7 @@ class NetworkUpkeepTest {
     private final Queue<String> news = new ConcurrentLinkedQueue<>();
 
     @Test
-    void putsUpWhatCanBeAndWaitsForTheRest() throws IOException {
+    void createsWhatItCanAndWaitsForTheRest() throws IOException {
         try (var node = OverlayNode.start(loopback.config("a", "127.0.18.1"))) {
             var net = node.network(NetworkSpec.named("backend").vni(7).subnet("10.0.0.0/29"));
             try (var upkeep = new NetworkUpkeep(net, news::add)) {

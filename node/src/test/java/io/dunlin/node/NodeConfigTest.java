@@ -32,7 +32,7 @@ class NodeConfigTest {
 
     /** The setters copy each component explicitly, so swapping two of the same type would still compile. */
     @Test
-    void eachSettingChangesItsOwnComponentAlone() throws ReflectiveOperationException {
+    void eachSettingChangesOnlyItsOwnComponent() throws ReflectiveOperationException {
         NodeConfig all = CONFIG;
         for (Map.Entry<String, UnaryOperator<NodeConfig>> setting : SETTINGS.entrySet()) {
             assertThat(differences(CONFIG, setting.getValue().apply(CONFIG))).containsExactly(setting.getKey());

@@ -44,7 +44,7 @@ class NodeLifecycleTest {
             value = SocketKind.class,
             names = {"PORTABLE", "LINUX"})
     @SuppressWarnings("try") // closes the first node explicitly to free its port
-    void saysWhichPortIsInUseAndStartsOnItOnceItIsFree(SocketKind kind) throws Exception {
+    void reportsAPortInUseAndStartsOnceItIsFree(SocketKind kind) throws Exception {
         OverlayNode.start(config("warm-up", kind)).close();
         Set<String> before = descriptors();
         try (var node = OverlayNode.start(config("one", kind))) {
@@ -53,13 +53,13 @@ class NodeLifecycleTest {
                     .isInstanceOf(IOException.class)
                     .hasMessageContaining("127.0.16.1")
                     .hasMessageContaining(Integer.toString(loopback.port()));
-            nothingIsOpenBut(running);
+            awaitNoNewDescriptors(running);
             node.close();
             try (var again = OverlayNode.start(config("again", kind))) {
                 assertThat(again.networks()).isEmpty();
             }
         }
-        nothingIsOpenBut(before);
+        awaitNoNewDescriptors(before);
     }
 
     @ParameterizedTest
@@ -92,14 +92,14 @@ class NodeLifecycleTest {
                     .isInstanceOf(IllegalStateException.class)
                     .hasMessage("network \"backend\" is closed");
         }
-        nothingIsOpenBut(before);
+        awaitNoNewDescriptors(before);
     }
 
     /**
      * Waits until no descriptors other than the earlier ones are open. Counts are not compared, because the JDK briefly
      * opens a socket whenever a node lists the host's interfaces (NetworkInterface.c).
      */
-    private static void nothingIsOpenBut(Set<String> before) {
+    private static void awaitNoNewDescriptors(Set<String> before) {
         await(() -> descriptors() + " are open, and before " + before, () -> before.containsAll(descriptors()));
     }
 

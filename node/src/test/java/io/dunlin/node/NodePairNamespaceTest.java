@@ -46,7 +46,7 @@ class NodePairNamespaceTest {
     }
 
     @AfterEach
-    void end() throws IOException {
+    void tearDown() throws IOException {
         if (hosts != null) {
             hosts.close();
         }
@@ -133,7 +133,7 @@ class NodePairNamespaceTest {
     }
 
     @Test
-    void anEndpointWhoseNamespaceVanishesTakesNobodyWithIt() throws IOException {
+    void deletingANamespaceDoesNotAffectOtherEndpoints() throws IOException {
         hosts.attach(onA, "w3", "10.0.0.5");
         onB.remote(RemoteSpec.named("w3").address("10.0.0.5").vtep("192.168.39.1"));
         assertThat(hosts.reaches("w2", "10.0.0.5")).isTrue();
@@ -141,11 +141,11 @@ class NodePairNamespaceTest {
         lab.delete("w3");
 
         // The kernel destroys a namespace asynchronously, so poll by connecting.
-        int looks = 0;
-        while (hosts.reaches("w2", "10.0.0.5") && looks < 1000) {
-            looks++;
+        int attempts = 0;
+        while (hosts.reaches("w2", "10.0.0.5") && attempts < 1000) {
+            attempts++;
         }
-        assertThat(looks).as("responses from a deleted workload").isLessThan(1000);
+        assertThat(attempts).as("responses from a deleted workload").isLessThan(1000);
         assertThat(a.stats().errors()).hasSize(1);
         assertThat(hosts.reaches("w1", "10.0.0.3")).isTrue();
         // The name and address can be reused once the application detaches the endpoint.
@@ -155,7 +155,7 @@ class NodePairNamespaceTest {
     }
 
     @Test
-    void aDeadPeerDisturbsNobodyAndComesBack() throws IOException {
+    void aDeadPeerDoesNotAffectOthersAndCanRestart() throws IOException {
         lab.host("h3", "192.168.39.3/24");
         OverlayNode c = hosts.start("h3", NodeConfig.named("c").dataPath("192.168.39.3"));
         OverlayNetwork onC = c.network(BACKEND);
@@ -178,7 +178,7 @@ class NodePairNamespaceTest {
     }
 
     @Test
-    void aKilledNodeLeavesNoDeviceBehindAndTheOthersGoOn() throws IOException {
+    void aKilledNodeLeavesNoDeviceBehindAndTheOthersKeepRunning() throws IOException {
         lab.host("h3", "192.168.39.3/24").namespace("w4");
         onA.remote(RemoteSpec.named("w4").address("10.0.0.4").vtep("192.168.39.3"));
         Process killed = lab.start(
@@ -203,7 +203,7 @@ class NodePairNamespaceTest {
     }
 
     @Test
-    void anEndpointThatCannotBeHadLeavesNothingBehind() throws IOException {
+    void aFailedAttachLeavesNothingBehind() throws IOException {
         lab.namespace("w5");
         lab.ip("w5", "link", "add", "eth0", "type", "veth", "peer", "name", "eth9");
         var spec = EndpointSpec.named("w5").namespace(lab.path("w5").toString()).address("10.0.0.6");
@@ -227,7 +227,7 @@ class NodePairNamespaceTest {
     }
 
     @Test
-    void aTraceShowsAPacketsWay() throws IOException {
+    void aTraceShowsThePathOfAPacket() throws IOException {
         List<String> lines = Collections.synchronizedList(new ArrayList<>());
         a.trace(2, lines::add);
         lab.run("w1", "ping", "-c3", "-i0.1", "-w5", "fd00::3").orFail();

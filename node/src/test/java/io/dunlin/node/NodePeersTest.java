@@ -63,7 +63,7 @@ class NodePeersTest {
     }
 
     @Test
-    void whatDoesNotComeIsWaitedForInVainAndNoLonger() throws Exception {
+    void waitingForAnAbsentPeerTimesOut() throws Exception {
         try (var a = OverlayNode.start(loopback.config("a", "127.0.17.1").join())) {
             OverlayNetwork network = a.network(BACKEND);
             assertThat(a.peers().await("b", Duration.ofMillis(1))).isEmpty();
@@ -72,7 +72,7 @@ class NodePeersTest {
     }
 
     @Test
-    void aNodeThatDoesNotGossipSaysSo() throws Exception {
+    void waitingWithoutGossipIsRejected() throws Exception {
         try (var a = OverlayNode.start(loopback.config("a", "127.0.17.1"))) {
             assertThat(a.peers().all()).isEmpty();
             assertThatThrownBy(() -> a.peers().await("b", LONG))

@@ -31,7 +31,7 @@ final class NumberedStream {
     private final String name;
     private final DatagramSocket from;
     private final DatagramSocket to;
-    private final InetSocketAddress goal;
+    private final InetSocketAddress destination;
     private final long gapNanos;
     private final Thread sender;
     private final Thread receiver;
@@ -42,19 +42,19 @@ final class NumberedStream {
      */
     private final long[] sentNanos = new long[MAX_NUMBERS];
 
-    private final byte[] came = new byte[MAX_NUMBERS];
+    private final byte[] arrivals = new byte[MAX_NUMBERS];
     private volatile int numbers;
-    private volatile boolean isEnded;
+    private volatile boolean isStopped;
 
     private int arrived; // guarded by this
     private int latest; // guarded by this
 
     private NumberedStream(
-            String name, DatagramSocket from, DatagramSocket to, InetSocketAddress goal, int packetsPerSecond) {
+            String name, DatagramSocket from, DatagramSocket to, InetSocketAddress destination, int packetsPerSecond) {
         this.name = name;
         this.from = from;
         this.to = to;
-        this.goal = goal;
+        this.destination = destination;
         this.gapNanos = 1_000_000_000L / packetsPerSecond;
         this.sender = Thread.ofPlatform().name("send-" + name).unstarted(this::send);
         this.receiver = Thread.ofPlatform().name("receive-" + name).unstarted(this::receive);
@@ -79,11 +79,11 @@ final class NumberedStream {
         var packet = ByteBuffer.allocate(PAYLOAD);
         packet.putLong(0).put(PATTERN.getBytes(US_ASCII));
         long next = System.nanoTime();
-        for (int number = 0; !isEnded && number < MAX_NUMBERS; number++) {
+        for (int number = 0; !isStopped && number < MAX_NUMBERS; number++) {
             packet.putLong(0, number);
             sentNanos[number] = System.nanoTime();
             try {
-                from.send(new DatagramPacket(packet.array(), PAYLOAD, goal));
+                from.send(new DatagramPacket(packet.array(), PAYLOAD, destination));
             } catch (IOException e) {
                 sentNanos[number] = 0; // no route: the workload's device disappeared with its node
             }
@@ -100,13 +100,13 @@ final class NumberedStream {
                 to.receive(packet);
                 int number = (int) ByteBuffer.wrap(packet.getData()).getLong();
                 synchronized (this) {
-                    came[number]++;
+                    arrivals[number]++;
                     arrived++;
                     latest = Math.max(latest, number);
                     notifyAll();
                 }
             } catch (SocketTimeoutException e) {
-                if (isEnded) {
+                if (isStopped) {
                     return;
                 }
             } catch (IOException e) {
@@ -118,10 +118,10 @@ final class NumberedStream {
     /** Waits for the arrival of a packet sent after this call. */
     void awaitNext() throws InterruptedException {
         int from = numbers;
-        long end = System.nanoTime() + 60_000_000_000L;
+        long stop = System.nanoTime() + 60_000_000_000L;
         synchronized (this) {
             while (latest <= from) {
-                if (System.nanoTime() > end) {
+                if (System.nanoTime() > stop) {
                     throw new AssertionError(name + ": nothing came for a minute");
                 }
                 wait(1000);
@@ -130,14 +130,14 @@ final class NumberedStream {
     }
 
     /** Stops sending and waits until no more packets arrive. */
-    void end() throws InterruptedException {
-        isEnded = true;
+    void stop() throws InterruptedException {
+        isStopped = true;
         sender.join();
         receiver.join();
     }
 
     void close() {
-        isEnded = true;
+        isStopped = true;
         from.close();
         to.close();
     }
@@ -159,14 +159,14 @@ final class NumberedStream {
     }
 
     /** Returns the numbers of the packets that arrived more than once. */
-    synchronized List<Integer> doubled() {
-        var doubled = new ArrayList<Integer>();
+    synchronized List<Integer> duplicates() {
+        var duplicates = new ArrayList<Integer>();
         for (int i = 0; i < MAX_NUMBERS; i++) {
-            if (came[i] > 1) {
-                doubled.add(i);
+            if (arrivals[i] > 1) {
+                duplicates.add(i);
             }
         }
-        return doubled;
+        return duplicates;
     }
 
     /** Returns the send times of the packets that never arrived. */
@@ -174,7 +174,7 @@ final class NumberedStream {
         var lost = new long[numbers];
         int count = 0;
         for (int i = 0; i < numbers; i++) {
-            if (came[i] == 0 && sentNanos[i] != 0) {
+            if (arrivals[i] == 0 && sentNanos[i] != 0) {
                 lost[count++] = sentNanos[i];
             }
         }

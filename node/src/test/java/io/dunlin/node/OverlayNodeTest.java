@@ -136,7 +136,7 @@ class OverlayNodeTest {
     }
 
     @Test
-    void aNodeOnAnIpv6UnderlayHears() throws Exception {
+    void aNodeReceivesOnAnIpv6Underlay() throws Exception {
         try (var node = OverlayNode.start(NodeConfig.named("six")
                         .dataPath("::1")
                         .port(loopback.port())
@@ -201,7 +201,7 @@ class OverlayNodeTest {
     }
 
     @Test
-    void anInterruptedCallerDetachesAllTheSame() throws Exception {
+    void anInterruptedCallerStillDetaches() throws Exception {
         try (var node = start("one", "127.0.7.1")) {
             var network = node.network(backend());
             Thread.currentThread().interrupt();

@@ -59,7 +59,7 @@ class PathMtuNamespaceTest {
     }
 
     @AfterEach
-    void end() throws IOException {
+    void tearDown() throws IOException {
         if (hosts != null) {
             hosts.close();
         }
@@ -85,8 +85,8 @@ class PathMtuNamespaceTest {
         assertThat(server.inputReader().lines().anyMatch(line -> line.contains("listening")))
                 .isTrue();
         Process client = hosts.lab().start("w1", "timeout", "100", "iperf3", "-c", "10.0.0.3", "-n", "3M");
-        String said = String.join("\n", client.inputReader().lines().toList());
-        assertThat(client.onExit().join().exitValue()).as(said).isZero();
+        String output = String.join("\n", client.inputReader().lines().toList());
+        assertThat(client.onExit().join().exitValue()).as(output).isZero();
     }
 
     @ParameterizedTest
@@ -97,7 +97,7 @@ class PathMtuNamespaceTest {
         "fd39::1, fd99::2, true, false",
         "fd39::1, fd99::2, true, true"
     })
-    void transfersGoOnWhetherARouterSaysSoOrNot(
+    void transfersSucceedWithOrWithoutIcmpFromTheRouter(
             String addressOfA, String addressOfB, boolean isEncrypted, boolean isSilent) throws IOException {
         if (isSilent) {
             hosts.lab().run("router", "nft", """
@@ -120,7 +120,7 @@ class PathMtuNamespaceTest {
     }
 
     @Test
-    void transfersGoOnWhenTheInterfaceCarriesLessAndAgainMore() throws IOException {
+    void transfersSucceedAfterTheInterfaceMtuShrinksAndGrows() throws IOException {
         hosts.lab().ip("router", "link", "set", "lan", "mtu", "1500");
         hosts.lab().ip("far", "link", "set", "wan", "mtu", "1500");
         OverlayNode a = start("h1", "a", "192.168.39.1", false);

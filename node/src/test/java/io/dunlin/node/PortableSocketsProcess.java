@@ -12,7 +12,7 @@ import java.util.Random;
  */
 final class PortableSocketsProcess {
     private static final int BYTES = 5_000_000;
-    private static final Duration SOON = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     private PortableSocketsProcess() {}
 
@@ -31,8 +31,8 @@ final class PortableSocketsProcess {
                         .join(arguments[0]))) {
             Endpoint web = attach(one, "web");
             Endpoint app = attach(two, "app");
-            two.networks().getFirst().peers().await("web", SOON);
-            one.networks().getFirst().peers().await("app", SOON);
+            two.networks().getFirst().peers().await("web", TIMEOUT);
+            one.networks().getFirst().peers().await("app", TIMEOUT);
             ServerSocket listening = web.serverSocketFactory().createServerSocket(80);
             Thread.ofVirtual().start(() -> {
                 try (Socket accepted = listening.accept()) {

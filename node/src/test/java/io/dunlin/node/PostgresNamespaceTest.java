@@ -55,7 +55,7 @@ class PostgresNamespaceTest {
     }
 
     @AfterAll
-    void end() throws IOException {
+    void tearDown() throws IOException {
         DriverSockets.FACTORIES.remove("app");
         try {
             if (postgres != null) {
@@ -129,7 +129,7 @@ class PostgresNamespaceTest {
 
     /** The driver sends the cancel request on a separate connection. */
     @Test
-    void cancelsWhatRuns() throws Exception {
+    void cancelsARunningQuery() throws Exception {
         try (Connection connection = connect();
                 Connection other = connect();
                 Statement watching = other.createStatement();

@@ -78,7 +78,7 @@ class PublishedPortTest {
                 "target=80,balancer=10.0.0.1/24  | did you mean 10.0.0.0/24?",
                 "target=53,protocol=udp,snat=true | 53/udp with snat=true: proxy=, snat= and balancer= apply only to TCP",
             })
-    void whatCannotBeIsRefusedWithWhatCan(String text, String message) {
+    void invalidPortsAreRejectedWithTheExpectedForm(String text, String message) {
         assertThatThrownBy(() -> PublishedPort.parse(text))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining(message);
@@ -117,7 +117,7 @@ class PublishedPortTest {
     }
 
     @Test
-    void programsNameTheParts() {
+    void factoryMethodsMatchTheParsedForms() {
         assertThat(PublishedPort.parse("192.0.2.1:8080:80"))
                 .containsExactly(new PublishedPort(IpProtocol.TCP, IpAddress.parse("192.0.2.1"), 8080, 80, false));
         assertThat(PublishedPort.parse("8080:80")).containsExactly(PublishedPort.tcp(8080, 80));

@@ -78,7 +78,7 @@ class ReorderedFragmentsNamespaceTest {
     }
 
     @AfterEach
-    void end() throws IOException {
+    void tearDown() throws IOException {
         hosts.close();
     }
 

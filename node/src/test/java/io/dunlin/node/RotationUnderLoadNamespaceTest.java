@@ -41,8 +41,8 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("slow")
 class RotationUnderLoadNamespaceTest {
-    private static final int ROTATIONS = LongProofs.either(8, 200);
-    private static final int RESTARTS = LongProofs.either(2, 20);
+    private static final int ROTATIONS = LongTests.either(8, 200);
+    private static final int RESTARTS = LongTests.either(2, 20);
     private static final int PACKETS_PER_SECOND = 250;
 
     /** The timeout for events that normally take a few seconds. */
@@ -56,7 +56,7 @@ class RotationUnderLoadNamespaceTest {
             NetworkSpec.named("secret").vni(VNI).subnet("10.0.0.0/24").encrypted();
 
     /** The drop reasons that must never occur between running nodes. */
-    private static final List<DropReason> NEVER = Associations.DROPS;
+    private static final List<DropReason> FORBIDDEN_DROPS = Associations.DROPS;
 
     private static final Pattern RCVBUF_ERRORS = Pattern.compile("Udp: (?:\\d+ ){4}(\\d+) (\\d+) ");
 
@@ -74,7 +74,7 @@ class RotationUnderLoadNamespaceTest {
     private UnderlayCapture capture;
     private OverlayNode a;
     private OverlayNode b;
-    private KeyedNodeProcess c;
+    private EncryptedNodeProcess c;
     private final List<NumberedStream> streams = new ArrayList<>();
     private final List<Outage> outages = new ArrayList<>();
 
@@ -111,16 +111,16 @@ class RotationUnderLoadNamespaceTest {
     }
 
     @AfterEach
-    void end() throws IOException {
+    void tearDown() throws IOException {
         streams.forEach(NumberedStream::close);
         if (hosts != null) {
             hosts.close();
         }
     }
 
-    private KeyedNodeProcess startC() {
+    private EncryptedNodeProcess startC() {
         Path ring = directory.resolve("ring-of-c");
-        return KeyedNodeProcess.start(lab, "h3", "c", "192.168.39.3", "192.168.39.1", ring, "w3", "10.0.0.4", VNI);
+        return EncryptedNodeProcess.start(lab, "h3", "c", "192.168.39.3", "192.168.39.1", ring, "w3", "10.0.0.4", VNI);
     }
 
     private NumberedStream stream(String from, String to, String address) throws IOException {
@@ -158,12 +158,12 @@ class RotationUnderLoadNamespaceTest {
         }
     }
 
-    private Map<String, Long> neverDrops() {
+    private Map<String, Long> forbiddenDrops() {
         var counts = new LinkedHashMap<String, Long>();
         Map<String, Map<DropReason, Long>> byNode =
                 Map.of("a", a.stats().drops(), "b", b.stats().drops(), "c", c.drops());
         byNode.forEach((node, drops) ->
-                NEVER.forEach(reason -> counts.put(node + " " + reason, drops.getOrDefault(reason, 0L))));
+                FORBIDDEN_DROPS.forEach(reason -> counts.put(node + " " + reason, drops.getOrDefault(reason, 0L))));
         return counts;
     }
 
@@ -207,25 +207,25 @@ class RotationUnderLoadNamespaceTest {
     }
 
     /** Returns the number of packets dropped because of full buffers, which is normally zero. */
-    private long assertNothingLostOrDoubled(long fullBuffersBefore) throws Exception {
+    private long assertNothingLostOrDuplicated(long fullBuffersBefore) throws Exception {
         for (NumberedStream stream : streams) {
-            stream.end();
+            stream.stop();
         }
         long full = fullBuffers() - fullBuffersBefore;
         for (NumberedStream stream : streams) {
             assertThat(stream.arrived()).as(stream.name()).isPositive();
-            assertThat(stream.doubled()).as("%s, duplicates", stream.name()).isEmpty();
+            assertThat(stream.duplicates()).as("%s, duplicates", stream.name()).isEmpty();
             assertThat(lostApartFromOutages(stream))
                     .as("%s, lost of %d, with %d counted as lost to full buffers", stream.name(), stream.sent(), full)
                     .isLessThanOrEqualTo(full);
         }
-        assertThat(capture.end()).contains("\n0 packets dropped by kernel");
+        assertThat(capture.stop()).contains("\n0 packets dropped by kernel");
         assertThat(capture.found()).isEmpty();
         return full;
     }
 
     @Test
-    void rotationsLoseNothingAndNothingComesTwiceNorInTheClear() throws Exception {
+    void rotationsCauseNoLossDuplicatesOrPlaintext() throws Exception {
         Process server = lab.start("w2", "iperf3", "-s", "-1", "--forceflush");
         assertThat(server.inputReader().lines().anyMatch(line -> line.contains("listening")))
                 .isTrue();
@@ -236,16 +236,16 @@ class RotationUnderLoadNamespaceTest {
                 "-c",
                 "exec iperf3 -c 10.0.0.3 -t 0 -b 4M --repeating-payload --forceflush >" + iperf + " 2>&1");
         long fullBefore = fullBuffers();
-        Map<String, Long> before = neverDrops();
+        Map<String, Long> before = forbiddenDrops();
         long first = keys(a).epoch();
         for (int restart = 1; restart <= RESTARTS; restart++) {
             awaitEpoch(first + (long) ROTATIONS * restart / (RESTARTS + 1));
-            assertThat(neverDrops()).as("before restart %d", restart).isEqualTo(before);
+            assertThat(forbiddenDrops()).as("before restart %d", restart).isEqualTo(before);
             restart(restart % 2 == 1);
-            before = neverDrops();
+            before = forbiddenDrops();
         }
         awaitEpoch(first + ROTATIONS);
-        assertThat(neverDrops()).as("after the last restart").isEqualTo(before);
+        assertThat(forbiddenDrops()).as("after the last restart").isEqualTo(before);
 
         client.destroy();
         client.onExit().join();
@@ -253,7 +253,7 @@ class RotationUnderLoadNamespaceTest {
         assertThat(report).contains("Mbits/sec");
         assertThat(IPERF_STALL.matcher(report).results()).as(report).isEmpty();
         replayAll();
-        long full = assertNothingLostOrDoubled(fullBefore);
+        long full = assertNothingLostOrDuplicated(fullBefore);
         assertThat(capture.spis()).as("SPIs on the wire").isGreaterThan(4 * ROTATIONS);
         System.out.printf(
                 "rotations %d, restarts %d, packets sent %s, lost in restarts %s, lost to full buffers %d, "
@@ -274,7 +274,7 @@ class RotationUnderLoadNamespaceTest {
         if (kill) {
             c.kill();
         } else {
-            c.end();
+            c.stop();
         }
         c = startC();
         awaitAllTalking();
@@ -299,7 +299,7 @@ class RotationUnderLoadNamespaceTest {
     }
 
     @Test
-    void aNodeThatStoodStillCatchesUpAndTheOthersLoseNothing() throws Exception {
+    void aPausedNodeCatchesUpAndTheOthersLoseNothing() throws Exception {
         long fullBefore = fullBuffers();
         long from = System.nanoTime() - IN_FLIGHT_NANOS;
         c.pause();
@@ -310,7 +310,7 @@ class RotationUnderLoadNamespaceTest {
         long epoch = keys(a).epoch();
         awaitEpoch(epoch + 2);
         assertThat(c.epoch()).isGreaterThan(epoch);
-        assertNothingLostOrDoubled(fullBefore);
+        assertNothingLostOrDuplicated(fullBefore);
         assertThat(outages).hasSize(2);
     }
 }

@@ -24,13 +24,13 @@ class ServiceSpecTest {
     }
 
     @Test
-    void upperAndLowerCaseAreOneName() {
+    void namesAreCaseInsensitive() {
         assertThat(ServiceSpec.named("Web").port(80).matches(WEB.port(80))).isTrue();
         assertThat(ServiceSpec.named("Web").port(80).matches(WEB.port(81))).isFalse();
     }
 
     @Test
-    void onlyWhoAsksMayLackVips() {
+    void onlyTheRequestMayOmitVips() {
         assertThat(WEB.matches(WEB.vip("10.0.0.5"))).isTrue();
         assertThat(WEB.vip("10.0.0.5").matches(WEB)).isFalse();
     }

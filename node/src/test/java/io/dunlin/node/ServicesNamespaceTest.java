@@ -51,7 +51,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @ValueSource(booleans = {false, true})
 @Tag("slow")
 class ServicesNamespaceTest {
-    private static final KeysConfig SOON = new KeysConfig(
+    private static final KeysConfig FAST_KEYS = new KeysConfig(
             RotationConfig.DEFAULT.waiting(Duration.ofSeconds(1), Duration.ofMillis(200), Duration.ofMillis(800)),
             null);
     /** The maximum duration of a load run, in seconds. Tests stop the load as soon as they are done. */
@@ -97,7 +97,7 @@ class ServicesNamespaceTest {
                     NodeConfig.named("n" + number)
                             .dataPath(address)
                             .gossip(gossip)
-                            .keys(SOON));
+                            .keys(FAST_KEYS));
             nodes[i] = node;
             seed = seed.isEmpty()
                     ? HostPort.text(
@@ -128,11 +128,11 @@ class ServicesNamespaceTest {
             var network = networks[i];
             await(() -> healthy(network) == 3);
         }
-        reachesAll();
+        awaitReachability();
     }
 
     @AfterParameterizedClassInvocation
-    void end() throws IOException {
+    void tearDown() throws IOException {
         if (hosts != null) {
             hosts.close();
         }
@@ -150,7 +150,7 @@ class ServicesNamespaceTest {
     /**
      * Waits until the nodes know each other's endpoints and have keys, so that the tests do not depend on convergence.
      */
-    private void reachesAll() {
+    private void awaitReachability() {
         for (OverlayNode node : nodes) {
             await(() -> node.keys()
                     .map(keys -> keys.peers() == 2 && keys.waitingFor().isEmpty())
@@ -188,7 +188,7 @@ class ServicesNamespaceTest {
     }
 
     @Test
-    void eachBackendAnswersItsTurnOverTcpAndUdpAndBothIpVersions() {
+    void balancesRoundRobinOverTcpAndUdpAndBothIpVersions() {
         assertThat(answers("c", VIP4, 30)).isEqualTo(TEN_EACH);
         assertThat(answers("c", VIP6, 30)).isEqualTo(TEN_EACH);
         String program = """
@@ -206,7 +206,7 @@ class ServicesNamespaceTest {
     }
 
     @Test
-    void aServicesNameLeadsToEachBackendInTurnWhateverServerThatIs() {
+    void aServiceNameReachesEachBackendInTurnRegardlessOfServerSoftware() {
         replaceProgramOfB2(() -> Nginx.start(lab, directory, "b2"));
         for (String family : List.of("-4", "-6")) {
             String loop = "for i in $(seq 10); do curl -sS -m5 " + family + " http://web/ && echo; done";
@@ -243,7 +243,7 @@ class ServicesNamespaceTest {
     }
 
     @Test
-    void whatIsNotOfferedOrHasNoBackendIsRefusedAtOnce() throws IOException {
+    void unknownPortsAndServicesWithoutBackendsAreRefusedImmediately() throws IOException {
         assertThat(lab.run("c", "curl", "-sS", "-m1", "http://10.0.0.80:81/").output())
                 .contains("Couldn't connect");
         var idle =
@@ -311,7 +311,7 @@ class ServicesNamespaceTest {
     }
 
     @Test
-    void anIdleConnectionIsHeldForAsLongAsItsServiceSaysAndNotLonger() throws IOException {
+    void anIdleConnectionExpiresAfterTheServiceTimeout() throws IOException {
         var second = Duration.ofSeconds(1);
         var patient = networks[0].service(ServiceSpec.named("patient")
                 .vip("10.0.0.82")
@@ -347,7 +347,7 @@ class ServicesNamespaceTest {
     }
 
     @Test
-    void aBackendWhoseProgramEndsGetsNoRequestsUntilItIsBack() {
+    void aBackendWhoseProcessExitsGetsNoRequestsUntilItRestarts() {
         programs[1].destroyForcibly().onExit().join();
         await(() -> healthy(networks[0]) == 2);
         assertThat(answers("c", VIP4, 20)).isEqualTo(Map.of("b1", 10L, "b3", 10L));
@@ -382,7 +382,7 @@ class ServicesNamespaceTest {
     }
 
     @Test
-    void megabytesPassAVipUnchangedInNumber() {
+    void largeUploadsPassThroughAVip() {
         String upload = "head -c 20000000 /dev/zero | curl -sS -m20 --data-binary @- http://10.0.0.80/";
         for (int i = 0; i < 3; i++) {
             assertThat(lab.run("c", "bash", "-c", upload).orFail().output()).matches("b[123]");

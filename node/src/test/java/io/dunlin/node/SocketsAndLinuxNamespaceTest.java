@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @Tag("slow")
 class SocketsAndLinuxNamespaceTest {
-    private static final Duration SOON = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private static final String ECHO = """
             import socket
@@ -58,13 +58,13 @@ class SocketsAndLinuxNamespaceTest {
         try (var lab = new SocketsLab(isEncrypted);
                 var socket = lab.app().datagramSocket(7)) {
             var _ = lab.lab().start("w2", "python3", "-c", ECHO);
-            var _ = socket.receive(SOON);
+            var _ = socket.receive(TIMEOUT);
             for (IpAddress address : lab.workload().spec().addresses()) {
                 for (int size : new int[] {0, 1400, 1500, 8000, address.isIpv4() ? 65_507 : 65_527}) {
                     var data = new byte[size];
                     new Random(size).nextBytes(data);
                     socket.send(data, new InetSocketAddress(address.toInetAddress(), 7));
-                    assertThat(Arrays.mismatch(socket.receive(SOON).toBytes(), data))
+                    assertThat(Arrays.mismatch(socket.receive(TIMEOUT).toBytes(), data))
                             .as("%d bytes to %s", size, address)
                             .isEqualTo(-1);
                 }

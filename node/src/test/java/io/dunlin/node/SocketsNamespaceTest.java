@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 @Tag("slow")
 class SocketsNamespaceTest {
-    private static final long BYTES = LongProofs.either(30, 1000) * 1_000_000L;
+    private static final long BYTES = LongTests.either(30, 1000) * 1_000_000L;
 
     @BeforeAll
     static void needSocat() {
@@ -78,7 +78,7 @@ class SocketsNamespaceTest {
                     + " /dev/urandom >$file; sha256sum <$file; socat -t20 - TCP:" + text(address)
                     + ":80 <$file | sha256sum";
             List<String> both = lab.lab()
-                    .run("w2", Duration.ofMinutes(LongProofs.either(1, 8)), "bash", "-c", hashes)
+                    .run("w2", Duration.ofMinutes(LongTests.either(1, 8)), "bash", "-c", hashes)
                     .orFail()
                     .output()
                     .lines()

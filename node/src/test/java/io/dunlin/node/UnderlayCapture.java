@@ -30,7 +30,7 @@ final class UnderlayCapture {
      * The maximum length of a retained packet. It excludes packets that the kernel coalesced, which are at least twice
      * as long.
      */
-    private static final int LONGEST_KEPT = 200;
+    private static final int MAX_KEPT_LENGTH = 200;
 
     private final FrameCapture capture;
     private final Path report;
@@ -52,14 +52,14 @@ final class UnderlayCapture {
     UnderlayCapture(NamespaceLab lab, Path report, Map<String, byte[]> forbidden) throws IOException {
         this.report = report;
         this.forbidden = forbidden;
-        capture = new FrameCapture(lab, "-B 65536 2>" + report, this::look);
+        capture = new FrameCapture(lab, "-B 65536 2>" + report, this::inspect);
     }
 
     static byte[] ascii(String text) {
         return text.getBytes(US_ASCII);
     }
 
-    private synchronized void look(byte[] frame) {
+    private synchronized void inspect(byte[] frame) {
         frames++;
         bytes += frame.length;
         forbidden.forEach((name, pattern) -> {
@@ -75,7 +75,7 @@ final class UnderlayCapture {
                 && packet.getInt(ETHERNET + IPV4 + UDP) != VXLAN_FLAGS) {
             int payload = ETHERNET + IPV4 + UDP;
             spis.add(packet.getInt(payload));
-            if (frame.length <= LONGEST_KEPT) {
+            if (frame.length <= MAX_KEPT_LENGTH) {
                 String pair = "%d>%d".formatted(frame[ETHERNET + 15], frame[ETHERNET + 19]);
                 Deque<byte[]> last = kept.computeIfAbsent(pair, _ -> new ArrayDeque<>());
                 if (last.size() == KEPT) {
@@ -122,8 +122,8 @@ final class UnderlayCapture {
     }
 
     /** Stops the capture and returns tcpdump's report, which includes its drop count. */
-    String end() throws IOException, InterruptedException {
-        capture.end();
+    String stop() throws IOException, InterruptedException {
+        capture.stop();
         return Files.readString(report);
     }
 }

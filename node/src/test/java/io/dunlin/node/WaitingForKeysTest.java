@@ -96,7 +96,7 @@ class WaitingForKeysTest {
 
     /** Held packets must expire even if nothing else wakes the worker. */
     @Test
-    void afterASecondTheyAreGivenUpAndCounted() throws Exception {
+    void heldPacketsExpireAfterASecondAndAreCounted() throws Exception {
         send(1);
         awaitHeld(1);
         now.addAndGet(HeldPackets.MAX_AGE_NANOS - 1);

@@ -48,7 +48,7 @@ class WorkersNamespaceTest {
     }
 
     @AfterEach
-    void end() throws IOException {
+    void tearDown() throws IOException {
         if (hosts != null) {
             hosts.close();
         }
@@ -86,7 +86,7 @@ class WorkersNamespaceTest {
 
     /** Routers and network cards spread flows by the outer source port. */
     @Test
-    void sixtyFourFlowsHaveFortyPortsAtLeast() throws IOException {
+    void sixtyFourFlowsUseAtLeastFortySourcePorts() throws IOException {
         Hosts.assumePossible("tcpdump");
         start(NodeConfig.named("n").workers(2));
         String filter = "src host 192.168.39.1 and (tcp dst port 9 or udp dst port 4789 and less 200)";
@@ -110,7 +110,7 @@ class WorkersNamespaceTest {
     }
 
     @Test
-    void anEndpointComesAndGoesWithAllItsQueues() throws IOException {
+    void anEndpointIsDetachedAndReattachedWithAllItsQueues() throws IOException {
         start(NodeConfig.named("n").workers(3));
         flows();
         w1.close();
@@ -126,7 +126,7 @@ class WorkersNamespaceTest {
     }
 
     @Test
-    void withoutOffloadsEachPacketCrossesAlone() throws IOException {
+    void withoutOffloadsNoPacketIsSegmentedOrCoalesced() throws IOException {
         start(NodeConfig.named("n").workers(1).offloads(false));
         assertThat(a.socketKind()).isEqualTo("linux (sendmmsg; no UDP_SEGMENT, no UDP_GRO)");
         Transfer.of(5).from(lab, "w1").to("w2", "10.0.0.3").check();

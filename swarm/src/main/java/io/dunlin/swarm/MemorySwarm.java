@@ -13,7 +13,7 @@ import io.dunlin.node.OverlayNode;
 import io.dunlin.node.platform.MemoryPlatform;
 import io.dunlin.swarm.assembly.EmbeddedNode;
 import io.dunlin.swarm.assembly.SwarmAgent;
-import io.dunlin.swarm.assembly.ThisHost;
+import io.dunlin.swarm.assembly.SystemHost;
 import io.dunlin.swarm.manage.Ingress;
 import io.dunlin.swarm.overlay.SwarmGossip;
 import io.dunlin.swarm.overlay.SwarmManagers;
@@ -53,9 +53,9 @@ public final class MemorySwarm implements AutoCloseable {
     /** The start of 198.18.0.0/15, the range reserved for network benchmarks (RFC 2544). */
     private static final long FIRST_ADDRESS = 0xC612_0000L;
 
-    private static final int MOST_NODES = 1000;
+    private static final int MAX_NODES = 1000;
 
-    private final Host host = ThisHost.get();
+    private final Host host = SystemHost.get();
     private final MemoryManagers managers;
     private final Set<InetAddress> cutOff = ConcurrentHashMap.newKeySet();
     private final MemoryPlatform platform =
@@ -110,8 +110,8 @@ public final class MemorySwarm implements AutoCloseable {
         if (members.containsKey(name)) {
             throw new IllegalStateException("the swarm already has a node named " + name);
         }
-        if (addresses == MOST_NODES) {
-            throw new IllegalStateException("an in-memory swarm supports at most " + MOST_NODES + " nodes");
+        if (addresses == MAX_NODES) {
+            throw new IllegalStateException("an in-memory swarm supports at most " + MAX_NODES + " nodes");
         }
         IpAddress address = IpAddress.ofIpv4((int) (FIRST_ADDRESS + ++addresses));
         InetAddress at = address.toInetAddress();

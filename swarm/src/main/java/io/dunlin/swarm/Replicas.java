@@ -99,15 +99,16 @@ public final class Replicas {
      */
     public Replicas noConstraint(String condition) {
         var all = new ArrayList<>(constraints);
-        boolean wasThere = all.removeIf(each -> plain(each).equalsIgnoreCase(plain(condition)));
-        if (!wasThere) {
+        boolean wasRemoved =
+                all.removeIf(each -> withoutWhitespace(each).equalsIgnoreCase(withoutWhitespace(condition)));
+        if (!wasRemoved) {
             throw new IllegalArgumentException(
                     "there is no constraint \"" + condition + "\": the current constraints are " + constraints);
         }
         return new Replicas(count, all, spread, reservedCpus, reservedMemory, mostOnNode, exchange);
     }
 
-    private static String plain(String condition) {
+    private static String withoutWhitespace(String condition) {
         return condition.replaceAll("\\s", "");
     }
 

@@ -143,7 +143,7 @@ public final class SwarmConfig {
     }
 
     SwarmMembership.Settings membership() {
-        return new SwarmMembership.Settings(node.name(), directory, listen, reachedAt(), news);
+        return new SwarmMembership.Settings(node.name(), directory, listen, advertisedAddress(), news);
     }
 
     SwarmAgent.Settings agent() {
@@ -159,7 +159,7 @@ public final class SwarmConfig {
     }
 
     /** Returns the address at which other nodes reach this host. */
-    String reachedAt() {
+    String advertisedAddress() {
         return advertise == null ? Objects.requireNonNull(node.dataPath()).toString() : advertise;
     }
 
@@ -169,6 +169,7 @@ public final class SwarmConfig {
 
     @Override
     public String toString() {
-        return node + ", in " + directory + ", advertised as " + reachedAt() + ", manager listening on " + listen;
+        return node + ", in " + directory + ", advertised as " + advertisedAddress() + ", manager listening on "
+                + listen;
     }
 }

@@ -50,7 +50,7 @@ public final class SwarmNode implements AutoCloseable {
      * @throws IOException if the state directory already belongs to a swarm, or the node cannot bind its ports
      */
     public static SwarmNode init(SwarmConfig config) throws IOException {
-        requireNone(config);
+        requireNoMembership(config);
         return start(
                 config,
                 SwarmMembership.init(
@@ -71,7 +71,7 @@ public final class SwarmNode implements AutoCloseable {
      *     swarm
      */
     public static SwarmNode join(SwarmConfig config, String token, String... managers) throws IOException {
-        requireNone(config);
+        requireNoMembership(config);
         return start(config, SwarmMembership.join(config.membership(), token, addresses(managers)));
     }
 
@@ -92,7 +92,7 @@ public final class SwarmNode implements AutoCloseable {
      *     managers do not know this node
      */
     public static SwarmNode rejoin(SwarmConfig config, String... managers) throws IOException {
-        if (!isThere(config)) {
+        if (!hasMembership(config)) {
             throw new IOException(config.directory() + " holds no swarm state: join a swarm with a token");
         }
         List<InetSocketAddress> at = addresses(managers);
@@ -104,7 +104,7 @@ public final class SwarmNode implements AutoCloseable {
      * recovers its previous state even if no manager is reachable.
      */
     public static Optional<SwarmNode> resume(SwarmConfig config) throws IOException {
-        return isThere(config)
+        return hasMembership(config)
                 ? Optional.of(start(config, SwarmMembership.resume(config.membership())))
                 : Optional.empty();
     }
@@ -121,16 +121,16 @@ public final class SwarmNode implements AutoCloseable {
 
     /** Restores a swarm from a {@linkplain #backup backup}. This works on any host. */
     public static SwarmNode restore(SwarmConfig config, Path backup) throws IOException {
-        requireNone(config);
+        requireNoMembership(config);
         return start(config, SwarmMembership.restore(config.membership(), SwarmBackup.read(backup)));
     }
 
-    private static boolean isThere(SwarmConfig config) throws IOException {
+    private static boolean hasMembership(SwarmConfig config) throws IOException {
         return SwarmMembership.exists(config.directory());
     }
 
-    private static void requireNone(SwarmConfig config) throws IOException {
-        if (isThere(config)) {
+    private static void requireNoMembership(SwarmConfig config) throws IOException {
+        if (hasMembership(config)) {
             throw new IOException(config.directory()
                     + " belongs to a node that is already part of a swarm: resume that node, or leave the swarm first");
         }
@@ -152,7 +152,7 @@ public final class SwarmNode implements AutoCloseable {
         try {
             preparation.run(membership);
             membership.activate();
-            OverlayNode overlay = membership.startNode(config.node(), config.options(), config.reachedAt());
+            OverlayNode overlay = membership.startNode(config.node(), config.options(), config.advertisedAddress());
             started.push(overlay::close);
             var node = new EmbeddedNode(membership, overlay, membership::startAgent, config.agent());
             started.push(node);

@@ -22,8 +22,8 @@ public record TaskSecret(String source, String target, int uid, int gid, int mod
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9_.-]{0,63}");
     private static final String FILE = "\\.?[A-Za-z0-9_][A-Za-z0-9_.-]*";
     private static final Pattern TARGET = Pattern.compile(FILE + "|(/" + FILE + ")+");
-    private static final int LONGEST_TARGET = 255;
-    private static final int READ_BY_ALL = 0444;
+    private static final int MAX_TARGET_LENGTH = 255;
+    private static final int WORLD_READABLE = 0444;
     private static final int ALL_PERMISSIONS = 0777;
     private static final int OCTAL = 8;
     private static final List<String> KEYS = List.of("source", "target", "uid", "gid", "mode");
@@ -34,7 +34,7 @@ public record TaskSecret(String source, String target, int uid, int gid, int mod
                     "secret \"" + source
                             + "\": the name must have up to 64 letters, digits, dots, underscores and hyphens, starting with a letter or digit");
         }
-        if (target.length() > LONGEST_TARGET || !TARGET.matcher(target).matches()) {
+        if (target.length() > MAX_TARGET_LENGTH || !TARGET.matcher(target).matches()) {
             throw new IllegalArgumentException(
                     "secret " + source + ", target \"" + target
                             + "\": expected a file name or an absolute path consisting of letters, digits, dots, underscores and hyphens");
@@ -49,7 +49,7 @@ public record TaskSecret(String source, String target, int uid, int gid, int mod
 
     /** Returns a reference whose file is named after the secret and is readable by all users in the task. */
     public static TaskSecret named(String source) {
-        return new TaskSecret(source, source, 0, 0, READ_BY_ALL);
+        return new TaskSecret(source, source, 0, 0, WORLD_READABLE);
     }
 
     /**
@@ -67,12 +67,12 @@ public record TaskSecret(String source, String target, int uid, int gid, int mod
             String[] pair = part.split("=", 2);
             String key = pair[0].strip().toLowerCase(Locale.ROOT).replaceFirst("^src$", "source");
             if (pair.length < 2 || !KEYS.contains(key) || parts.put(key, pair[1].strip()) != null) {
-                throw unreadable(text, null);
+                throw syntaxError(text, null);
             }
         }
         String source = parts.get("source");
         if (source == null) {
-            throw unreadable(text, null);
+            throw syntaxError(text, null);
         }
         try {
             return new TaskSecret(
@@ -80,13 +80,13 @@ public record TaskSecret(String source, String target, int uid, int gid, int mod
                     parts.getOrDefault("target", source),
                     Integer.parseInt(parts.getOrDefault("uid", "0")),
                     Integer.parseInt(parts.getOrDefault("gid", "0")),
-                    Integer.parseInt(parts.getOrDefault("mode", Integer.toOctalString(READ_BY_ALL)), OCTAL));
+                    Integer.parseInt(parts.getOrDefault("mode", Integer.toOctalString(WORLD_READABLE)), OCTAL));
         } catch (NumberFormatException e) {
-            throw unreadable(text, e);
+            throw syntaxError(text, e);
         }
     }
 
-    private static IllegalArgumentException unreadable(String text, @Nullable Exception cause) {
+    private static IllegalArgumentException syntaxError(String text, @Nullable Exception cause) {
         return new IllegalArgumentException(
                 "secret \"" + text
                         + "\": expected NAME or source=NAME[,target=FILE][,uid=NUMBER][,gid=NUMBER][,mode=0400]",

@@ -45,7 +45,7 @@ public final class TaskSpec {
     private static final String RESTART = "restart";
     private static final List<String> SIGNALS =
             List.of("HUP", "INT", "QUIT", "ABRT", "KILL", "USR1", "USR2", "ALRM", "TERM", "CONT", "WINCH");
-    private static final Duration USUAL_GRACE = Duration.ofSeconds(10);
+    private static final Duration DEFAULT_GRACE = Duration.ofSeconds(10);
 
     /** The maximum stop grace period: long enough for any use, and short enough not to overflow in nanoseconds. */
     private static final Duration MAX_GRACE = Duration.ofDays(365);
@@ -352,7 +352,7 @@ public final class TaskSpec {
         // Earlier releases stored any duration, and a task whose grace period overflows could never be stopped.
         return one(GRACE)
                 .map(millis -> Duration.ofMillis(Math.clamp(Long.parseLong(millis), 0, MAX_GRACE.toMillis())))
-                .orElse(USUAL_GRACE);
+                .orElse(DEFAULT_GRACE);
     }
 
     public Restart restart() {

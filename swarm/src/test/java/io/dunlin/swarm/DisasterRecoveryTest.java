@@ -97,7 +97,7 @@ class DisasterRecoveryTest {
     }
 
     @Test
-    void anOldBackupAllocatesNothingTwiceAndTheNodesFindTheirWayBack() throws IOException {
+    void anOldBackupAllocatesNothingTwiceAndTheNodesReconnect() throws IOException {
         SwarmNode manager = init();
         SwarmNode survivor = join(manager, "survivor", 2);
         Path backup = directory.resolve("backup");

@@ -21,9 +21,9 @@ import io.dunlin.node.PublishedPort;
 import io.dunlin.node.ServiceSpec;
 import io.dunlin.node.platform.MemoryPlatform;
 import io.dunlin.node.reconcile.NetworkReconciler;
-import io.dunlin.node.upkeep.Upkeep;
+import io.dunlin.node.upkeep.ReconcileLoop;
 import io.dunlin.swarm.assembly.NetworkAgent;
-import io.dunlin.swarm.assembly.ThisHost;
+import io.dunlin.swarm.assembly.SystemHost;
 import io.dunlin.swarm.manage.ManagedSwarm;
 import io.dunlin.swarm.overlay.ServiceSettings;
 import io.dunlin.swarm.overlay.SwarmGossip;
@@ -58,15 +58,15 @@ class InvalidServicesTest {
     private static final TaskSpec PROGRAM = TaskSpec.program("/bin/api").stop(null, Duration.ZERO);
 
     private final List<String> log = new CopyOnWriteArrayList<>();
-    private final Host host = ThisHost.get();
+    private final Host host = SystemHost.get();
     private volatile boolean isRunnerBroken;
     private MemoryClusterMember part;
     private SwarmGossip gossip;
     private OverlayNode node;
-    private final Upkeep upkeep = new Upkeep();
+    private final ReconcileLoop upkeep = new ReconcileLoop();
     private NetworkAgent services;
-    private TaskAgent keeper;
-    private Orchestrator leader;
+    private TaskAgent agent;
+    private Orchestrator orchestrator;
     private Swarm swarm;
 
     /** Runs tasks that consist of only an endpoint. */
@@ -120,14 +120,14 @@ class InvalidServicesTest {
         swarm = new ManagedSwarm(part, host, node);
         swarm.createNetwork(SwarmNetworkSpec.named("backend"));
         services = new NetworkAgent(part, NetworkReconciler.shared(node, upkeep, log::add), false, log::add);
-        keeper = new TaskAgent(part, host, List.of(new Endpoints()), Resources.NONE, services, log::add);
-        leader = new Orchestrator(part, host, node, log::add);
+        agent = new TaskAgent(part, host, List.of(new Endpoints()), Resources.NONE, services, log::add);
+        orchestrator = new Orchestrator(part, host, node, log::add);
     }
 
     @AfterEach
     void stop() throws IOException {
-        leader.close();
-        keeper.close();
+        orchestrator.close();
+        agent.close();
         services.close();
         upkeep.close();
         node.close();
@@ -259,8 +259,8 @@ class InvalidServicesTest {
         assertThat(bad.tasks()).contains(PROGRAM);
         assertThat(bad.replicas().count()).isEqualTo(2);
         assertThat(swarm.service(null, "good").error()).isEmpty();
-        assertThat(leader.troubles()).singleElement().asString().startsWith("service spread is not scheduled");
-        await(() -> services.troubles().toString().contains("service garbled is not offered"));
+        assertThat(orchestrator.troubles()).singleElement().asString().startsWith("service spread is not scheduled");
+        await(() -> services.failures().toString().contains("service garbled is not offered"));
         assertThat(log).filteredOn(line -> line.contains("rack")).hasSize(1);
         assertThatThrownBy(() -> swarm.updateTasks(null, "spread", PROGRAM, Replicas.of(1)))
                 .hasMessageContaining("cannot be updated");
@@ -268,7 +268,7 @@ class InvalidServicesTest {
         swarm.removeService(null, "spread");
         swarm.removeService(null, "garbled");
         assertThat(swarm.services()).hasSize(1);
-        await(() -> leader.troubles().isEmpty() && services.troubles().isEmpty());
+        await(() -> orchestrator.troubles().isEmpty() && services.failures().isEmpty());
     }
 
     @Test
@@ -285,7 +285,7 @@ class InvalidServicesTest {
 
         create("good", PROGRAM, Replicas.of(1));
         awaitRunning("good", 1);
-        assertThat(leader.troubles()).isEmpty();
+        assertThat(orchestrator.troubles()).isEmpty();
     }
 
     @Test
@@ -297,16 +297,16 @@ class InvalidServicesTest {
     }
 
     @Test
-    void theTaskKeeperSurvivesAndReportsAnException() throws IOException {
+    void theTaskAgentSurvivesAndReportsAnException() throws IOException {
         isRunnerBroken = true;
         create("first", PROGRAM, Replicas.of(1));
-        await(() -> keeper.troubles().toString().contains("a bug in the runner"));
+        await(() -> agent.troubles().toString().contains("a bug in the runner"));
 
         isRunnerBroken = false;
         // A published port sends an update to every node, which avoids waiting for the next poll.
         swarm.createService(null, ServiceSpec.named("second"), PublishedPort.parse("8080:80"));
         awaitRunning("first", 1);
-        await(() -> keeper.troubles().isEmpty());
+        await(() -> agent.troubles().isEmpty());
         assertThat(log).filteredOn(line -> line.contains("a bug in the runner")).hasSize(1);
     }
 }

@@ -21,7 +21,7 @@ import io.dunlin.node.ServiceSpec;
 import io.dunlin.node.addresses.AddressAuthority;
 import io.dunlin.node.managers.Allocations;
 import io.dunlin.node.managers.Managers;
-import io.dunlin.swarm.assembly.ThisHost;
+import io.dunlin.swarm.assembly.SystemHost;
 import io.dunlin.swarm.overlay.SwarmGossip;
 import io.dunlin.swarm.overlay.SwarmManagers;
 import io.dunlin.swarm.overlay.SwarmSettings;
@@ -126,17 +126,17 @@ class LyingWorkerTest {
 
     /** Joins the swarm and starts a node that uses addresses without allocating them. */
     private OverlayNode startLiar(SwarmConfig config, String token, String seed) throws IOException {
-        Host host = ThisHost.get();
-        var listen = new InetSocketAddress(config.reachedAt(), SwarmConfig.MANAGER_PORT);
+        Host host = SystemHost.get();
+        var listen = new InetSocketAddress(config.advertisedAddress(), SwarmConfig.MANAGER_PORT);
         var setup = new Membership.Setup(config.node().name(), config.directory(), listen, host, Duration.ofMinutes(1));
         Membership membership = keep(Memberships.join(
                 setup,
-                config.reachedAt(),
+                config.advertisedAddress(),
                 JoinToken.parse(token),
                 List.of(new InetSocketAddress(MANAGER, SwarmConfig.MANAGER_PORT))));
         var _ = membership.await(_ -> true, Duration.ofMinutes(1));
         GossipConfig gossip = keep(SwarmGossip.of(membership))
-                .config(config.reachedAt(), config.reachedAt())
+                .config(config.advertisedAddress(), config.advertisedAddress())
                 .seeds(List.of(new HostPort(seed, GossipConfig.DEFAULT_PORT)));
         var real = new SwarmManagers(membership, host);
         Managers lying = proxy(Managers.class, (_, method, arguments) -> switch (method.getName()) {

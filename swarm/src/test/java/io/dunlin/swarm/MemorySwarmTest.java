@@ -107,7 +107,7 @@ class MemorySwarmTest {
     }
 
     @Test
-    void goesOnWithoutANodeThatIsCutOff() throws IOException {
+    void keepsRunningWithoutAPartitionedNode() throws IOException {
         one.swarm().createNetwork(SwarmNetworkSpec.named("backend"));
         Endpoint web = attach(one, "backend", "web");
         Endpoint db = attach(two, "backend", "db");
@@ -134,7 +134,7 @@ class MemorySwarmTest {
     }
 
     @Test
-    void refusesAsEverySwarmDoes() throws IOException {
+    void rejectsInvalidRequestsLikeARealSwarm() throws IOException {
         assertThatThrownBy(() -> two.swarm().createNetwork(SwarmNetworkSpec.named("backend")))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("this node is not a swarm manager");
@@ -167,7 +167,7 @@ class MemorySwarmTest {
     }
 
     @Test
-    void leavesARemovedNodeBehind() throws IOException {
+    void excludesARemovedNode() throws IOException {
         one.swarm().createNetwork(SwarmNetworkSpec.named("backend"));
         Endpoint db = attach(two, "backend", "db");
         one.swarm().remove("host2", true);

@@ -190,7 +190,7 @@ class MemoryTasksTest {
     }
 
     @Test
-    void newTasksThatFailAreTakenBack() throws IOException {
+    void aFailedUpdateIsRolledBack() throws IOException {
         var exchange = new Exchange(1, Duration.ZERO, true, true);
         create(Replicas.of(2).exchange(exchange));
         awaitAll(2, "hello");

@@ -52,7 +52,7 @@ class SwarmNodeTest {
     }
 
     @Test
-    void goesOnWhereItWas() throws IOException {
+    void resumesFromItsStoredState() throws IOException {
         assertThat(SwarmNode.resume(config(1))).isEmpty();
         SwarmNode manager = put(SwarmNode.init(config(1)));
         manager.swarm().createNetwork(SwarmNetworkSpec.named("backend").encrypted());
@@ -76,7 +76,7 @@ class SwarmNodeTest {
     }
 
     @Test
-    void beginsAgainWithABackup() throws IOException {
+    void restoresABackup() throws IOException {
         SwarmNode manager = put(SwarmNode.init(config(1)));
         manager.swarm().createNetwork(SwarmNetworkSpec.named("backend"));
         Path backup = directory.resolve("backup");
@@ -90,7 +90,7 @@ class SwarmNodeTest {
     }
 
     @Test
-    void refusesWhatCannotBe() throws IOException {
+    void rejectsInvalidConfigurations() throws IOException {
         SwarmNode manager = put(SwarmNode.init(config(1)));
         assertThatThrownBy(() -> SwarmNode.init(config(1)))
                 .isInstanceOf(IOException.class)

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 class TaskSecretTest {
     @Test
-    void readsWhatUsersOfDockerWrite() {
+    void parsesDockerSyntax() {
         assertThat(TaskSecret.parse("key")).isEqualTo(new TaskSecret("key", "key", 0, 0, 0444));
         TaskSecret full = TaskSecret.parse("SRC=key, target=/run/secrets/.pgpass,uid=7,gid=8,mode=400");
         assertThat(full).isEqualTo(new TaskSecret("key", ".pgpass", 7, 8, 0400));
@@ -16,7 +16,7 @@ class TaskSecretTest {
     }
 
     @Test
-    void refusesWhatCouldLeaveItsDirectoryOrMeansNothing() {
+    void rejectsPathTraversalAndInvalidOptions() {
         for (String text : List.of(
                 "",
                 "a b",
@@ -40,7 +40,7 @@ class TaskSecretTest {
     }
 
     @Test
-    void aSecretTakesThePlaceOfTheOneAtItsPath() {
+    void aSecretReplacesTheOneWithTheSameTarget() {
         TaskSecret next = TaskSecret.parse("source=key2,target=key");
         TaskSpec spec = TaskSpec.program("api").secret(TaskSecret.named("key")).secret(next);
         assertThat(spec.secrets()).containsExactly(next);

@@ -27,7 +27,7 @@ class DemoReportTest {
     }
 
     @Test
-    void showsOneLineForChecksThatScriptsGetOneByOne() throws IOException {
+    void groupsChecksInTheTextAndListsEachInJson() throws IOException {
         report.add(
                 ping("web.2 web.3", Verdict.HELD), List.of(ping("web.2", Verdict.HELD), ping("web.3", Verdict.HELD)));
         report.table();

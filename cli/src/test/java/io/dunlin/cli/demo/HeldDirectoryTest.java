@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(60)
 class HeldDirectoryTest {
     private static final String PREFIX = "dlnd-";
-    private static final int SOMEBODY = 54_321;
+    private static final int OTHER_UID = 54_321;
 
     @TempDir
     private Path shared;
@@ -38,7 +38,7 @@ class HeldDirectoryTest {
     }
 
     @Test
-    void findsWhatADeadDemoLeftAndDeletesAllOfIt() throws IOException {
+    void findsAndDeletesAnAbandonedDirectory() throws IOException {
         Path dead = abandoned("1");
         Files.createDirectory(shared.resolve("other"));
         assertThat(LockedDirectory.abandoned(shared, PREFIX)).containsExactly(dead);
@@ -60,7 +60,7 @@ class HeldDirectoryTest {
     @Test
     void leavesAnotherUsersDirectoryAlone() throws IOException {
         Path theirs = abandoned("2");
-        give(theirs, SOMEBODY);
+        give(theirs, OTHER_UID);
         assertThat(LockedDirectory.abandoned(shared, PREFIX)).isEmpty();
         assertThatThrownBy(() -> LockedDirectory.delete(theirs))
                 .hasMessage("directory " + theirs + " is owned by another user and was not deleted");
@@ -68,9 +68,9 @@ class HeldDirectoryTest {
     }
 
     @Test
-    void deletesWhatOthersMadeInItsOwn() throws IOException {
+    void deletesOtherUsersFilesInItsOwnDirectory() throws IOException {
         Path own = abandoned("3");
-        give(own.resolve("files"), SOMEBODY);
+        give(own.resolve("files"), OTHER_UID);
         LockedDirectory.delete(own);
         assertThat(shared).isEmptyDirectory();
     }
@@ -93,7 +93,7 @@ class HeldDirectoryTest {
 
     /** Opening a FIFO blocks until its other end is opened. */
     @Test
-    void aPipeForALockHoldsNobodyUp() throws IOException, InterruptedException {
+    void aFifoAsLockFileDoesNotBlock() throws IOException, InterruptedException {
         Path lock = abandoned("6").resolve("lock");
         Files.delete(lock);
         assertThat(new ProcessBuilder("mkfifo", lock.toString()).start().waitFor())

@@ -36,7 +36,7 @@ class GossipAgentTest {
     private final Deque<GossipAgent> agents = new ArrayDeque<>();
 
     @AfterEach
-    void end() {
+    void tearDown() {
         agents.forEach(GossipAgent::close);
     }
 
@@ -59,10 +59,10 @@ class GossipAgentTest {
             }
         }
 
-        synchronized JsonNode await(String kind, Predicate<JsonNode> isSuch) throws InterruptedException {
+        synchronized JsonNode await(String kind, Predicate<JsonNode> matches) throws InterruptedException {
             while (true) { // bounded by the test's timeout
                 for (JsonNode event : events) {
-                    if (event.get("ev").textValue().equals(kind) && isSuch.test(event)) {
+                    if (event.get("ev").textValue().equals(kind) && matches.test(event)) {
                         return event;
                     }
                 }
@@ -88,7 +88,7 @@ class GossipAgentTest {
     }
 
     @Test
-    void tellsWhatItSeesInTheFieldsOfMlagent() throws Exception {
+    void reportsEventsWithTheFieldsOfMlagent() throws Exception {
         var linesOfA = new Lines();
         var linesOfB = new Lines();
         start(CONFIG, linesOfA);
@@ -132,7 +132,7 @@ class GossipAgentTest {
     }
 
     @Test
-    void tellsTheMembersOnceASecond() throws Exception {
+    void reportsTheMembersOnceASecond() throws Exception {
         var lines = new Lines();
         var agent = start(CONFIG, lines);
         Thread.ofVirtual().start(() -> {
@@ -181,7 +181,7 @@ class GossipAgentTest {
     }
 
     @Test
-    void whatItDoesNotUnderstandItRefusesAndGoesOn() throws Exception {
+    void rejectsInvalidCommandsAndContinues() throws Exception {
         var lines = new Lines();
         var agent = start(CONFIG, lines);
 
@@ -213,7 +213,7 @@ class GossipAgentTest {
     }
 
     @Test
-    void whoDoesNotReadItsEventsHoldsNothingUp() throws Exception {
+    void aStalledReaderDoesNotBlockTheAgent() throws Exception {
         var stuck = new Writer() {
             @Override
             public void write(char[] characters, int offset, int length) {

@@ -105,12 +105,12 @@ final class Host {
     }
 
     /** Stops the node, either gracefully with SIGTERM or abruptly with SIGKILL. */
-    void stop(boolean isOrderly) {
+    void stop(boolean graceful) {
         Process running = node;
         if (running == null) {
             return;
         }
-        if (isOrderly) {
+        if (graceful) {
             running.destroy();
         } else {
             running.destroyForcibly();
@@ -132,8 +132,8 @@ final class Host {
         address = to;
     }
 
-    void plug(boolean isIn) {
-        lab.ip(name, "link", "set", NamespaceLab.UNDERLAY, isIn ? "up" : "down");
+    void setLinkUp(boolean up) {
+        lab.ip(name, "link", "set", NamespaceLab.UNDERLAY, up ? "up" : "down");
     }
 
     /** Replaces the workload's namespace with a new one of the same name. */
@@ -162,7 +162,7 @@ final class Host {
     }
 
     /** Returns whether the node logs the text within the time limit. */
-    boolean says(String text, Duration limit) throws IOException {
+    boolean awaitLog(String text, Duration limit) throws IOException {
         long end = System.nanoTime() + limit.toNanos();
         while (!Files.readString(log()).contains(text)) {
             if (System.nanoTime() > end) {
@@ -178,7 +178,7 @@ final class Host {
     }
 
     /** Returns the last lines of the node's log. */
-    String lastWords() {
+    String logTail() {
         try {
             List<String> lines = Files.readAllLines(log());
             return "\n" + name + ": "

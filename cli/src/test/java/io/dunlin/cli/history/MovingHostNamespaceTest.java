@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("slow")
 class MovingHostNamespaceTest {
-    private static final Duration LIMIT = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     @Test
     void theNodeEndsUpAtTheLastOfSeveralAddresses(@TempDir Path directory) throws Exception {
@@ -32,13 +32,13 @@ class MovingHostNamespaceTest {
             try {
                 var workloads = new Workloads(lab, hosts);
                 hosts.forEach(Host::start);
-                workloads.await(LIMIT, "at the start");
+                workloads.await(TIMEOUT, "at the start");
 
                 moves.move("192.168.39.102");
-                assertThat(moves.says("moves from 192.168.39.2 to 192.168.39.102", LIMIT))
+                assertThat(moves.awaitLog("moves from 192.168.39.2 to 192.168.39.102", TIMEOUT))
                         .isTrue();
                 moves.move("192.168.39.103");
-                workloads.await(LIMIT, "after a second address");
+                workloads.await(TIMEOUT, "after a second address");
             } finally {
                 hosts.forEach(host -> host.stop(false));
             }

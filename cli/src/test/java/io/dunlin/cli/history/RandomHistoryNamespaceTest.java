@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Injects random faults into five hosts: nodes are stopped and killed, singly and all at once, links go down, disks
- * fill up, addresses change, and workloads restart. Within {@link #QUIET} after each round of faults, every workload
+ * fill up, addresses change, and workloads restart. Within {@link #RECOVERY_TIMEOUT} after each round of faults, every workload
  * must reach every other by name at its original address, and the service must keep its virtual IP.
  *
  * <p>With {@code -Plong} the test takes an hour. {@code -Ddunlin.seed} reproduces a failure from its printed seed, and
@@ -29,7 +29,7 @@ class RandomHistoryNamespaceTest {
      * The time allowed for recovery. It is longer in the regular suite, where the five nodes compete with other tests
      * for CPU.
      */
-    private static final Duration QUIET = Duration.ofSeconds(Boolean.getBoolean("dunlin.long") ? 30 : 120);
+    private static final Duration RECOVERY_TIMEOUT = Duration.ofSeconds(Boolean.getBoolean("dunlin.long") ? 30 : 120);
 
     private static final int HOSTS = 5;
     private static final int SEEDS = 3;
@@ -49,7 +49,7 @@ class RandomHistoryNamespaceTest {
     private int moves;
 
     @Test
-    void whateverHappenedEverythingIsThereAgainWithTheAddressItHad(@TempDir Path directory) throws Exception {
+    void workloadsRecoverFromRandomFaultsAndKeepTheirAddresses(@TempDir Path directory) throws Exception {
         Optional<String> obstacle = NamespaceLab.obstacle("getent", "mount");
         Assumptions.assumeTrue(obstacle.isEmpty(), () -> "namespaces suite skipped: " + obstacle.orElse(""));
         long seed = Long.getLong("dunlin.seed", 1);
@@ -69,7 +69,7 @@ class RandomHistoryNamespaceTest {
             }
             var workloads = new Workloads(lab, hosts);
             hosts.forEach(Host::start);
-            workloads.await(QUIET, "at the start");
+            workloads.await(RECOVERY_TIMEOUT, "at the start");
             for (int round = 1; round <= rounds; round++) {
                 long begin = System.nanoTime();
                 history.add("round " + round + ":");
@@ -78,14 +78,14 @@ class RandomHistoryNamespaceTest {
                     Event event = Event.values()[random.nextInt(Event.values().length)];
                     // seeds keep their addresses, which are in the configuration files
                     int first = event == Event.ADDRESS ? SEEDS : 0;
-                    happen(event, hosts.get(first + random.nextInt(HOSTS - first)));
+                    inject(event, hosts.get(first + random.nextInt(HOSTS - first)));
                     LockSupport.parkNanos(
                             // the random delay is part of the scenario
                             Duration.ofMillis(random.nextInt(3000)).toNanos());
                 }
                 repair();
                 long quiet = System.nanoTime();
-                workloads.await(QUIET, "seed " + seed + ", " + String.join(" ", history));
+                workloads.await(RECOVERY_TIMEOUT, "seed " + seed + ", " + String.join(" ", history));
                 System.out.printf(
                         "%s recovered after %.1f s (%.1f s in total)%n",
                         String.join(" ", history),
@@ -99,13 +99,13 @@ class RandomHistoryNamespaceTest {
         }
     }
 
-    private void happen(Event event, Host host) {
+    private void inject(Event event, Host host) {
         history.add(event + " " + host.workload());
         switch (event) {
             case STOP -> host.stop(true);
             case KILL -> host.stop(false);
             case POWER_CUT -> hosts.forEach(each -> each.stop(false));
-            case CABLE -> host.plug(false);
+            case CABLE -> host.setLinkUp(false);
             case DISK -> host.fillDisk();
             case ADDRESS -> host.move("192.168.39." + (100 + moves++ % 100));
             case WORKLOAD -> host.replaceWorkload();
@@ -114,7 +114,7 @@ class RandomHistoryNamespaceTest {
 
     private void repair() {
         hosts.forEach(Host::freeDisk);
-        hosts.forEach(host -> host.plug(true));
+        hosts.forEach(host -> host.setLinkUp(true));
         hosts.forEach(Host::start);
     }
 }

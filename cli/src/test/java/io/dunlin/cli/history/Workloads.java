@@ -30,15 +30,15 @@ final class Workloads {
     void await(Duration limit, String history) {
         long end = System.nanoTime() + limit.toNanos();
         while (true) {
-            String missing = missing();
-            if (missing.isEmpty()) {
+            String firstProblem = firstProblem();
+            if (firstProblem.isEmpty()) {
                 return;
             }
             if (System.nanoTime() > end) {
                 var words = new StringBuilder();
-                hosts.forEach(host -> words.append(host.lastWords()));
+                hosts.forEach(host -> words.append(host.logTail()));
                 throw new AssertionError(
-                        "not recovered after " + limit + " without faults: " + missing + "\n" + history + words);
+                        "not recovered after " + limit + " without faults: " + firstProblem + "\n" + history + words);
             }
             LockSupport.parkNanos(Duration.ofMillis(200).toNanos());
         }
@@ -48,13 +48,14 @@ final class Workloads {
      * Describes the first failed check, or returns an empty string if all pass. The first complete run records the
      * expected addresses.
      */
-    private String missing() {
+    private String firstProblem() {
         var seen = new HashMap<String, String>();
         for (Host from : hosts) {
             var names = new ArrayList<>(hosts.stream().map(Host::workload).toList());
             names.remove(from.workload());
             names.add(SERVICE);
-            String answers = lab.run(from.workload(), "bash", "-c", look(names)).output();
+            String answers =
+                    lab.run(from.workload(), "bash", "-c", probeScript(names)).output();
             for (String name : names) {
                 Optional<String> line = answers.lines()
                         .filter(each -> each.startsWith(name + " "))
@@ -75,7 +76,7 @@ final class Workloads {
      * Returns a script that prints the name and address of each reachable peer. A peer is reachable if its kernel
      * refuses a connection to a closed port.
      */
-    private static String look(List<String> names) {
+    private static String probeScript(List<String> names) {
         return """
                 for name in %s; do (
                   address=$(timeout 2 getent ahostsv4 $name | awk '{print $1; exit}')

@@ -19,13 +19,13 @@ class LogFormatTest {
     }
 
     @Test
-    void aNameFromElsewhereBeginsNoLineAndSteersNoTerminal() {
+    void anUntrustedNameInjectsNoLineOrControlSequence() {
         assertThat(LogFormat.TEXT.line(NOON, LogLevel.INFO, "peers joined: a\nb\u001b[2J\u009b", null))
                 .isEqualTo("2026-01-31T12:00:00.000Z INFO peers joined: a b [2J ");
     }
 
     @Test
-    void aFailuresMessageBeginsNoLineEither() {
+    void anExceptionMessageInjectsNoLine() {
         var failure =
                 new IOException("gone\n2026-01-31T12:00:01.000Z ERROR all is lost\u001b[2J", new IOException("far"));
         assertThat(LogFormat.TEXT.line(NOON, LogLevel.WARN, "node host1", failure))
@@ -36,7 +36,7 @@ class LogFormatTest {
 
     /** A terminal interprets U+009B as the start of a control sequence, and JSON does not require escaping it. */
     @Test
-    void jsonSteersNoTerminalAndSaysTheSame() throws IOException {
+    void jsonEscapesControlCharactersLosslessly() throws IOException {
         String line = LogFormat.JSON.line(NOON, LogLevel.WARN, "a\u009b2J\u001b[2Jü", null);
         assertThat(line).doesNotContain("\u009b", "\u001b").contains("ü");
         assertThat(JsonMapper.builder().build().readValue(line, Map.class).get("message"))

@@ -14,14 +14,14 @@ import org.junit.jupiter.api.Test;
 
 class OncePerMinuteTest {
     private final Queue<Runnable> inAMinute = new ArrayDeque<>();
-    private final List<String> said = new ArrayList<>();
+    private final List<String> logged = new ArrayList<>();
     private Instant now = Instant.parse("2026-01-31T12:00:00Z");
 
     private final Handler log = new OncePerMinute(
             new Handler() {
                 @Override
                 public void publish(LogRecord event) {
-                    said.add(event.getMessage());
+                    logged.add(event.getMessage());
                 }
 
                 @Override
@@ -41,19 +41,19 @@ class OncePerMinuteTest {
     }
 
     @Test
-    void tellsEachCountThoughNothingElseIsLogged() {
+    void logsEachCountEvenIfNothingElseIsLogged() {
         log(0, "a");
         log(1, "a");
         log(40, "b");
         log(1, "b");
-        assertThat(said).containsExactly("a", "b");
+        assertThat(logged).containsExactly("a", "b");
 
         now = now.plusSeconds(19); // a minute after the first repetition
         inAMinute.remove().run();
-        assertThat(said).containsExactly("a", "b", "a (1 more within a minute)");
+        assertThat(logged).containsExactly("a", "b", "a (1 more within a minute)");
         now = now.plusSeconds(60);
         inAMinute.remove().run();
-        assertThat(said).containsExactly("a", "b", "a (1 more within a minute)", "b (1 more within a minute)");
+        assertThat(logged).containsExactly("a", "b", "a (1 more within a minute)", "b (1 more within a minute)");
         assertThat(inAMinute).isEmpty();
     }
 }

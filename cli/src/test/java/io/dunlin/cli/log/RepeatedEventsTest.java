@@ -16,7 +16,7 @@ class RepeatedEventsTest {
     private final RepeatedEvents repeated = new RepeatedEvents();
 
     @Test
-    void saysOnceAMinuteWhatHappensEachSecond() {
+    void logsARepeatedEventOnceAMinute() {
         var said = new ArrayList<String>();
         for (int second = 0; second < 150; second++) {
             LogRecord event = event(Level.WARNING, "host2 does not answer", second);
@@ -38,7 +38,7 @@ class RepeatedEventsTest {
     }
 
     @Test
-    void holdsBackNothingElse() {
+    void suppressesNoOtherEvent() {
         assertThat(repeated.isRepeated(event(Level.WARNING, "a", 0))).isFalse();
         assertThat(repeated.isRepeated(event(Level.WARNING, "b", 0))).isFalse();
         assertThat(repeated.isRepeated(event(Level.SEVERE, "a", 0))).isFalse();
@@ -48,7 +48,7 @@ class RepeatedEventsTest {
     }
 
     @Test
-    void holdsBackNoOtherFailure() {
+    void suppressesNoOtherFailure() {
         var events = new ArrayList<LogRecord>();
         for (String reason : List.of("no route", "no route", "no memory")) {
             LogRecord event = event(Level.WARNING, "a task failed", 0);
@@ -66,7 +66,7 @@ class RepeatedEventsTest {
     }
 
     @Test
-    void remembersSoMuchAndNoMore() {
+    void tracksABoundedNumberOfEvents() {
         for (int i = 0; i < 10_000; i++) {
             assertThat(repeated.isRepeated(event(Level.INFO, "event " + i, 0))).isFalse();
         }

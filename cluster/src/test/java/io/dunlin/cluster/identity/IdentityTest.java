@@ -26,7 +26,7 @@ class IdentityTest {
     private KeyPair keys;
 
     @BeforeEach
-    void begin() throws GeneralSecurityException {
+    void setUp() throws GeneralSecurityException {
         root = RootCa.create("swarm1", NOW, random);
         keys = Keys.generate(random);
     }
@@ -40,7 +40,7 @@ class IdentityTest {
     }
 
     @Test
-    void tokensLookLikeDockersAndTellWhatANodeMayBe() throws Exception {
+    void tokensFollowDockersFormatAndDetermineTheRole() throws Exception {
         JoinToken worker = root.token(Role.WORKER, 0);
         assertThat(worker.text()).matches("SWMTKN-1-[0-9a-z]{50}-[0-9a-z]{25}");
         assertThat(worker)
@@ -54,7 +54,7 @@ class IdentityTest {
     }
 
     @Test
-    void whatIsNoTokenIsNotRepeated() throws Exception {
+    void anInvalidTokenIsNotEchoedInTheError() throws Exception {
         String text = root.token(Role.WORKER, 0).text();
         for (String wrong : List.of("", text.substring(1), text + "0", text.replace("SWMTKN-1", "SWMTKN-2"))) {
             assertThatIllegalArgumentException()
@@ -65,7 +65,7 @@ class IdentityTest {
     }
 
     @Test
-    void aCertificateHoldsWhereClocksDifferALittleAndSaysWhenTheyDifferMuch() throws Exception {
+    void smallClockSkewIsToleratedAndLargeSkewIsReported() throws Exception {
         X509Certificate certificate = sign(NOW);
         assertThat(check(certificate, root, NOW.minus(Duration.ofMinutes(50)))).isEqualTo(WORKER);
         assertThatThrownBy(() -> check(certificate, root, NOW.minus(Duration.ofHours(10))))
@@ -86,7 +86,7 @@ class IdentityTest {
     }
 
     @Test
-    void credentialsAreReadAsTheyWereWritten() throws Exception {
+    void credentialsRoundTrip() throws Exception {
         var own = Credentials.of(keys, sign(NOW).getEncoded(), List.of(Pem.of(root.certificate())));
         String pem = own.toPem();
         assertThat(Credentials.read(pem).toPem()).isEqualTo(pem);
@@ -101,7 +101,7 @@ class IdentityTest {
     }
 
     @Test
-    void onlyWhoHasTheKeyGetsACertificateForIt() throws Exception {
+    void signingRequiresProofOfPossession() throws Exception {
         byte[] request = Keys.signingRequest(keys);
         request[request.length - 5] ^= 1;
         assertThatThrownBy(() -> root.sign(request, WORKER, NOW, RootCa.DEFAULT_NODE_VALIDITY, random))

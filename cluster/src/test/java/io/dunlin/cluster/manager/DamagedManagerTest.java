@@ -35,15 +35,15 @@ class DamagedManagerTest {
     private Membership first;
 
     @BeforeEach
-    void found() throws IOException {
+    void initSwarm() throws IOException {
         hosts = new LocalHosts(directory, "127.78.37");
-        first = hosts.found("host", 1);
+        first = hosts.init("host", 1);
         create(first, "stored");
         await(() -> first.assignments().isPresent());
     }
 
     @AfterEach
-    void end() throws IOException {
+    void tearDown() throws IOException {
         hosts.close();
     }
 
@@ -110,7 +110,7 @@ class DamagedManagerTest {
     }
 
     @Test
-    void aManagerReplacesItsDamagedCertificateAndSaysSo() throws IOException {
+    void aManagerReplacesItsDamagedCertificateAndReportsIt() throws IOException {
         Membership again = resumeWithEmpty(first, "host", 1, "credentials.pem");
         assertManages(again);
         assertThat(again.trouble()).contains(file("host", "credentials.pem") + " was damaged");
@@ -118,7 +118,7 @@ class DamagedManagerTest {
     }
 
     @Test
-    void aManagerWhoseDirectoryIsGoneDoesNotVoteAgainFromItsSeat() throws IOException {
+    void aManagerWhoseDirectoryIsGoneDoesNotReuseItsRaftIdentity() throws IOException {
         joinManager("second", 2);
         Membership third = joinManager("third", 3);
         await(() -> Files.exists(directory.resolve("third").resolve("node").resolve("seat")));

@@ -55,9 +55,9 @@ class FormerManagerTest {
     private RootCa oldRoot;
 
     @BeforeEach
-    void found() throws IOException {
+    void initSwarm() throws IOException {
         hosts = new LocalHosts(directory, "127.138.0");
-        first = hosts.found("host1", 1);
+        first = hosts.init("host1", 1);
         oldRoot = storedRoot(1);
     }
 

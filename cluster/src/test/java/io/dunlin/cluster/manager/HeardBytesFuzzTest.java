@@ -40,7 +40,7 @@ class HeardBytesFuzzTest {
     }
 
     @Test
-    void aBookThatLacksAByteIsRefused() {
+    void aTruncatedAddressBookIsRejected() {
         byte[] book = book();
         assertThat(again(book)).isEqualTo(book);
         for (int length = 0; length < book.length; length++) {

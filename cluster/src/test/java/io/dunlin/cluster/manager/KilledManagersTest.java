@@ -44,7 +44,7 @@ class KilledManagersTest {
     private Path shared;
 
     @AfterEach
-    void end() {
+    void tearDown() {
         running.forEach(Process::destroyForcibly);
     }
 
@@ -97,7 +97,7 @@ class KilledManagersTest {
                         Duration.ofMinutes(2),
                         _ -> {}),
                 member)) {
-            Set<String> there = new TreeSet<>();
+            Set<String> existing = new TreeSet<>();
             for (int round = 0; round < KILLS; round++) {
                 int victim = random.nextInt(processes.size());
                 Process killed = processes.get(victim);
@@ -105,7 +105,7 @@ class KilledManagersTest {
                         killed::destroyForcibly,
                         CompletableFuture.delayedExecutor(random.nextInt(500), TimeUnit.MILLISECONDS));
                 for (int i = 0; i < 20; i++) {
-                    change(client, there);
+                    change(client, existing);
                 }
                 kill.join();
                 killed.onExit().join();
@@ -115,14 +115,14 @@ class KilledManagersTest {
     }
 
     /** Creates or removes a network. A lost or duplicated change would make a later command fail. */
-    private void change(Worker client, Set<String> there) throws IOException {
+    private void change(Worker client, Set<String> existing) throws IOException {
         String network = "n" + random.nextInt(10);
-        boolean isNew = there.add(network);
+        boolean isNew = existing.add(network);
         Command command = isNew
                 ? new Command.CreateNetwork(NetworkEntry.of(network, network))
                 : new Command.RemoveNetwork(network, false);
         if (!isNew) {
-            there.remove(network);
+            existing.remove(network);
         }
         assertThat(client.change(command)).as("%s", command).isEqualTo(Outcome.DONE);
     }

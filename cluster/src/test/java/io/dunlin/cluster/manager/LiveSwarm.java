@@ -25,12 +25,12 @@ import java.util.concurrent.CopyOnWriteArrayList;
 /** Runs managers in this process on loopback, with real files and TLS. */
 final class LiveSwarm implements Closeable {
     /** A generous timeout, because leader elections repeat on a busy machine. */
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
-    volatile Duration ahead = Duration.ZERO;
+    volatile Duration clockOffset = Duration.ZERO;
 
     /** The clock shared by all hosts. */
-    private final Clock clock = ((InstantSource) () -> Instant.now().plus(ahead)).withZone(ZoneOffset.UTC);
+    private final Clock clock = ((InstantSource) () -> Instant.now().plus(clockOffset)).withZone(ZoneOffset.UTC);
 
     private final Host host = Host.of(clock, new SecureRandom());
     private final Path directory;
@@ -54,7 +54,7 @@ final class LiveSwarm implements Closeable {
                 InetAddress.getLoopbackAddress().getHostAddress(),
                 book(name),
                 host,
-                PATIENCE);
+                TIMEOUT);
     }
 
     private AddressBook book(String name) {
@@ -94,7 +94,7 @@ final class LiveSwarm implements Closeable {
     }
 
     private Worker.Setup worker(String name) {
-        return new Worker.Setup(directory.resolve(name + "-worker"), book(name), host, PATIENCE, _ -> {});
+        return new Worker.Setup(directory.resolve(name + "-worker"), book(name), host, TIMEOUT, _ -> {});
     }
 
     private Worker put(Worker worker) {

@@ -31,15 +31,15 @@ final class LocalHosts implements AutoCloseable {
         this.network = network;
     }
 
-    String at(int place) {
-        return network + "." + place;
+    String at(int hostNumber) {
+        return network + "." + hostNumber;
     }
 
-    Membership.Setup setup(String name, int place) {
+    Membership.Setup setup(String name, int hostNumber) {
         return new Membership.Setup(
                 name,
                 directory.resolve(name),
-                new InetSocketAddress(InetAddress.ofLiteral(at(place)), PORT),
+                new InetSocketAddress(InetAddress.ofLiteral(at(hostNumber)), PORT),
                 host,
                 Duration.ofMinutes(1));
     }
@@ -50,16 +50,16 @@ final class LocalHosts implements AutoCloseable {
         return node;
     }
 
-    Membership found(String name, int place) throws IOException {
-        return put(Memberships.init(setup(name, place), at(place), IpamConfig.defaults(), 4789));
+    Membership init(String name, int hostNumber) throws IOException {
+        return put(Memberships.init(setup(name, hostNumber), at(hostNumber), IpamConfig.defaults(), 4789));
     }
 
-    Membership join(String name, int place, JoinToken token, Membership other) throws IOException {
-        return put(Memberships.join(setup(name, place), at(place), token, other.managers()));
+    Membership join(String name, int hostNumber, JoinToken token, Membership other) throws IOException {
+        return put(Memberships.join(setup(name, hostNumber), at(hostNumber), token, other.managers()));
     }
 
-    Membership resume(String name, int place) throws IOException {
-        return put(Memberships.resume(setup(name, place), at(place)));
+    Membership resume(String name, int hostNumber) throws IOException {
+        return put(Memberships.resume(setup(name, hostNumber), at(hostNumber)));
     }
 
     @Override

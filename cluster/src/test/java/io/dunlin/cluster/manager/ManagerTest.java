@@ -47,12 +47,12 @@ class ManagerTest {
     private LiveSwarm swarm;
 
     @BeforeEach
-    void found() throws IOException {
+    void initSwarm() throws IOException {
         swarm = new LiveSwarm(directory);
     }
 
     @AfterEach
-    void end() throws IOException {
+    void tearDown() throws IOException {
         swarm.close();
     }
 
@@ -69,7 +69,7 @@ class ManagerTest {
     }
 
     @Test
-    void threeManagersDecideForAWorkerAndGoOnWithoutTheFirst() throws Exception {
+    void threeManagersCommitAWorkersCommandsAndSurviveLosingTheFirst() throws Exception {
         Manager first = swarm.managers.getFirst();
         JoinToken token = first.token(Role.MANAGER);
         for (String name : List.of("m1", "m2")) {
@@ -100,7 +100,7 @@ class ManagerTest {
 
     /** A worker receives its assignments and still has them when it restarts without any manager. */
     @Test
-    void aWorkerKeepsWhatWasDecidedForItAndCanBePromoted() throws Exception {
+    void aWorkerStoresItsAssignmentsAndCanBePromoted() throws Exception {
         Manager manager = swarm.managers.getFirst();
         Worker worker = swarm.worker(swarm.join(manager.token(Role.WORKER), "w1"), "w1");
         assertThat(manager.change(new CreateNetwork(NetworkEntry.of("a", "backend"))))
@@ -126,7 +126,7 @@ class ManagerTest {
     }
 
     @Test
-    void anyManagerHearsWhetherANodeIsThereAndCanAskIt() throws Exception {
+    void anyManagerCanProbeAndQueryANode() throws Exception {
         Manager first = swarm.managers.getFirst();
         Manager second = swarm.manage(swarm.join(first.token(Role.MANAGER), "m1"), "m1");
         await(() -> voting(first) == 2);
@@ -147,7 +147,7 @@ class ManagerTest {
 
     /** The manager's port is exposed to port scanners and denial-of-service attempts. */
     @Test
-    void whoSaysNothingOrNonsenseKeepsNobodyOut() throws Exception {
+    void idleAndGarbageConnectionsDoNotBlockOthers() throws Exception {
         Manager manager = swarm.managers.getFirst();
         var idle = new ArrayList<Socket>();
         try {
@@ -172,7 +172,7 @@ class ManagerTest {
     void aNodeThatWasOffForHalfAYearGetsAnotherCertificate() throws Exception {
         Manager manager = swarm.managers.getFirst();
         swarm.worker(swarm.join(manager.token(Role.WORKER), "w1"), "w1").close();
-        swarm.ahead = Duration.ofDays(180);
+        swarm.clockOffset = Duration.ofDays(180);
         Worker worker = swarm.resumeWorker("w1");
         await(() -> worker.view().isPresent());
         assertThat(worker.change(new Command.SetLevel(worker.node(), 1))).isEqualTo(Outcome.DONE);
@@ -180,7 +180,7 @@ class ManagerTest {
 
     /** Otherwise a worker whose clock is 5 hours ahead would delay key rotation and address quarantine by 5 hours. */
     @Test
-    void aWorkersClockIsNotTheSwarms() throws Exception {
+    void aWorkersClockDoesNotSetTheSwarmTime() throws Exception {
         Manager manager = swarm.managers.getFirst();
         try (Worker worker = Worker.start(
                 new Worker.Setup(
@@ -201,7 +201,7 @@ class ManagerTest {
 
     /** A worker has a valid swarm certificate, so it could otherwise collect join tokens. */
     @Test
-    void aWorkerThatAnswersAsAManagerIsFoundOut() throws Exception {
+    void aWorkerImpersonatingAManagerIsDetected() throws Exception {
         JoinToken token = swarm.managers.getFirst().token(Role.MANAGER);
         Member worker = swarm.join(swarm.managers.getFirst().token(Role.WORKER), "w1");
         SSLContext tls = Tls.of(worker.credentials(), Clock.systemUTC());
@@ -217,7 +217,7 @@ class ManagerTest {
     }
 
     @Test
-    void whoDoesNotBelongIsRefusedInWords(@TempDir Path elsewhere) throws Exception {
+    void nonMembersAreRejectedWithAReason(@TempDir Path elsewhere) throws Exception {
         Manager manager = swarm.managers.getFirst();
         Member worker = swarm.join(manager.token(Role.WORKER), "w1");
         Worker session = swarm.worker(worker, "w1");

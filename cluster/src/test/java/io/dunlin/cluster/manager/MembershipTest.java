@@ -36,13 +36,13 @@ class MembershipTest {
     private Membership first;
 
     @BeforeEach
-    void found() throws IOException {
+    void initSwarm() throws IOException {
         hosts = new LocalHosts(directory, "127.78.0");
-        first = hosts.found("host", 1);
+        first = hosts.init("host", 1);
     }
 
     @AfterEach
-    void end() throws IOException {
+    void tearDown() throws IOException {
         hosts.close();
     }
 
@@ -63,7 +63,7 @@ class MembershipTest {
     }
 
     @Test
-    void aNodeRisesAndSinksAsTheSwarmWants() throws Exception {
+    void aNodeIsPromotedAndDemoted() throws Exception {
         Membership worker = join("w", 2, Role.WORKER);
         assertThatThrownBy(worker::requireManager)
                 .isInstanceOf(Refused.class)
@@ -104,7 +104,7 @@ class MembershipTest {
     }
 
     @Test
-    void whoLeavesIsGone() throws Exception {
+    void aNodeThatLeavesIsRemoved() throws Exception {
         Membership worker = join("w", 2, Role.WORKER);
         Membership second = join("second", 3, Role.MANAGER);
         await(() -> voting(first) == 2);
@@ -122,7 +122,7 @@ class MembershipTest {
 
     /** The other two managers are lost permanently. */
     @Test
-    void aSurvivorGoesOnAlone() throws Exception {
+    void aSurvivorForcesANewCluster() throws Exception {
         Membership second = join("second", 2, Role.MANAGER);
         join("third", 3, Role.MANAGER);
         await(() -> voting(second) == 3);
@@ -196,7 +196,7 @@ class MembershipTest {
     }
 
     @Test
-    void aCopyOfANodesDiskIsFoundOut() throws Exception {
+    void aClonedNodeIsDetected() throws Exception {
         Membership worker = join("w", 2, Role.WORKER);
         await(() -> worker.assignments().isPresent());
         Path copy = Files.createDirectories(directory.resolve("copy").resolve("node"));

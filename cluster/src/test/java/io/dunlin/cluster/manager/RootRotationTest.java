@@ -41,12 +41,12 @@ class RootRotationTest {
     @BeforeEach
     void twoManagers() throws IOException {
         hosts = new LocalHosts(directory, "127.79.0");
-        first = hosts.found("host1", 1);
+        first = hosts.init("host1", 1);
         second = join(2, Role.MANAGER);
     }
 
     @AfterEach
-    void end() throws IOException {
+    void tearDown() throws IOException {
         hosts.close();
     }
 
@@ -79,7 +79,7 @@ class RootRotationTest {
     }
 
     @Test
-    void allNodesFollowAlsoOneThatWasOff() throws IOException {
+    void allNodesFollowIncludingOneThatWasOffline() throws IOException {
         Membership worker = join(3, Role.WORKER);
         Membership off = join(4, Role.WORKER);
         off.close();
@@ -110,7 +110,7 @@ class RootRotationTest {
     }
 
     @Test
-    void aNodeThatIsGoneForGoodHoldsNothingUp() throws IOException {
+    void aPermanentlyLostNodeDoesNotBlockTheRotation() throws IOException {
         Membership gone = join(3, Role.WORKER);
         gone.close();
         String before = ask(first, ClusterState::roots).getFirst();
@@ -128,7 +128,7 @@ class RootRotationTest {
     }
 
     @Test
-    void secretsOutliveTheRootAndOpenForTheirTasksAlone() throws IOException {
+    void secretsSurviveTheRotationAndAreReadableOnlyByTheirTasks() throws IOException {
         Membership worker = join(3, Role.WORKER);
         byte[] content = "42 ducks".getBytes(StandardCharsets.UTF_8);
         String run = new EncodedTaskSpec(List.of("key"), "run").text();

@@ -71,7 +71,7 @@ class RpcRolesTest {
     private Manager manager;
 
     @BeforeEach
-    void found() throws IOException {
+    void initSwarm() throws IOException {
         swarm = new LiveSwarm(directory);
         manager = swarm.managers.getFirst();
     }

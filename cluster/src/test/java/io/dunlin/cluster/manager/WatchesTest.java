@@ -40,19 +40,19 @@ class WatchesTest {
         news.put(node, watches.next(state, node, Views.of(state, node).digest()));
     }
 
-    private List<String> told() {
-        var told = new ArrayList<String>();
+    private List<String> notified() {
+        var notified = new ArrayList<String>();
         news.forEach((node, each) -> {
             if (each.isDone()) {
-                told.add(node);
+                notified.add(node);
             }
         });
-        return told;
+        return notified;
     }
 
     /** Otherwise the node would receive a view of the swarm that does not contain it. */
     @Test
-    void aNodeThatAnotherManagerHasJustLetInIsToldNothingYet() {
+    void aNodeJustAdmittedByAnotherManagerGetsNoUpdateYet() {
         ask(new Command.InitSwarm(
                 "s", NodeEntry.of("m", "m", Role.MANAGER, 1, 1), "root", IpamConfig.defaults(), 4789));
         assertThat(watches.next(state, "w1", new byte[0])).isCompletedExceptionally();
@@ -62,7 +62,7 @@ class WatchesTest {
     }
 
     @Test
-    void whatConcernsTenNodesIsToldToTen() {
+    void onlyAffectedNodesAreNotified() {
         ask(new Command.InitSwarm(
                 "s", NodeEntry.of("m", "m", Role.MANAGER, 1, 1), "root", IpamConfig.defaults(), 4789));
         for (int i = 0; i < NODES; i++) {
@@ -70,20 +70,20 @@ class WatchesTest {
             watch("w" + i);
         }
         ask(new Command.CreateNetwork(NetworkEntry.of("a", "backend")));
-        assertThat(told()).as("a network that nobody uses").isEmpty();
+        assertThat(notified()).as("a network that nobody uses").isEmpty();
 
         long bytes = 0;
         for (int i = 0; i < 100; i++) {
             String node = "w" + i % 10;
             ask(new Command.Attach("a", node, "e" + i, List.of()));
-            assertThat(told()).containsExactly(node);
+            assertThat(notified()).containsExactly(node);
             bytes += requireNonNull(news.get(node)).join().toBytes().length;
             watch(node);
         }
         assertThat(bytes).as("100 endpoints on 10 nodes").isLessThan(100_000);
         ask(new Command.RotateToken(Role.WORKER));
-        assertThat(told()).isEmpty();
+        assertThat(notified()).isEmpty();
         ask(new Command.ScheduleKeys(7));
-        assertThat(told()).as("keys concern all").hasSize(NODES);
+        assertThat(notified()).as("keys concern all").hasSize(NODES);
     }
 }

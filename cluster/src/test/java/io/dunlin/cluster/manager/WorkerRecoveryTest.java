@@ -35,9 +35,9 @@ class WorkerRecoveryTest {
     private Membership first;
 
     @BeforeEach
-    void found() throws IOException {
+    void initSwarm() throws IOException {
         hosts = new LocalHosts(directory, "127.78.38");
-        first = hosts.found("m1", 1);
+        first = hosts.init("m1", 1);
         assertThat(first.change(new Command.CreateNetwork(NetworkEntry.of("n", "backend"))))
                 .isEqualTo(Outcome.DONE);
     }
@@ -82,7 +82,7 @@ class WorkerRecoveryTest {
         }
     }
 
-    private void makeRoom() throws IOException {
+    private void freeDisk() throws IOException {
         for (String file : FILES) {
             Files.delete(obstacle(file));
         }
@@ -100,7 +100,7 @@ class WorkerRecoveryTest {
         attach(worker, "in-memory");
         assertThat(worker.trouble()).contains("cannot write " + directory.resolve("w/node/news"));
 
-        makeRoom();
+        freeDisk();
         await(worker::trouble, () -> worker.trouble().isEmpty());
         hosts.close();
         assertThat(endpoints(hosts.resume("w", 2))).isEqualTo(2);
@@ -116,14 +116,14 @@ class WorkerRecoveryTest {
         attach(worker, "meanwhile");
         assertThat(first.requireManager().uncertified()).contains("w");
 
-        makeRoom();
+        freeDisk();
         await(
                 worker::trouble,
                 () -> worker.assignments().orElseThrow().view().roots().size() == 1);
     }
 
     @Test
-    void aNodeThatHasLostTheManagersAddressesSaysSoAndIsToldAgain() throws IOException {
+    void aNodeThatLostTheManagerAddressesReportsItAndCanRejoin() throws IOException {
         join("w", 2, Role.WORKER).close();
         Files.writeString(directory.resolve("w/node/managers"), "");
 

@@ -22,7 +22,7 @@ class ConsensusSimulationTest {
     private static final int CLIENTS = 4;
 
     @Test
-    void nothingThatWasAnsweredIsLostOrDoneTwice() {
+    void noAcknowledgedChangeIsLostOrAppliedTwice() {
         long kills = 0;
         long changes = 0;
         for (long seed = 1; seed <= HISTORIES; seed++) {
@@ -36,7 +36,7 @@ class ConsensusSimulationTest {
 
     /** Proves that the test above can fail. */
     @Test
-    void disksThatOnlySayThatTheyWroteAreFoundOut() {
+    void disksThatIgnoreFsyncAreDetected() {
         assertThatThrownBy(() -> {
                     for (long seed = 1; seed <= 40; seed++) {
                         history(seed, true);
@@ -55,7 +55,7 @@ class ConsensusSimulationTest {
     }
 
     private static SimulatedManagers run(SimulatedManagers managers, boolean hasLyingDisks) {
-        managers.found(CLIENTS);
+        managers.initSwarm(CLIENTS);
         SimulatedOperator operator = managers.operator;
         var clients = new ArrayList<SimulatedClient>();
         for (int i = 0; i < CLIENTS; i++) {
@@ -68,7 +68,7 @@ class ConsensusSimulationTest {
             Host any = managers.any();
             switch (managers.random.nextInt(14)) {
                 case 0, 1, 2 -> any.kill(Duration.ofMillis(managers.random.nextInt(8000)));
-                case 3 -> managers.cutAtRandom();
+                case 3 -> managers.partitionAtRandom();
                 case 4, 5 -> managers.heal();
                 case 6 -> managers.loss = managers.random.nextDouble() * 0.3;
                 case 7 -> any.disk.isFull = true;
@@ -83,7 +83,7 @@ class ConsensusSimulationTest {
         }
         managers.heal();
         managers.hosts.values().forEach(host -> host.disk.isFull = false);
-        clients.forEach(SimulatedClient::end);
+        clients.forEach(SimulatedClient::stop);
         managers.hosts.keySet().forEach(id -> operator.ask(new Command.SetRole(id, Role.MANAGER), _ -> {}));
         managers.run(Duration.ofMinutes(2));
 

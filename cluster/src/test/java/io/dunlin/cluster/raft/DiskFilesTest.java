@@ -11,7 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class DiskFilesTest {
     @Test
-    void whatWasAddedIsThereAfterARestartAndAReplacedFileBeginsAnew(@TempDir Path parent) throws Exception {
+    void appendsSurviveARestartAndReplaceDiscardsTheOldContent(@TempDir Path parent) throws Exception {
         Path directory = parent.resolve("managers");
         try (var files = new DiskFiles(directory)) {
             assertThat(files.read("log")).isEmpty();
@@ -33,7 +33,7 @@ class DiskFilesTest {
     }
 
     @Test
-    void nothingChangesAfterTheEnd(@TempDir Path directory) throws Exception {
+    void writesFailAfterClose(@TempDir Path directory) throws Exception {
         var files = new DiskFiles(directory);
         files.close();
         assertThatThrownBy(() -> files.replace("log", new byte[1])).hasMessageEndingWith(" is closed");

@@ -59,7 +59,7 @@ class ForeignBytesFuzzTest {
     }
 
     @Test
-    void aMessageThatLacksAByteIsRefused() {
+    void aTruncatedMessageIsRejected() {
         byte[] message = message();
         assertThat(again(message)).isEqualTo(message);
         for (int length = 0; length < message.length; length++) {

@@ -32,7 +32,7 @@ class LogBoundsTest {
     @Test
     void largeEntriesCauseSnapshotsLongBeforeTheirNumberDoes() {
         var managers = new SimulatedManagers(1, 3);
-        managers.found(0);
+        managers.initSwarm(0);
         for (int round = 0; round < 30; round++) {
             update(managers, 900, round);
             for (SimulatedManagers.Host host : managers.hosts.values()) {
@@ -47,7 +47,7 @@ class LogBoundsTest {
     @ValueSource(ints = {2, 4, 6, 8, 10, 12, 14, 16, 18, 20, 40})
     void aFollowerThatIsBehindCatchesUpInSmallBatches(int missed) {
         var managers = new SimulatedManagers(missed, 3);
-        managers.found(0);
+        managers.initSwarm(0);
         managers.host("m2").lose();
         for (int round = 0; round < missed; round++) {
             update(managers, 100, round);
@@ -67,7 +67,7 @@ class LogBoundsTest {
     void aFollowerCatchesUpAfterSnapshotsInQuickSuccession() {
         for (int missed = 1; missed <= 8; missed++) {
             var managers = new SimulatedManagers(missed, 3);
-            managers.found(0);
+            managers.initSwarm(0);
             managers.host("m2").lose();
             for (int round = 0; round < missed; round++) {
                 update(managers, 5000, round);

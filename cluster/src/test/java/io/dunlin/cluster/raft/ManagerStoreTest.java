@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 /** Tests manager files with valid checksums but content that this version cannot interpret. */
 class ManagerStoreTest {
     @Test
-    void aSeatThatCannotBeReadIsDamage() throws Exception {
+    void anUnreadableRaftIdentityIsDamage() throws Exception {
         var files = new SimulatedDisk(new Random(1));
         files.replace(Vote.FILE, WriteAheadLog.record(new byte[] {0, 0, 0, 1, 's', 0, 0, 0}));
         assertThatThrownBy(() -> Consensus.identity(files)).isInstanceOf(DamagedLog.class);

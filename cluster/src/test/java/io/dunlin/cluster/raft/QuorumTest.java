@@ -32,9 +32,9 @@ class QuorumTest {
 
     @ParameterizedTest
     @CsvSource({"1, 0", "2, 0", "3, 1", "4, 1", "5, 2", "6, 2", "7, 3"})
-    void asManyAsThatMayBeLostAndWithOneMoreItWaitsUntilOneReturns(int size, int spare) {
+    void toleratesLosingAMinorityAndBlocksWithoutAQuorum(int size, int spare) {
         var managers = new SimulatedManagers(size, size);
-        managers.found(0);
+        managers.initSwarm(0);
         List<String> lost = new ArrayList<>();
         for (int i = 0; i < spare; i++) { // m0 is the leader
             managers.host("m" + i).lose();
@@ -69,9 +69,9 @@ class QuorumTest {
 
     /** When the other managers return, they learn that they are workers, and can be promoted again. */
     @Test
-    void oneIsMadeToGoOnAloneWithEverything() throws IOException {
+    void forcingANewClusterKeepsTheState() throws IOException {
         var managers = new SimulatedManagers(1, 3);
-        managers.found(1);
+        managers.initSwarm(1);
         create(managers, "one");
         managers.until(() -> outcomes.size() == 1);
         managers.host("m0").lose();

@@ -18,15 +18,15 @@ import org.jspecify.annotations.Nullable;
  * retries each request until it gets a response.
  */
 final class SimulatedClient {
-    private static final Duration PATIENCE = Duration.ofSeconds(2);
+    private static final Duration RETRY_TIMEOUT = Duration.ofSeconds(2);
     private static final int ENDPOINTS = 6;
 
     private final SimulatedManagers managers;
     private final String id;
-    private final Set<String> there = new TreeSet<>();
+    private final Set<String> attached = new TreeSet<>();
     private long number;
     private @Nullable Request open;
-    private boolean hasEnded;
+    private boolean isStopped;
     int answers;
 
     SimulatedClient(SimulatedManagers managers, String id) {
@@ -35,12 +35,12 @@ final class SimulatedClient {
     }
 
     void next() {
-        if (hasEnded) {
+        if (isStopped) {
             return;
         }
         number++;
         String endpoint = "e" + managers.random.nextInt(ENDPOINTS);
-        Command command = there.contains(endpoint)
+        Command command = attached.contains(endpoint)
                 ? new Command.Detach(SimulatedManagers.NETWORK, id, endpoint)
                 : new Command.Attach(SimulatedManagers.NETWORK, id, endpoint, List.of());
         open = new Request(id, number, number, managers.nowMillis(), command);
@@ -52,7 +52,7 @@ final class SimulatedClient {
             return;
         }
         managers.askAny(request, outcome -> answered(request, outcome));
-        managers.time.after(PATIENCE.toNanos(), () -> send(request));
+        managers.time.after(RETRY_TIMEOUT.toNanos(), () -> send(request));
     }
 
     private void answered(Request request, Outcome outcome) {
@@ -63,16 +63,16 @@ final class SimulatedClient {
         open = null;
         answers++;
         switch (request.command()) {
-            case Command.Attach attach -> there.add(attach.endpoint());
-            case Command.Detach detach -> there.remove(detach.endpoint());
+            case Command.Attach attach -> attached.add(attach.endpoint());
+            case Command.Detach detach -> attached.remove(detach.endpoint());
             default -> throw new AssertionError(request);
         }
         managers.time.after(Duration.ofMillis(managers.random.nextInt(200)).toNanos(), this::next);
     }
 
     /** Stops issuing new requests. */
-    void end() {
-        hasEnded = true;
+    void stop() {
+        isStopped = true;
     }
 
     boolean isAnswered() {
@@ -85,6 +85,6 @@ final class SimulatedClient {
                         .filter(endpoint -> !state.addresses(SimulatedManagers.NETWORK, id, endpoint)
                                 .isEmpty()))
                 .as("endpoints of %s", id)
-                .containsExactlyInAnyOrderElementsOf(there);
+                .containsExactlyInAnyOrderElementsOf(attached);
     }
 }

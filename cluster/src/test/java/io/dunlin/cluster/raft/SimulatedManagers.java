@@ -76,7 +76,7 @@ final class SimulatedManagers {
         }
         var founder = new Peer("m0", 1);
         host("m0").sit(new RaftIdentity(SWARM, founder, founder));
-        tell();
+        propagateRole();
     }
 
     Host host(String id) {
@@ -84,13 +84,13 @@ final class SimulatedManagers {
     }
 
     /** Periodically lets a host learn its role from a random manager, as nodes do through their sessions. */
-    private void tell() {
+    private void propagateRole() {
         Host from = any();
         Host to = any();
         if (!isCut(from.id, to.id)) {
-            from.consensus().ifPresent(each -> to.hear(each));
+            from.consensus().ifPresent(each -> to.learnRole(each));
         }
-        time.after(Duration.ofMillis(100).toNanos(), this::tell);
+        time.after(Duration.ofMillis(100).toNanos(), this::propagateRole);
     }
 
     private boolean isCut(String one, String other) {
@@ -106,7 +106,7 @@ final class SimulatedManagers {
     }
 
     /** Splits the managers into two random partitions. */
-    void cutAtRandom() {
+    void partitionAtRandom() {
         var one = new HashSet<String>();
         hosts.keySet().forEach(id -> {
             if (random.nextBoolean()) {
@@ -126,7 +126,7 @@ final class SimulatedManagers {
     }
 
     /** Initializes the swarm with all hosts as managers, and the given number of workers, named c0, c1 and so on. */
-    void found(int workers) {
+    void initSwarm(int workers) {
         var first = NodeEntry.of("m0", "host", Role.MANAGER, 1, nowMillis());
         operator.ask(new Command.InitSwarm(SWARM, first, "root", IpamConfig.defaults(), 4789), this::mustBeDone);
         for (String id : hosts.keySet()) {
@@ -181,39 +181,39 @@ final class SimulatedManagers {
         final String id;
         final SimulatedDisk disk = new SimulatedDisk(random);
         Consumer<ClusterState> listener = _ -> {};
-        private int life;
-        private @Nullable RaftIdentity seat;
+        private int incarnation;
+        private @Nullable RaftIdentity identity;
         private @Nullable Consensus consensus;
 
         /** The log index at which the host last learned its role. Older information is ignored. */
-        private long heard;
+        private long roleIndex;
 
         Host(String id) {
             this.id = id;
         }
 
         /** Learns this host's role from a manager's state. */
-        private void hear(Consensus manager) {
-            if (manager.applied() <= heard || seat != null && manager.needs(seat.self())) {
+        private void learnRole(Consensus manager) {
+            if (manager.applied() <= roleIndex || identity != null && manager.needs(identity.self())) {
                 return;
             }
-            heard = manager.applied();
+            roleIndex = manager.applied();
             Optional<NodeEntry> self = manager.state().nodes().stream()
                     .filter(node -> node.id().equals(id))
                     .findFirst();
             boolean isManager = self.isPresent() && self.get().role() == Role.MANAGER;
             RaftIdentity wanted =
                     isManager ? new RaftIdentity(SWARM, manager.identity().founder(), Peer.of(self.get())) : null;
-            if (!Objects.equals(wanted, seat)) {
+            if (!Objects.equals(wanted, identity)) {
                 changes++;
-                life++;
+                incarnation++;
                 consensus = null;
                 sit(wanted);
             }
         }
 
         private void sit(@Nullable RaftIdentity other) {
-            seat = other;
+            identity = other;
             start();
         }
 
@@ -222,12 +222,12 @@ final class SimulatedManagers {
         }
 
         void start() {
-            if (seat == null) {
+            if (identity == null) {
                 return;
             }
             try {
                 consensus = Consensus.start(
-                        seat,
+                        identity,
                         new Consensus.Environment(
                                 clock,
                                 new Random(random.nextLong()),
@@ -249,7 +249,7 @@ final class SimulatedManagers {
                 return;
             }
             kills++;
-            life++;
+            incarnation++;
             consensus = null;
             disk.crash();
             retry(absence);
@@ -262,15 +262,15 @@ final class SimulatedManagers {
 
         /** Forces a new cluster with this host as its only manager. */
         void takeOver() throws IOException {
-            life++;
+            incarnation++;
             consensus = null;
             sit(ForceNewCluster.takeOver(disk, id));
         }
 
         private void retry(Duration absence) {
-            int ofLife = life;
+            int ofLife = incarnation;
             time.after(absence.toNanos(), () -> {
-                if (ofLife == life) {
+                if (ofLife == incarnation) {
                     start();
                 }
             });
@@ -308,9 +308,9 @@ final class SimulatedManagers {
 
         @Override
         public void schedule(Runnable task, long delay, TimeUnit unit) {
-            int ofLife = life;
+            int ofLife = incarnation;
             time.after(unit.toNanos(delay), () -> {
-                if (ofLife != life) {
+                if (ofLife != incarnation) {
                     return;
                 }
                 task.run();

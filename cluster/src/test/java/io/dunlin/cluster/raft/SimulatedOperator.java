@@ -12,14 +12,14 @@ import java.util.function.Consumer;
  * A simulated node that sends commands one at a time to any running manager, and retries each until it gets a response.
  */
 final class SimulatedOperator {
-    private static final Duration PATIENCE = Duration.ofSeconds(1);
+    private static final Duration RETRY_TIMEOUT = Duration.ofSeconds(1);
 
     private final SimulatedManagers managers;
     final String id;
-    private final Deque<Asked> open = new ArrayDeque<>();
+    private final Deque<Pending> open = new ArrayDeque<>();
     private long number = 1;
 
-    private record Asked(Request request, Consumer<Outcome> answered) {}
+    private record Pending(Request request, Consumer<Outcome> answered) {}
 
     /** Creates an operator that acts as the swarm node with the given ID. */
     SimulatedOperator(SimulatedManagers managers, String id) {
@@ -29,13 +29,13 @@ final class SimulatedOperator {
 
     void ask(Command command, Consumer<Outcome> answered) {
         number++;
-        open.add(new Asked(new Request(id, number, number, managers.nowMillis(), command), answered));
+        open.add(new Pending(new Request(id, number, number, managers.nowMillis(), command), answered));
         if (open.size() == 1) {
             send(open.element());
         }
     }
 
-    private void send(Asked asked) {
+    private void send(Pending asked) {
         if (!asked.equals(open.peek())) {
             return;
         }
@@ -48,7 +48,7 @@ final class SimulatedOperator {
                 }
             }
         });
-        managers.time.after(PATIENCE.toNanos(), () -> send(asked));
+        managers.time.after(RETRY_TIMEOUT.toNanos(), () -> send(asked));
     }
 
     boolean isAnswered() {

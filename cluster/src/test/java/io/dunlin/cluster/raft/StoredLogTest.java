@@ -20,7 +20,7 @@ class StoredLogTest {
 
     @BeforeEach
     void writeASnapshotAndSomeEntries() {
-        managers.found(0);
+        managers.initSwarm(0);
         for (int i = 0; disk.size(StoredLog.SNAPSHOT) == 0 || disk.size(StoredLog.LOG) < 300; i++) {
             managers.operator.ask(new Command.CreateNetwork(NetworkEntry.of("n" + i, "n" + i)), _ -> {});
             managers.until(managers.operator::isAnswered);

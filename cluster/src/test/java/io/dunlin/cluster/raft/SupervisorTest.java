@@ -26,7 +26,7 @@ class SupervisorTest {
 
     private SimulatedManagers withNetwork(int size) {
         var managers = new SimulatedManagers(size, size);
-        managers.found(0);
+        managers.initSwarm(0);
         create(managers, "stored");
         managers.until(() -> outcomes.size() == 1);
         managers.run(Duration.ofSeconds(5));

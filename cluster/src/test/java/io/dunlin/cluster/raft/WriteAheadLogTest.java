@@ -42,7 +42,7 @@ class WriteAheadLogTest {
     }
 
     @Test
-    void whateverTheLastRecordsLostTheOthersAreThere() throws IOException {
+    void aTornTailLeavesEarlierRecordsIntact() throws IOException {
         byte[] file = file();
         assertThat(read(file)).isEqualTo(RECORDS);
         for (int length = 0; length < file.length; length++) {
@@ -54,7 +54,7 @@ class WriteAheadLogTest {
     }
 
     @Test
-    void aRecordThatIsDamagedWhileALaterOneIsWholeIsALoss() {
+    void aDamagedRecordBeforeAnIntactOneIsDataLoss() {
         for (int at = 0; at < WriteAheadLog.record("one".getBytes(StandardCharsets.UTF_8)).length; at++) {
             byte[] file = file();
             file[at] ^= 4;

@@ -81,7 +81,7 @@ class TaskPlannerPropertyTest {
     }
 
     @Property(tries = 300)
-    void whatRunsTendsToWhatIsWanted(@ForAll long seed) {
+    void convergesToTheDesiredState(@ForAll long seed) {
         swarm = new TaskSwarm();
         services.clear();
         for (int i = 0; i < 4; i++) {

@@ -59,7 +59,7 @@ class TaskPlannerTest {
     }
 
     @Test
-    void saysWhyTasksWait() {
+    void reportsWhyTasksArePending() {
         swarm.lost.add("c");
         swarm.create(
                 "web",
@@ -132,7 +132,7 @@ class TaskPlannerTest {
     }
 
     @Test
-    void aDrainedNodesTasksEndOnceOthersRun() {
+    void aDrainedNodesTasksStopOnceReplacementsRun() {
         swarm.create("web", tasks(3));
         swarm.settle();
         swarm.set("a", Availability.DRAIN, "east");
@@ -143,7 +143,7 @@ class TaskPlannerTest {
     }
 
     @Test
-    void aServiceShrinksWhereItHasMost() {
+    void scalingDownRemovesTasksFromTheBusiestNode() {
         swarm.create("web", tasks(4));
         swarm.settle();
         assertThat(nodes("web")).containsExactly("a", "a", "b", "c");
@@ -153,7 +153,7 @@ class TaskPlannerTest {
     }
 
     @Test
-    void twoTasksAtATimeAreExchangedWithAPauseBetween() {
+    void aRollingUpdateHonorsParallelismAndDelay() {
         swarm.create("web", tasks(3));
         swarm.settle();
         swarm.update("web", renewed("v2", new UpdateConfig(2, Duration.ofSeconds(10), true, false)));
@@ -177,7 +177,7 @@ class TaskPlannerTest {
     }
 
     @Test
-    void aTaskEndsBeforeTheNextOneStartsUnlessAskedOtherwise() {
+    void updatesAreStopFirstByDefault() {
         swarm.create("web", tasks(3));
         swarm.settle();
         swarm.update("web", renewed("v2", UpdateConfig.DEFAULT));
@@ -196,7 +196,7 @@ class TaskPlannerTest {
     }
 
     @Test
-    void tasksStayWhereNoNodeTakesOthers() {
+    void tasksStayIfNoNodeCanRunTheirReplacements() {
         swarm.create("web", tasks(3));
         swarm.settle();
         var large = new Resources(0, 1L << 40);
@@ -217,10 +217,10 @@ class TaskPlannerTest {
 
     /** The node does not acknowledge assignments, perhaps because its disk is full. Its existing tasks keep running. */
     @Test
-    void aNodeThatDoesNotListenGetsNothingNewAndHoldsNobodyUp() {
+    void anUnresponsiveNodeGetsNoNewTasksAndBlocksNothing() {
         swarm.create("web", tasks(3));
         swarm.settle();
-        swarm.deaf.add("b");
+        swarm.unresponsive.add("b");
         swarm.update("web", renewed("v2", UpdateConfig.DEFAULT));
         swarm.settle();
         assertThat(swarm.running("web").stream().filter(TaskEntry::isWanted).map(TaskEntry::run))
@@ -228,7 +228,7 @@ class TaskPlannerTest {
     }
 
     @Test
-    void whatIsDoneIsNotDoneAgain() {
+    void completedTasksAreNotRerun() {
         swarm.create("job", tasks(1));
         swarm.step();
         TaskEntry job = swarm.state.tasks().iterator().next();
@@ -240,7 +240,7 @@ class TaskPlannerTest {
     }
 
     @Test
-    void aServiceThatGoesBackKeepsItsNumberOfTasks() {
+    void aRollbackKeepsTheReplicaCount() {
         swarm.create("web", tasks(1));
         swarm.update("web", renewed("v2", UpdateConfig.DEFAULT));
         var before =
@@ -249,7 +249,7 @@ class TaskPlannerTest {
     }
 
     @Test
-    void anExchangeStandsStillWhereNewTasksFail() {
+    void anUpdatePausesWhenNewTasksFail() {
         swarm.create("web", tasks(3));
         swarm.settle();
         swarm.update("web", renewed("bad", UpdateConfig.DEFAULT));
@@ -261,7 +261,7 @@ class TaskPlannerTest {
     }
 
     @Test
-    void aServiceGoesBackWhereNewTasksFail() {
+    void anUpdateRollsBackWhenNewTasksFail() {
         swarm.create("web", tasks(3));
         swarm.settle();
         swarm.update("web", renewed("bad", new UpdateConfig(1, Duration.ZERO, true, true)));
@@ -276,7 +276,7 @@ class TaskPlannerTest {
     // ---- other cases
 
     @Test
-    void aPlanThatDoesNotKnowTheLastOneIsRefused() {
+    void aStalePlanIsRejected() {
         swarm.create("web", tasks(3));
         TaskPlanner.Step step = TaskPlanner.plan(swarm.state, Observed.NOTHING, () -> "x", 0);
         assertThat(swarm.ask(step.command())).isEqualTo(Outcome.DONE);
@@ -287,7 +287,7 @@ class TaskPlannerTest {
     }
 
     @Test
-    void aPlanForTenThousandTasksTouchesThoseOfTheLostNodeAlone() {
+    void aPlanForTenThousandTasksTouchesOnlyThoseOfTheLostNode() {
         IntStream.range(0, 997).forEach(i -> swarm.add("n%03d".formatted(i), "z" + i % 5));
         IntStream.range(0, 100).forEach(i -> swarm.create("s" + i, tasks(100)));
         swarm.settle();
@@ -301,7 +301,7 @@ class TaskPlannerTest {
     }
 
     @Test
-    void readsConstraintsAsPeopleWriteThem() {
+    void parsesConstraints() {
         var worker = swarm.state.node("b").orElseThrow();
         assertThat(Constraint.parse("node.role==worker").allows(worker)).isTrue();
         assertThat(Constraint.parse(" Node.Role != Worker ").allows(worker)).isFalse();

@@ -31,16 +31,16 @@ final class TaskSwarm {
 
     final ClusterState state = ClusterState.empty();
     final Set<String> lost = new HashSet<>();
-    final Set<String> deaf = new HashSet<>();
+    final Set<String> unresponsive = new HashSet<>();
     long nowMillis = 1_800_000_000_000L;
     private long requests;
     private int ids;
 
     TaskSwarm() {
         NodeEntry manager = NodeEntry.of(MANAGER, MANAGER, Role.MANAGER, ClusterState.NEWEST_LEVEL, 0);
-        done(new Command.InitSwarm("s1", manager, "root", IpamConfig.defaults(), 4789));
-        done(new Command.RaiseLevel(ClusterState.NEWEST_LEVEL));
-        done(new Command.CreateNetwork(NetworkEntry.of("backend", "backend")));
+        commit(new Command.InitSwarm("s1", manager, "root", IpamConfig.defaults(), 4789));
+        commit(new Command.RaiseLevel(ClusterState.NEWEST_LEVEL));
+        commit(new Command.CreateNetwork(NetworkEntry.of("backend", "backend")));
     }
 
     Outcome ask(Command command) {
@@ -48,7 +48,7 @@ final class TaskSwarm {
         return state.apply(new Request(MANAGER, requests, requests, nowMillis, command));
     }
 
-    private void done(Command command) {
+    private void commit(Command command) {
         if (ask(command) instanceof Outcome.Refused refused) {
             throw new IllegalStateException(refused.text());
         }
@@ -56,23 +56,23 @@ final class TaskSwarm {
 
     /** Adds a worker with a capacity of one CPU and 1 MiB. */
     void add(String id, String zone) {
-        done(new Command.AddNode(NodeEntry.of(id, id, Role.WORKER, ClusterState.NEWEST_LEVEL, 0), ""));
+        commit(new Command.AddNode(NodeEntry.of(id, id, Role.WORKER, ClusterState.NEWEST_LEVEL, 0), ""));
         set(id, Availability.ACTIVE, zone);
-        done(new Command.ReportCapacity(id, new NodeCapacity(List.of(PROGRAM), new Resources(1000, 1 << 20))));
+        commit(new Command.ReportCapacity(id, new NodeCapacity(List.of(PROGRAM), new Resources(1000, 1 << 20))));
     }
 
     void set(String id, Availability availability, String zone) {
-        done(new Command.SetNode(id, availability, new TreeMap<>(Map.of("zone", zone))));
+        commit(new Command.SetNode(id, availability, new TreeMap<>(Map.of("zone", zone))));
     }
 
     void remove(String id) {
-        done(new Command.RemoveNode(id, false));
+        commit(new Command.RemoveNode(id, false));
     }
 
     /** Creates a service whose ID equals its name. */
     void create(String service, ServiceTasks tasks) {
         ServiceEntry entry = ServiceEntry.of(service, "backend", service);
-        done(new Command.CreateService(new ServiceEntry(
+        commit(new Command.CreateService(new ServiceEntry(
                 entry.id(),
                 entry.network(),
                 entry.name(),
@@ -84,20 +84,20 @@ final class TaskSwarm {
 
     void update(String service, ServiceTasks tasks) {
         ServiceEntry entry = state.service(service).orElseThrow();
-        done(new Command.UpdateService(service, List.of(), tasks.applyTo(entry.settings(), nowMillis)));
+        commit(new Command.UpdateService(service, List.of(), tasks.applyTo(entry.settings(), nowMillis)));
     }
 
     TaskPlanner.Step step() {
         Map<String, Duration> running = state.tasks().stream()
                 .filter(TaskEntry::isRunning)
                 .collect(Collectors.toMap(TaskEntry::id, task -> Duration.ofMillis(nowMillis - task.sinceMillis())));
-        TaskPlanner.Step step =
-                TaskPlanner.plan(state, new Observed(lost, deaf, running), () -> "t%06d".formatted(ids++), nowMillis);
-        done(step.command());
+        TaskPlanner.Step step = TaskPlanner.plan(
+                state, new Observed(lost, unresponsive, running), () -> "t%06d".formatted(ids++), nowMillis);
+        commit(step.command());
         for (Map.Entry<String, String> failing : step.failing().entrySet()) {
             String service = failing.getKey();
             ServiceEntry entry = state.service(service).orElseThrow();
-            done(new Command.UpdateService(
+            commit(new Command.UpdateService(
                     service,
                     List.of(),
                     ServiceTasks.rollBackAutomatically(entry.settings(), failing.getValue(), nowMillis)));
@@ -108,11 +108,11 @@ final class TaskSwarm {
     /** Makes the reachable nodes start and stop tasks as assigned. */
     void work(Predicate<TaskEntry> isGood) {
         for (TaskEntry task : List.copyOf(state.tasks())) {
-            if (!lost.contains(task.node()) && !deaf.contains(task.node())) {
+            if (!lost.contains(task.node()) && !unresponsive.contains(task.node())) {
                 TaskPhase phase =
                         !task.isWanted() ? TaskPhase.ENDED : isGood.test(task) ? TaskPhase.RUNNING : TaskPhase.FAILED;
                 if (phase != task.phase()) {
-                    done(new Command.ReportTasks(task.node(), List.of(new TaskReport(task.id(), phase, ""))));
+                    commit(new Command.ReportTasks(task.node(), List.of(new TaskReport(task.id(), phase, ""))));
                 }
             }
         }
@@ -128,7 +128,7 @@ final class TaskSwarm {
             boolean isSettled = state.tasks().stream()
                     .allMatch(task -> task.isWanted() && task.isRunning()
                             || lost.contains(task.node())
-                            || deaf.contains(task.node()));
+                            || unresponsive.contains(task.node()));
             if (step().isEmpty() && isSettled) {
                 return;
             }

@@ -37,7 +37,7 @@ class ClusterStateTest {
 
     private final Swarm swarm = new Swarm(IpamConfig.of().pool("10.0.0.0/16", 24));
 
-    private void done(Command command) {
+    private void commit(Command command) {
         assertThat(swarm.ask(command)).isEqualTo(Outcome.DONE);
     }
 
@@ -55,7 +55,7 @@ class ClusterStateTest {
     // ------------------------------------------------------------------ requests
 
     @Test
-    void aRequestThatComesAgainIsAnsweredTheSameAndTakesNoEffectAgain() {
+    void aRetriedRequestGetsTheSameResponseAndIsAppliedOnce() {
         Request create = swarm.request(new CreateNetwork(NetworkEntry.of("a", "backend")));
         assertThat(swarm.state.apply(create)).isEqualTo(Outcome.DONE);
         byte[] after = swarm.state.toBytes();
@@ -65,7 +65,7 @@ class ClusterStateTest {
         Request again = swarm.request(new CreateNetwork(NetworkEntry.of("b", "backend")));
         Outcome refused = swarm.state.apply(again);
         assertThat(refused).isInstanceOf(Outcome.Refused.class);
-        done(new RemoveNetwork("a", false));
+        commit(new RemoveNetwork("a", false));
         assertThat(swarm.state.apply(again))
                 .isInstanceOfSatisfying(
                         Outcome.Refused.class,
@@ -74,7 +74,7 @@ class ClusterStateTest {
     }
 
     @Test
-    void onlyNodesOfTheSwarmAreHeard() {
+    void requestsFromUnknownNodesAreRejected() {
         var stranger = new Request("x", 1, 1, 1, new RotateToken(Role.WORKER));
         assertThat(swarm.state.apply(stranger))
                 .isEqualTo(Outcome.refused(Reason.NOT_ALLOWED, "node x is no part of this swarm"));
@@ -92,79 +92,79 @@ class ClusterStateTest {
     void theLastManagerStays() {
         refused(new SetRole("m1", Role.WORKER), Reason.NOT_ALLOWED, "is the last manager");
         refused(new RemoveNode("m1", true), Reason.NOT_ALLOWED, "is the last manager");
-        done(new AddNode(Swarm.node("m2", Role.MANAGER), ""));
+        commit(new AddNode(Swarm.node("m2", Role.MANAGER), ""));
         refused(new RemoveNode("m2", false), Reason.IN_USE, "demote it first");
-        done(new RemoveNode("m2", true));
+        commit(new RemoveNode("m2", true));
         assertThat(swarm.state.nodes()).extracting(NodeEntry::id).containsExactly("m1");
     }
 
     @Test
-    void aRemovedNodeIsNotLetInAgainItsAddressesAreFreeAndKeysTurn() {
+    void removingANodeBansItReleasesItsAddressesAndRotatesKeys() {
         NetworkEntry backend = swarm.network("backend");
-        done(new AddNode(Swarm.node("w1", Role.WORKER), ""));
-        done(new ScheduleKeys(Long.MAX_VALUE - 1));
+        commit(new AddNode(Swarm.node("w1", Role.WORKER), ""));
+        commit(new ScheduleKeys(Long.MAX_VALUE - 1));
         List<Address> had = swarm.attach(backend, "w1", "web");
         assertThat(had).hasSize(1);
 
-        done(new RemoveNode("w1", false));
+        commit(new RemoveNode("w1", false));
         assertThat(swarm.state.wasRemoved("w1")).isTrue();
         assertThat(swarm.state.keysDueMillis()).isLessThan(Long.MAX_VALUE - 1);
         refused(new AddNode(Swarm.node("w1", Role.WORKER), ""), Reason.NOT_ALLOWED, "was removed from this swarm");
         swarm.pass(QUARANTINE);
-        done(new Attach(backend.id(), "m1", "other", had));
+        commit(new Attach(backend.id(), "m1", "other", had));
     }
 
     @Test
     void aNodeThatTakesAnothersPlaceHasItsAddresses() {
         NetworkEntry backend = swarm.network("backend");
-        done(new AddNode(Swarm.node("w1", Role.WORKER), ""));
+        commit(new AddNode(Swarm.node("w1", Role.WORKER), ""));
         List<Address> had = swarm.attach(backend, "w1", "web");
         refused(new AddNode(Swarm.node("w2", Role.WORKER), "w9"), Reason.NOT_FOUND, "w9");
-        done(new AddNode(Swarm.node("w2", Role.WORKER), "w1"));
+        commit(new AddNode(Swarm.node("w2", Role.WORKER), "w1"));
         assertThat(swarm.attach(backend, "w2", "web")).isEqualTo(had);
         assertThat(swarm.state.nodes()).extracting(NodeEntry::id).containsExactly("m1", "w2");
     }
 
     @Test
-    void theFormatRisesWhenAllManagersKnowIt() {
-        done(new AddNode(Swarm.node("m2", Role.MANAGER), ""));
-        done(new SetLevel("m2", 1));
+    void theFormatLevelRisesOnceAllManagersSupportIt() {
+        commit(new AddNode(Swarm.node("m2", Role.MANAGER), ""));
+        commit(new SetLevel("m2", 1));
         refused(new RaiseLevel(2), Reason.TOO_NEW, "upgrade \"host-of-m2\" (m2)");
         refused(new SetCertificateValidity(3600), Reason.TOO_NEW, "needs format level 2");
-        done(new SetLevel("m2", 2));
-        done(new RaiseLevel(2));
+        commit(new SetLevel("m2", 2));
+        commit(new RaiseLevel(2));
         assertThat(swarm.state.level()).isEqualTo(2);
 
-        done(new AddNode(Swarm.node("old", Role.WORKER), ""));
-        done(new SetLevel("old", 1));
+        commit(new AddNode(Swarm.node("old", Role.WORKER), ""));
+        commit(new SetLevel("old", 1));
         refused(new SetRole("old", Role.MANAGER), Reason.TOO_NEW, "upgrade it first");
     }
 
     @Test
-    void aRootIsReplacedOnceAllNodesHaveCertificatesOfTheNext() {
-        done(new AddNode(Swarm.node("w1", Role.WORKER), ""));
-        done(new AddNode(Swarm.node("w2", Role.WORKER), ""));
-        done(new RaiseLevel(2));
-        done(new ReplaceRoot("next", "sealed"));
+    void aCaRotationCompletesOnceAllNodesHaveNewCertificates() {
+        commit(new AddNode(Swarm.node("w1", Role.WORKER), ""));
+        commit(new AddNode(Swarm.node("w2", Role.WORKER), ""));
+        commit(new RaiseLevel(2));
+        commit(new ReplaceRoot("next", "sealed"));
         refused(new ReplaceRoot("another", "sealed"), Reason.IN_USE, "rotation is already in progress");
         // is issued a certificate from the new root CA immediately
-        done(new AddNode(Swarm.node("w3", Role.WORKER), ""));
+        commit(new AddNode(Swarm.node("w3", Role.WORKER), ""));
         assertThat(swarm.state.roots()).containsExactly(Swarm.ROOT, "next");
-        done(new Certified("w1"));
-        done(new Certified(Swarm.MANAGER));
+        commit(new Certified("w1"));
+        commit(new Certified(Swarm.MANAGER));
         assertThat(ClusterState.read(swarm.state.toBytes()).uncertified()).containsExactly("w2");
-        done(new RemoveNode("w2", false));
+        commit(new RemoveNode("w2", false));
         assertThat(swarm.state.roots()).containsExactly("next");
         assertThat(ClusterState.read(swarm.state.toBytes()).sealedKey("next")).isEqualTo("sealed");
     }
 
     @Test
-    void aRootAndATokenCanBeReplaced() {
+    void theRootCaAndTokensCanBeRotated() {
         refused(new RemoveRoot(Swarm.ROOT), Reason.NOT_ALLOWED, "only root CA certificate");
-        done(new AddRoot("new root"));
-        done(new RemoveRoot(Swarm.ROOT));
+        commit(new AddRoot("new root"));
+        commit(new RemoveRoot(Swarm.ROOT));
         assertThat(swarm.state.roots()).containsExactly("new root");
-        done(new RotateToken(Role.WORKER));
+        commit(new RotateToken(Role.WORKER));
         assertThat(swarm.state.tokenRotations(Role.WORKER)).isEqualTo(1);
         assertThat(swarm.state.tokenRotations(Role.MANAGER)).isZero();
     }
@@ -180,11 +180,11 @@ class ClusterStateTest {
     }
 
     @Test
-    void whatAnotherNetworkHasIsRefusedAndNothingIsHalfTaken() {
+    void aConflictingNetworkIsRejectedWithoutPartialAllocation() {
         NetworkEntry one = swarm.network("one");
         var sameSubnet = NetworkEntry.of("x", "two").withAllocation(0, one.subnets());
         refused(new CreateNetwork(sameSubnet), Reason.EXISTS, "10.0.0.0/24");
-        done(new CreateNetwork(NetworkEntry.of("in", "ingress").ingress()));
+        commit(new CreateNetwork(NetworkEntry.of("in", "ingress").ingress()));
         refused(
                 new CreateNetwork(NetworkEntry.of("in2", "other").ingress()),
                 Reason.EXISTS,
@@ -193,7 +193,7 @@ class ClusterStateTest {
     }
 
     @Test
-    void poolsThatAreUsedUpSayWhich() {
+    void anExhaustedPoolIsNamedInTheError() {
         var small = new Swarm(IpamConfig.of().pool("10.0.0.0/23", 24));
         small.network("one");
         small.network("two");
@@ -212,10 +212,10 @@ class ClusterStateTest {
                 new RemoveNetwork(backend.id(), false),
                 Reason.IN_USE,
                 "network backend is in use by endpoint db of node m1");
-        done(new CreateService(ServiceEntry.of("s", backend.id(), "web")));
+        commit(new CreateService(ServiceEntry.of("s", backend.id(), "web")));
         refused(new RemoveNetwork(backend.id(), true), Reason.IN_USE, "is in use by service web");
-        done(new RemoveService("s"));
-        done(new RemoveNetwork(backend.id(), true));
+        commit(new RemoveService("s"));
+        commit(new RemoveNetwork(backend.id(), true));
         refused(new RemoveNetwork(backend.id(), false), Reason.NOT_FOUND, "not found");
     }
 
@@ -232,8 +232,8 @@ class ClusterStateTest {
                 "10.9.0.2 is not in any subnet of network backend");
         assertThat(swarm.attach(backend, "m1", "web")).isEqualTo(first);
 
-        done(new Attach(backend.id(), "m1", "web", List.of(Address.parse("10.0.0.77"))));
-        done(new Detach(backend.id(), "m1", "web"));
+        commit(new Attach(backend.id(), "m1", "web", List.of(Address.parse("10.0.0.77"))));
+        commit(new Detach(backend.id(), "m1", "web"));
         assertThat(swarm.state.addresses(backend.id(), "m1", "web")).isEmpty();
         refused(new Attach(backend.id(), "w7", "web", List.of()), Reason.NOT_FOUND, "w7");
     }
@@ -252,9 +252,10 @@ class ClusterStateTest {
 
     @Test
     void aServiceHasAVirtualIpOfItsOwnAndThePortsThatItPublishes() {
-        done(new RaiseLevel(3));
+        commit(new RaiseLevel(3));
         NetworkEntry backend = swarm.network("backend");
-        done(new CreateService(ServiceEntry.of("a", backend.id(), "web").publish(List.of(tcp(8080, 80), tcp(0, 81)))));
+        commit(new CreateService(
+                ServiceEntry.of("a", backend.id(), "web").publish(List.of(tcp(8080, 80), tcp(0, 81)))));
         ServiceEntry web = swarm.state.services().iterator().next();
         assertThat(web.vips()).containsExactly(Address.parse("10.0.0.2"));
         assertThat(web.ports()).containsExactly(tcp(8080, 80), tcp(30_000, 81));
@@ -274,20 +275,21 @@ class ClusterStateTest {
                 Reason.INVALID,
                 "port 8081 is published twice");
 
-        done(new RemoveService("a"));
-        done(new CreateService(ServiceEntry.of("b", backend.id(), "api").publish(List.of(tcp(8080, 80), tcp(0, 81)))));
+        commit(new RemoveService("a"));
+        commit(new CreateService(
+                ServiceEntry.of("b", backend.id(), "api").publish(List.of(tcp(8080, 80), tcp(0, 81)))));
         assertThat(swarm.state.service("b").orElseThrow().ports())
                 .as("what was given back is free at once")
                 .containsExactly(tcp(8080, 80), tcp(30_000, 81));
     }
 
     @Test
-    void portsThatNobodyNamesAreTheFirstFreeOnes() {
-        done(new RaiseLevel(3));
+    void unspecifiedPortsGetTheFirstFreeNumbers() {
+        commit(new RaiseLevel(3));
         NetworkEntry backend = swarm.network("backend");
-        done(new CreateService(ServiceEntry.of("a", backend.id(), "a").publish(List.of(tcp(30_001, 80)))));
+        commit(new CreateService(ServiceEntry.of("a", backend.id(), "a").publish(List.of(tcp(30_001, 80)))));
         var udp = new PublishedPort(Protocol.UDP, 0, 80, false);
-        done(new CreateService(
+        commit(new CreateService(
                 ServiceEntry.of("b", backend.id(), "b").publish(List.of(tcp(0, 80), tcp(0, 80), udp, tcp(30_002, 9)))));
         assertThat(swarm.state.service("b").orElseThrow().ports())
                 .extracting(PublishedPort::published)
@@ -295,15 +297,15 @@ class ClusterStateTest {
     }
 
     @Test
-    void allNodesHearOfPublishedServicesAndOfOthersThoseInTheirNetworks() {
-        done(new RaiseLevel(3));
-        done(new AddNode(Swarm.node("w1", Role.WORKER), ""));
+    void publishedServicesReachAllNodesAndOthersOnlyAttachedNodes() {
+        commit(new RaiseLevel(3));
+        commit(new AddNode(Swarm.node("w1", Role.WORKER), ""));
         NetworkEntry backend = swarm.network("backend");
-        done(new CreateService(ServiceEntry.of("a", backend.id(), "web")));
+        commit(new CreateService(ServiceEntry.of("a", backend.id(), "web")));
         assertThat(Views.of(swarm.state, "w1").services()).isEmpty();
         var publish = new UpdateService("a", List.of(tcp(8080, 80)), new TreeMap<>());
         assertThat(Views.affected(swarm.state, publish).test("w1")).isTrue();
-        done(publish);
+        commit(publish);
         assertThat(Views.of(swarm.state, "w1").services()).hasSize(1);
         assertThat(Views.of(swarm.state, "w1").networks()).hasSize(1);
         assertThat(Views.affected(swarm.state, new RemoveService("a")).test("w1"))
@@ -312,21 +314,21 @@ class ClusterStateTest {
     }
 
     @Test
-    void managersOfBeforeGetNoPublishedPorts() {
+    void publishedPortsRequireANewerFormatLevel() {
         NetworkEntry backend = swarm.network("backend");
         refused(
                 new CreateService(ServiceEntry.of("a", backend.id(), "web").publish(List.of(tcp(8080, 80)))),
                 Reason.TOO_NEW,
                 "needs format level 3");
-        done(new CreateService(ServiceEntry.of("a", backend.id(), "web")));
+        commit(new CreateService(ServiceEntry.of("a", backend.id(), "web")));
     }
 
     @Test
     void anUpdateThatIsRefusedLeavesThePortsAsTheyWere() {
-        done(new RaiseLevel(3));
+        commit(new RaiseLevel(3));
         NetworkEntry backend = swarm.network("backend");
-        done(new CreateService(ServiceEntry.of("a", backend.id(), "web").publish(List.of(tcp(8080, 80)))));
-        done(new CreateService(ServiceEntry.of("b", backend.id(), "api").publish(List.of(tcp(9090, 80)))));
+        commit(new CreateService(ServiceEntry.of("a", backend.id(), "web").publish(List.of(tcp(8080, 80)))));
+        commit(new CreateService(ServiceEntry.of("b", backend.id(), "api").publish(List.of(tcp(9090, 80)))));
         refused(
                 new UpdateService("b", List.of(tcp(9091, 80), tcp(8080, 81)), new TreeMap<>()),
                 Reason.EXISTS,
@@ -335,7 +337,7 @@ class ClusterStateTest {
                 new CreateService(ServiceEntry.of("c", backend.id(), "c").publish(List.of(tcp(9090, 80)))),
                 Reason.EXISTS,
                 "port '9090'");
-        done(new UpdateService("b", List.of(tcp(9091, 80)), new TreeMap<>()));
-        done(new CreateService(ServiceEntry.of("c", backend.id(), "c").publish(List.of(tcp(9090, 80)))));
+        commit(new UpdateService("b", List.of(tcp(9091, 80)), new TreeMap<>()));
+        commit(new CreateService(ServiceEntry.of("c", backend.id(), "c").publish(List.of(tcp(9090, 80)))));
     }
 }

@@ -41,7 +41,7 @@ class RandomRequestsTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6})
-    void managersAgreeAndNothingIsGrantedTwice(long seed) {
+    void managersAgreeAndNothingIsAllocatedTwice(long seed) {
         var random = new Random(seed);
         var swarm = new Swarm(IpamConfig.of().pool("10.0.0.0/22", 26).pool("fd00::/60", 64));
         ClusterState other = ClusterState.read(swarm.state.toBytes());
@@ -56,7 +56,7 @@ class RandomRequestsTest {
                 byte[] stored = other.toBytes();
                 assertThat(stored).isEqualTo(swarm.state.toBytes());
                 other = ClusterState.read(stored);
-                nothingIsTwice(swarm.state);
+                assertNoDuplicates(swarm.state);
             }
         }
         assertThat(done).isBetween(REQUESTS / 5, REQUESTS);
@@ -126,7 +126,7 @@ class RandomRequestsTest {
         return ports;
     }
 
-    private static void nothingIsTwice(ClusterState state) {
+    private static void assertNoDuplicates(ClusterState state) {
         var vnis = new HashSet<Integer>();
         var subnets = new HashSet<Object>();
         var addresses = new HashSet<Object>();

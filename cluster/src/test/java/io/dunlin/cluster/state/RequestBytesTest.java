@@ -28,7 +28,7 @@ class RequestBytesTest {
     }
 
     @Test
-    void aRequestsBytesAreThoseOfTheLayout() {
+    void aRequestMatchesTheGoldenBytes() {
         var request = new Request("m1", 3, 2, 0x100, new Command.SetRole("w1", Role.MANAGER));
         byte[] bytes = HexFormat.ofDelimiter(" ")
                 .parseHex("00 00 00 02 6d 31 00 00 00 00 00 00 00 03 00 00 00 00 00 00 00 02 00 00 00 00 00 00 01 00"

@@ -263,13 +263,13 @@ class ApiChangesTest {
 
     @ParameterizedTest
     @MethodSource("breaking")
-    void reportsWhatBreaksAProgram(Change change) {
+    void reportsBreakingChanges(Change change) {
         assertThat(reportedFor(change)).containsExactlyInAnyOrderElementsOf(change.reported());
     }
 
     @ParameterizedTest
     @MethodSource("compatible")
-    void reportsNothingWhereNoProgramBreaks(Change change) {
+    void ignoresCompatibleChanges(Change change) {
         assertThat(reportedFor(change)).isEmpty();
     }
 

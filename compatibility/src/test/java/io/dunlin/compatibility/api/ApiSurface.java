@@ -117,7 +117,7 @@ record ApiSurface(Set<Fact> promises, Set<Fact> offers, Set<Demand> demands) {
         for (String detail : details(type, types)) {
             promise(Fact.ofType(name, detail));
         }
-        if (types.isSealedInSight(type)) {
+        if (types.isSealedWithVisibleSubtypes(type)) {
             for (Class<?> permitted : type.getPermittedSubclasses()) {
                 demands.add(new Demand(Fact.ofType(name, "permits " + permitted.getName()), Fact.ofType(name, SEALED)));
             }
@@ -162,7 +162,7 @@ record ApiSurface(Set<Fact> promises, Set<Fact> offers, Set<Demand> demands) {
         if (VisibleTypes.isInstantiable(type)) {
             details.add("can be made with new");
         }
-        if (types.isSealedInSight(type)) {
+        if (types.isSealedWithVisibleSubtypes(type)) {
             details.add(SEALED);
         }
         if (type.isMemberClass() && VisibleTypes.isStatic(type.getModifiers())) {

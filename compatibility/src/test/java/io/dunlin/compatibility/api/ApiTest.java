@@ -18,11 +18,11 @@ class ApiTest {
 
     @ParameterizedTest
     @MethodSource("releases")
-    void hasAllThatAProgramWrittenAgainstAReleaseUses(Release release) throws IOException {
+    void keepsTheApiOfEveryRelease(Release release) throws IOException {
         ApiSurface before = ApiSurface.of(release.jars(), ClassPath.libraries());
-        ApiSurface today = ApiSurface.of(ClassPath.modules(), ClassPath.libraries());
+        ApiSurface current = ApiSurface.of(ClassPath.modules(), ClassPath.libraries());
         assertThat(before.promises()).hasSizeGreaterThan(1000); // guards against an empty comparison
-        List<String> changes = ApiChanges.between(before, today);
+        List<String> changes = ApiChanges.between(before, current);
         assertThat(Accepted.read().without(release + " api", changes))
                 .as(
                         "Programs written against %s would break. See CONTRIBUTING.md for compatible ways to extend the API,"

@@ -29,7 +29,7 @@ record VisibleTypes(Set<String> hidden) {
      * Returns whether a program can switch exhaustively over the type, which requires all permitted subtypes to be
      * visible.
      */
-    boolean isSealedInSight(Class<?> type) {
+    boolean isSealedWithVisibleSubtypes(Class<?> type) {
         return type.isSealed() && Stream.of(type.getPermittedSubclasses()).allMatch(this::isVisible);
     }
 

@@ -47,7 +47,7 @@ class MixedClusterTest {
 
     @ParameterizedTest
     @MethodSource("releases")
-    void shareANetworkAndTurnTheirKeys(Release release) throws IOException, InterruptedException {
+    void shareANetworkAndRotateTheirKeys(Release release) throws IOException, InterruptedException {
         Path program = Files.createDirectory(directory.resolve("program"));
         Javac.compile(
                 Map.of(PROGRAM, Files.readString(Path.of("src/test/java", PROGRAM))),
@@ -55,28 +55,28 @@ class MixedClusterTest {
                 program);
         Files.copy(release.state().resolve("gossip.key"), directory.resolve("gossip.key"));
         List<Path> released = classPath(program, release.jars());
-        List<Path> today = classPath(program, ClassPath.modules());
+        List<Path> current = classPath(program, ClassPath.modules());
         try (var old = RunningNode.start(released, 1, 0, directory);
-                var second = RunningNode.start(today, 2, 1, directory)) {
+                var second = RunningNode.start(current, 2, 1, directory)) {
             assertThat(second.ask("network")).isEqualTo(old.ask("network"));
-            areOneCluster(old, second);
-            turnKeys(old, old, second);
-            turnKeys(second, old, second);
+            assertOneCluster(old, second);
+            rotateKeys(old, old, second);
+            rotateKeys(second, old, second);
 
             // Upgrade: the current library starts from the state that the released one stored before it was killed.
             String address = old.ask("address");
             long epoch = old.epoch();
             old.kill();
-            try (var first = RunningNode.start(today, 1, 2, directory)) {
+            try (var first = RunningNode.start(current, 1, 2, directory)) {
                 assertThat(first.ask("address")).isEqualTo(address);
                 assertThat(first.ask("network")).isEqualTo(second.ask("network"));
                 assertThat(first.epoch()).isEqualTo(epoch);
-                areOneCluster(first, second);
+                assertOneCluster(first, second);
             }
         }
     }
 
-    private void areOneCluster(RunningNode first, RunningNode second) {
+    private void assertOneCluster(RunningNode first, RunningNode second) {
         String both = "host1.web HEALTHY, host2.web HEALTHY";
         await(
                 () -> first.ask("backends") + "; " + second.ask("backends"),
@@ -84,17 +84,17 @@ class MixedClusterTest {
                         && second.ask("backends").equals(both));
         await(
                 () -> first.ask("keys") + "; " + second.ask("keys"),
-                () -> first.hasTurnedTo(1, 1) && second.hasTurnedTo(1, 1));
+                () -> first.hasRotatedTo(1, 1) && second.hasRotatedTo(1, 1));
         exchange(first, second);
     }
 
     /** Rotates the keys, and checks that packets pass in both directions throughout. */
-    private void turnKeys(RunningNode asked, RunningNode first, RunningNode second) {
-        long next = asked.epoch() + 1;
-        asked.ask("rotate");
+    private void rotateKeys(RunningNode initiator, RunningNode first, RunningNode second) {
+        long next = initiator.epoch() + 1;
+        initiator.ask("rotate");
         do {
             exchange(first, second);
-        } while (!first.hasTurnedTo(next, 1) || !second.hasTurnedTo(next, 1));
+        } while (!first.hasRotatedTo(next, 1) || !second.hasRotatedTo(next, 1));
         exchange(first, second);
     }
 

@@ -15,7 +15,7 @@ final class RunningNode implements AutoCloseable {
     private static final String ANSWER = "> ";
 
     /** The time to wait for a packet before it counts as lost, in seconds. */
-    private static final int SECONDS = 20;
+    private static final int RECEIVE_TIMEOUT_SECONDS = 20;
 
     private final ChildJvm program;
 
@@ -50,7 +50,7 @@ final class RunningNode implements AutoCloseable {
     }
 
     String ask(String question) {
-        program.say(question);
+        program.writeLine(question);
         try {
             return program.await(ANSWER);
         } catch (InterruptedException e) {
@@ -63,7 +63,7 @@ final class RunningNode implements AutoCloseable {
      * Returns whether the node sends with a key of at least this epoch, has the given number of peers, and waits for
      * none of them.
      */
-    boolean hasTurnedTo(long epoch, int peers) {
+    boolean hasRotatedTo(long epoch, int peers) {
         String[] keys = ask("keys").split(" ", -1);
         return Long.parseLong(keys[0]) >= epoch && keys[1].equals(String.valueOf(peers)) && keys[2].equals("[]");
     }
@@ -79,7 +79,7 @@ final class RunningNode implements AutoCloseable {
                         .carrying(Transport.udp(number % 65536, 9, Frames.payload(100)))
                         .bytes());
         ask("write " + packet);
-        return new Delivery(packet, to.ask("read " + SECONDS));
+        return new Delivery(packet, to.ask("read " + RECEIVE_TIMEOUT_SECONDS));
     }
 
     record Delivery(String sent, String received) {}

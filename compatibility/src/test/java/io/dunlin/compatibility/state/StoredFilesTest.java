@@ -9,7 +9,7 @@ import io.dunlin.ipam.Subnet;
 import io.dunlin.ipsec.rotation.KeyId;
 import io.dunlin.ipsec.rotation.KeyRing;
 import io.dunlin.ipsec.rotation.KeyRingFile;
-import io.dunlin.node.addresses.KeptAddresses;
+import io.dunlin.node.addresses.StoredAddresses;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,7 +41,7 @@ class StoredFilesTest {
 
     @ParameterizedTest
     @MethodSource("releases")
-    void openWithEverythingInThem(Release release) throws IOException, GeneralSecurityException {
+    void canBeReadCompletely(Release release) throws IOException, GeneralSecurityException {
         Path expected = release.folder().resolve("state.txt");
         List<String> lines = Files.readAllLines(expected);
         long time = Instant.parse(lines.getFirst().substring(TIME.length())).toEpochMilli();
@@ -53,7 +53,7 @@ class StoredFilesTest {
             found.add(node + ".ring");
             addKeys(copy(release, node + ".ring"), found);
             found.add(node + ".pools");
-            new KeptAddresses(copy(release, node + ".pools"), node, ranges(host), time)
+            new StoredAddresses(copy(release, node + ".pools"), node, ranges(host), time)
                     .lines()
                     .forEach(line -> found.add("  " + line));
         }

@@ -45,7 +45,7 @@ class StoredSwarmTest {
 
     @ParameterizedTest
     @MethodSource("swarms")
-    void goesOn(StoredSwarm stored) throws IOException, InterruptedException {
+    void resumesAStoredSwarm(StoredSwarm stored) throws IOException, InterruptedException {
         copy(stored);
         var found = new ArrayList<String>();
         try (var manager = start(MANAGER)) {

@@ -26,7 +26,7 @@ final class CommandLines {
 
     private CommandLines() {}
 
-    static Set<String> today() {
+    static Set<String> current() {
         var lines = new TreeSet<String>();
         CommandLine program = Program.commands();
         program.getCommandSpec().usageMessage().exitCodeList().keySet().forEach(code -> lines.add("exit code " + code));

@@ -23,7 +23,7 @@ final class ControlLines {
     static final String REQUEST = "request {";
 
     private static final String WRONG = "\"no-such-thing\":1}";
-    private static final Pattern ASKS = Pattern.compile("unknown request .* to be one of (.*)");
+    private static final Pattern REQUEST_NAMES = Pattern.compile("unknown request .* to be one of (.*)");
     private static final Pattern FIELDS = Pattern.compile("unknown field .*: expected one of (.*)");
 
     private final ExampleNode node;
@@ -38,7 +38,7 @@ final class ControlLines {
      *
      * @param listed the lines whose requests are sent, in order; a rejected request is omitted from the result
      */
-    static Set<String> today(ExampleNode node, Collection<String> listed) throws IOException {
+    static Set<String> current(ExampleNode node, Collection<String> listed) throws IOException {
         var control = new ControlLines(node);
         var known = new HashSet<String>();
         for (String line : listed) {
@@ -47,12 +47,13 @@ final class ControlLines {
             }
         }
         // The error for an unknown request lists all known requests.
-        List<String> asks = ASKS.matcher(control.refusal("{}"))
+        List<String> asks = REQUEST_NAMES
+                .matcher(control.errorFor("{}"))
                 .results()
                 .flatMap(found -> Stream.of(found.group(1).split(", ", -1)))
                 .toList();
         if (asks.isEmpty()) {
-            throw new AssertionError("the node does not list its requests: " + control.refusal("{}"));
+            throw new AssertionError("the node does not list its requests: " + control.errorFor("{}"));
         }
         for (String ask : asks) {
             if (!known.contains(ask)) {
@@ -77,13 +78,13 @@ final class ControlLines {
     }
 
     private void fields(String of, String wrongRequest) {
-        FIELDS.matcher(refusal(wrongRequest))
+        FIELDS.matcher(errorFor(wrongRequest))
                 .results()
                 .flatMap(found -> Stream.of(found.group(1).split(", ", -1)))
                 .forEach(field -> lines.add("request field " + of + " " + field));
     }
 
-    private String refusal(String request) {
+    private String errorFor(String request) {
         return node.ask(request).getFirst().path("error").asText();
     }
 }

@@ -21,8 +21,8 @@ import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.NodeConfig;
 import io.dunlin.node.NodeOptions;
 import io.dunlin.node.OverlayNode;
-import io.dunlin.node.reconcile.Participation;
-import io.dunlin.node.upkeep.Upkeep;
+import io.dunlin.node.reconcile.JoinPolicy;
+import io.dunlin.node.upkeep.ReconcileLoop;
 import io.dunlin.testkit.Ipv4Packet;
 import io.dunlin.testkit.Transport;
 import java.io.BufferedReader;
@@ -99,9 +99,9 @@ final class ExampleNode implements AutoCloseable {
 
         return Routes.forNode(
                 node,
-                FileReload.of(node, plan, () -> plan, new Upkeep(), _ -> {}),
+                FileReload.of(node, plan, () -> plan, new ReconcileLoop(), _ -> {}),
                 true,
-                Participation.AS_TOLD,
+                JoinPolicy.STATIC,
                 Optional.empty());
     }
 

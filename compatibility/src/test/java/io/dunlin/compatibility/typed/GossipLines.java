@@ -34,7 +34,7 @@ import java.util.regex.Pattern;
 final class GossipLines {
     private static final String START = "{\"ev\":";
     private static final JsonMapper JSON = JsonMapper.builder().build();
-    private static final Pattern TAKES = Pattern.compile(".*expected one of (.*)");
+    private static final Pattern ACCEPTED_COMMANDS = Pattern.compile(".*expected one of (.*)");
 
     private final Set<String> lines = new TreeSet<>();
     private final ChildJvm program;
@@ -43,7 +43,7 @@ final class GossipLines {
         this.program = program;
     }
 
-    static Set<String> today(Path directory) throws IOException, InterruptedException {
+    static Set<String> current(Path directory) throws IOException, InterruptedException {
         var key = new byte[32];
         Path keyFile = Files.createFile(
                 directory.resolve("key"),
@@ -60,38 +60,38 @@ final class GossipLines {
                         .profile(Profile.local())
                         .encrypted(KeyRing.of(key)))) {
             var gossip = new GossipLines(program);
-            gossip.talk(peer);
+            gossip.exercise(peer);
             return gossip.lines;
         }
     }
 
-    private void talk(Gossip peer) throws IOException, InterruptedException {
-        see("ready");
-        program.say("join " + HostPort.text(peer.local().address()));
-        see("join", "joined", "members");
+    private void exercise(Gossip peer) throws IOException, InterruptedException {
+        awaitEvents("ready");
+        program.writeLine("join " + HostPort.text(peer.local().address()));
+        awaitEvents("join", "joined", "members");
         peer.updateMeta(Bytes.utf8("web"));
-        see("update");
+        awaitEvents("update");
         peer.send("n1", Bytes.utf8("hello"));
-        see("msg");
-        program.say("keyring list");
-        program.say("stats");
-        program.say("no-such-command");
-        see("keyring", "stats", "refused");
+        awaitEvents("msg");
+        program.writeLine("keyring list");
+        program.writeLine("stats");
+        program.writeLine("no-such-command");
+        awaitEvents("keyring", "stats", "refused");
         peer.leave(Duration.ofSeconds(5)).join();
-        see("leave");
+        awaitEvents("leave");
         lines.add("exit " + program.terminate() + " after SIGTERM");
-        see("leaving");
+        awaitEvents("leaving");
     }
 
     /** Waits for an event of each given kind, and records the fields of every event. */
-    private void see(String... kinds) throws IOException, InterruptedException {
+    private void awaitEvents(String... kinds) throws IOException, InterruptedException {
         var missing = new TreeSet<>(List.of(kinds));
         while (!missing.isEmpty()) {
             JsonNode event = JSON.readTree(START + program.await(START));
             String kind = event.path("ev").asText();
             missing.remove(kind);
             Names.in(event).forEach(name -> lines.add("event " + kind + " " + name));
-            Matcher takes = TAKES.matcher(event.path("err").asText());
+            Matcher takes = ACCEPTED_COMMANDS.matcher(event.path("err").asText());
             if (kind.equals("refused") && takes.matches()) {
                 for (String command : takes.group(1).split(", ", -1)) {
                     lines.add("gossip takes " + command);

@@ -45,7 +45,7 @@ final class NodeFileLines {
      *
      * @param file the text of a valid configuration file that has every key
      */
-    static Set<String> today(String file) throws IOException {
+    static Set<String> current(String file) throws IOException {
         NodeFile.parse("node.yaml", file);
         var reading = new NodeFileLines(file);
         reading.explore("", reading.document);
@@ -84,11 +84,11 @@ final class NodeFileLines {
     /**
      * Parses the modified document, and returns the alternatives listed in the error message if it matches the pattern.
      */
-    private Stream<String> allowed(Pattern complaint) throws IOException {
+    private Stream<String> allowed(Pattern errorPattern) throws IOException {
         try {
             NodeFile.parse("node.yaml", yaml.writeValueAsString(document));
         } catch (BadInput e) {
-            Matcher found = complaint.matcher(String.valueOf(e.getMessage()));
+            Matcher found = errorPattern.matcher(String.valueOf(e.getMessage()));
             return found.find() ? Stream.of(found.group(1).split(", | or ", -1)) : Stream.empty();
         }
         return Stream.empty();

@@ -27,10 +27,10 @@ final class PrintedLines {
     private static final String PROGRAM = "overlay-node ";
     private static final String JSON = " --json";
     private static final String DEMO = "demo";
-    private static final String BEGINNING = PROGRAM + "swarm init";
+    private static final String SWARM_INIT = PROGRAM + "swarm init";
     private static final String HOST = "HOST";
     private static final String DIRECTORY = "DIRECTORY";
-    private static final Set<String> COMMANDS = CommandLines.today();
+    private static final Set<String> COMMANDS = CommandLines.current();
 
     private PrintedLines() {}
 
@@ -41,13 +41,13 @@ final class PrintedLines {
      *     placeholders {@value #HOST} for its address and {@value #DIRECTORY} for a directory
      * @param node the node that receives all other commands
      */
-    static Set<String> today(ExampleNode node, Collection<String> listed, Path directory) throws IOException {
+    static Set<String> current(ExampleNode node, Collection<String> listed, Path directory) throws IOException {
         try (var host = ExampleHost.start(directory.resolve("host9"))) {
-            return today(node, host, listed, directory);
+            return current(node, host, listed, directory);
         }
     }
 
-    private static Set<String> today(ExampleNode node, ExampleHost host, Collection<String> listed, Path directory)
+    private static Set<String> current(ExampleNode node, ExampleHost host, Collection<String> listed, Path directory)
             throws IOException {
         var lines = new TreeSet<String>();
         for (String line : inOrder(listed)) {
@@ -84,7 +84,7 @@ final class PrintedLines {
      */
     private static List<String> inOrder(Collection<String> listed) {
         return listed.stream()
-                .sorted(Comparator.comparing((String line) -> !line.contains(BEGINNING))
+                .sorted(Comparator.comparing((String line) -> !line.contains(SWARM_INIT))
                         .thenComparing(line -> !line.contains(PROGRAM + "secret ")))
                 .toList();
     }

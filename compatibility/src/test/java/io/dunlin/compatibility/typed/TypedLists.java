@@ -15,9 +15,9 @@ import java.util.TreeSet;
  * unreleased ones.
  *
  * @param released the lines of all releases, none of which may ever be removed
- * @param sinceThen the lines added since the last release
+ * @param unreleased the lines added since the last release
  */
-record TypedLists(List<String> released, List<String> sinceThen) {
+record TypedLists(List<String> released, List<String> unreleased) {
     static final String FILE = "typed.txt";
 
     static TypedLists read() throws IOException {
@@ -36,30 +36,30 @@ record TypedLists(List<String> released, List<String> sinceThen) {
 
     List<String> all() {
         var all = new ArrayList<>(released);
-        all.addAll(sinceThen);
+        all.addAll(unreleased);
         return all;
     }
 
     /**
      * Returns one line for each difference between the program and the lists.
      *
-     * @param today the lines that the current program produces
+     * @param current the lines that the current program produces
      */
-    List<String> changes(Set<String> today) {
+    List<String> changes(Set<String> current) {
         var changes = new ArrayList<String>();
         for (String line : released) {
             // making an argument optional is compatible
-            if (!today.contains(line) && !line.contains(CommandLines.NEEDS)) {
+            if (!current.contains(line) && !line.contains(CommandLines.NEEDS)) {
                 changes.add("gone: " + line);
             }
         }
-        for (String line : sinceThen) {
-            if (!today.contains(line)) {
+        for (String line : unreleased) {
+            if (!current.contains(line)) {
                 changes.add("neither released nor in the current program, remove it from typed.txt: " + line);
             }
         }
         var known = new HashSet<>(all());
-        for (String line : new TreeSet<>(today)) {
+        for (String line : new TreeSet<>(current)) {
             int needs = line.indexOf(CommandLines.NEEDS);
             if (!known.contains(line)) {
                 changes.add(

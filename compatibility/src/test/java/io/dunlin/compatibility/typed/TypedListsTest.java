@@ -13,36 +13,36 @@ class TypedListsTest {
     private static final TypedLists LISTS = new TypedLists(List.of(RUN, NEEDS), List.of(RUN + " --new"));
 
     @Test
-    void findsNothingWhereTheProgramHasWhatIsListed() {
+    void reportsNothingIfTheProgramMatchesTheLists() {
         assertThat(LISTS.changes(Set.of(RUN, NEEDS, RUN + " --new"))).isEmpty();
     }
 
     @Test
-    void reportsWhatIsGone() {
+    void reportsARemovedLine() {
         assertThat(LISTS.changes(Set.of(NEEDS, RUN + " --new"))).containsExactly("gone: " + RUN);
     }
 
     @Test
-    void saysWhichLineToAdd() {
+    void reportsAnUnlistedLine() {
         assertThat(LISTS.changes(Set.of(RUN, NEEDS, RUN + " --new", "node.yaml key")))
                 .containsExactly("new, add it to typed.txt: node.yaml key");
     }
 
     @Test
-    void saysWhichLineToTakeOutWhereNoReleaseHadIt() {
+    void reportsAnObsoleteUnreleasedLine() {
         assertThat(LISTS.changes(Set.of(RUN, NEEDS)))
                 .containsExactly(
                         "neither released nor in the current program, remove it from typed.txt: " + RUN + " --new");
     }
 
     @Test
-    void reportsAFlagThatACommandNeedsAllOfASudden() {
+    void reportsANewlyRequiredFlag() {
         assertThat(LISTS.changes(Set.of(RUN, NEEDS, RUN + " --new", RUN + " needs --new")))
                 .containsExactly("was optional and is now required: " + RUN + " needs --new");
     }
 
     @Test
-    void takesACommandThatNeedsLess() {
+    void acceptsAFlagThatBecomesOptional() {
         assertThat(LISTS.changes(Set.of(RUN, RUN + " --new"))).isEmpty();
     }
 }

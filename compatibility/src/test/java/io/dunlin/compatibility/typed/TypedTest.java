@@ -44,15 +44,15 @@ class TypedTest {
     }
 
     @Test
-    void theProgramHasAllThatPeopleTypeAndScriptsRead() throws IOException, InterruptedException {
+    void theUserInterfaceMatchesTheLists() throws IOException, InterruptedException {
         TypedLists lists = TypedLists.read();
-        Set<String> today = new TreeSet<>(CommandLines.today());
-        today.addAll(NodeFileLines.today(nodeFile));
+        Set<String> today = new TreeSet<>(CommandLines.current());
+        today.addAll(NodeFileLines.current(nodeFile));
         try (var node = ExampleNode.start(directory)) {
-            today.addAll(ControlLines.today(node, lists.all()));
-            today.addAll(PrintedLines.today(node, lists.all(), directory));
+            today.addAll(ControlLines.current(node, lists.all()));
+            today.addAll(PrintedLines.current(node, lists.all(), directory));
         }
-        today.addAll(GossipLines.today(directory));
+        today.addAll(GossipLines.current(directory));
         assertThat(Accepted.read().without("typed", lists.changes(today)))
                 .as("The program's commands, keys and output fields differ from those in typed.txt")
                 .isEmpty();
@@ -60,7 +60,7 @@ class TypedTest {
 
     @Test
     void nodeYamlHasEveryKey() throws IOException {
-        Set<String> keys = new TreeSet<>(NodeFileLines.today(nodeFile));
+        Set<String> keys = new TreeSet<>(NodeFileLines.current(nodeFile));
         keys.removeIf(line -> line.contains(": "));
         assertThat(NodeFileLines.in(nodeFile))
                 .as("node.yaml must contain every key, so that nested keys are discovered")

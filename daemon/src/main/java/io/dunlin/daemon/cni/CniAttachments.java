@@ -6,10 +6,10 @@ import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.reconcile.DesiredState;
-import io.dunlin.node.reconcile.Difference;
+import io.dunlin.node.reconcile.JoinPolicy;
 import io.dunlin.node.reconcile.NetworkReconciler;
-import io.dunlin.node.reconcile.Participation;
 import io.dunlin.node.reconcile.RejectedStateException;
+import io.dunlin.node.reconcile.StateDiff;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.util.HashSet;
@@ -22,13 +22,13 @@ import java.util.function.UnaryOperator;
 /** Attaches containers to overlay networks and detaches them. */
 final class CniAttachments {
     private final NetworkReconciler networks;
-    private final Participation participation;
+    private final JoinPolicy participation;
     private final CniState state;
 
     /** The networks that were created only for containers. */
     private final Set<String> created = new HashSet<>(); // guarded by this
 
-    CniAttachments(NetworkReconciler networks, Participation participation, CniState state) {
+    CniAttachments(NetworkReconciler networks, JoinPolicy participation, CniState state) {
         this.networks = networks;
         this.participation = participation;
         this.state = state;
@@ -138,15 +138,15 @@ final class CniAttachments {
         }
         join(attachment.network());
         try {
-            networks.ask(desired -> with(desired, attachment), desired -> without(desired, attachment));
+            networks.applyCommand(desired -> with(desired, attachment), desired -> without(desired, attachment));
         } catch (IOException | RuntimeException e) {
             leave(attachment.network());
             throw e;
         }
         Optional<Attached> existing = attached(attachment);
         if (existing.isEmpty()) {
-            String reason = networks.waitsFor(
-                            new Difference.Item(Difference.Kind.ENDPOINT, attachment.network(), attachment.name()))
+            String reason = networks.pendingReason(
+                            new StateDiff.Item(StateDiff.Kind.ENDPOINT, attachment.network(), attachment.name()))
                     .orElse("it was removed immediately after it was created");
             applyRemoval(desired -> without(desired, attachment));
             throw new CniException(CniException.TRY_AGAIN_LATER, "endpoint " + attachment.name() + ": " + reason);

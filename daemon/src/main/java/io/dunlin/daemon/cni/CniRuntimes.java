@@ -5,8 +5,8 @@ import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.daemon.errors.OneLine;
 import io.dunlin.daemon.swarm.ClusterMode;
 import io.dunlin.daemon.swarm.Integration;
+import io.dunlin.node.reconcile.JoinPolicy;
 import io.dunlin.node.reconcile.NetworkReconciler;
-import io.dunlin.node.reconcile.Participation;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -21,8 +21,8 @@ public record CniRuntimes(Path directory) implements Integration {
     private static final String STATE = "cni.json";
 
     @Override
-    public ClusterMode.Care attend(
-            Participation participation, NetworkReconciler networks, NodePlan plan, Consumer<String> log) {
+    public ClusterMode.Session startSession(
+            JoinPolicy participation, NetworkReconciler networks, NodePlan plan, Consumer<String> log) {
         Path file = directory.resolve(STATE);
         try {
             var attachments = new CniAttachments(networks, participation, new CniState(file));

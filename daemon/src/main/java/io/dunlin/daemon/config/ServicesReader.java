@@ -7,7 +7,7 @@ import io.dunlin.node.PublishedPort;
 import io.dunlin.node.ServiceSpec;
 import io.dunlin.node.reconcile.DesiredNetwork;
 import io.dunlin.node.reconcile.Origin;
-import io.dunlin.swarm.overlay.HealthParts;
+import io.dunlin.swarm.overlay.HealthCheckOptions;
 import java.util.List;
 import java.util.function.Function;
 
@@ -76,8 +76,8 @@ final class ServicesReader {
         });
     }
 
-    private static HealthParts health(MappingReader from) {
-        return new HealthParts(
+    private static HealthCheckOptions health(MappingReader from) {
+        return new HealthCheckOptions(
                 from.optional("health", "tcp:8080", Function.identity()).orElse(null),
                 from.optional("healthInterval", "5s", NodeFile::duration).orElse(null),
                 from.optional("healthTimeout", "2s", NodeFile::duration).orElse(null),

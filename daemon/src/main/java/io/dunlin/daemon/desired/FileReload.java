@@ -4,10 +4,10 @@ import io.dunlin.daemon.config.NodePlan;
 import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.reconcile.DesiredState;
-import io.dunlin.node.reconcile.Difference;
 import io.dunlin.node.reconcile.NetworkReconciler;
 import io.dunlin.node.reconcile.RejectedStateException;
-import io.dunlin.node.upkeep.Upkeep;
+import io.dunlin.node.reconcile.StateDiff;
+import io.dunlin.node.upkeep.ReconcileLoop;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,13 +26,13 @@ import org.jspecify.annotations.Nullable;
  */
 public record FileReload(Supplier<NodePlan> file, PlanRules rules, NetworkReconciler networks) {
     /** The maximum time to wait for new items, which usually take milliseconds. Slower ones are reported as waiting. */
-    private static final Duration MOMENT = Duration.ofSeconds(5);
+    private static final Duration APPLY_TIMEOUT = Duration.ofSeconds(5);
 
     /** Creates the reconciler for a node that was started with the plan. Nothing is applied before {@link NetworkReconciler#start}. */
     public static FileReload of(
-            OverlayNode node, NodePlan plan, Supplier<NodePlan> file, Upkeep upkeep, Consumer<String> log) {
+            OverlayNode node, NodePlan plan, Supplier<NodePlan> file, ReconcileLoop loop, Consumer<String> log) {
         var rules = new PlanRules(plan);
-        return new FileReload(file, rules, new NetworkReconciler(node, rules.initialState(), upkeep, log));
+        return new FileReload(file, rules, new NetworkReconciler(node, rules.initialState(), loop, log));
     }
 
     /**
@@ -41,7 +41,7 @@ public record FileReload(Supplier<NodePlan> file, PlanRules rules, NetworkReconc
      * @param needsRestart the keys of the changed settings that take effect only after a restart
      * @param waiting the items that are not up yet, with their reasons
      */
-    public record Outcome(Difference difference, List<String> needsRestart, List<Waiting> waiting) {
+    public record Outcome(StateDiff difference, List<String> needsRestart, List<Waiting> waiting) {
         public Outcome {
             needsRestart = List.copyOf(needsRestart);
             waiting = List.copyOf(waiting);
@@ -49,7 +49,7 @@ public record FileReload(Supplier<NodePlan> file, PlanRules rules, NetworkReconc
     }
 
     /** An item that is not up, and the reason. */
-    public record Waiting(Difference.Item item, String why) {}
+    public record Waiting(StateDiff.Item item, String why) {}
 
     /**
      * Returns what {@link #run} would do, without changing anything.
@@ -60,7 +60,7 @@ public record FileReload(Supplier<NodePlan> file, PlanRules rules, NetworkReconc
         NodePlan plan = read();
         DesiredState now = networks.wanted();
         return new Outcome(
-                Difference.between(now.networks(), rules.reload(now, plan).networks()),
+                StateDiff.between(now.networks(), rules.reload(now, plan).networks()),
                 rules.needsRestart(plan),
                 List.of());
     }
@@ -74,14 +74,16 @@ public record FileReload(Supplier<NodePlan> file, PlanRules rules, NetworkReconc
         NodePlan plan = read();
         NetworkReconciler.Change change;
         try {
-            change = networks.change(wanted -> rules.reload(wanted, plan));
+            change = networks.change(desired -> rules.reload(desired, plan));
         } catch (RejectedStateException e) {
             throw new BadInput(String.valueOf(e.getMessage()), e);
         }
-        await(change.begun().values().stream().map(Upkeep.Progress::tried).toList());
+        await(change.progress().values().stream()
+                .map(ReconcileLoop.Progress::tried)
+                .toList());
         var waiting = new ArrayList<Waiting>();
-        for (Difference.Item item : change.begun().keySet()) {
-            networks.waitsFor(item).ifPresent(why -> waiting.add(new Waiting(item, why)));
+        for (StateDiff.Item item : change.progress().keySet()) {
+            networks.pendingReason(item).ifPresent(why -> waiting.add(new Waiting(item, why)));
         }
         return new Outcome(change.difference(), rules.needsRestart(plan), waiting);
     }
@@ -95,7 +97,7 @@ public record FileReload(Supplier<NodePlan> file, PlanRules rules, NetworkReconc
     private static void await(List<CompletableFuture<@Nullable Void>> some) throws InterruptedException {
         try {
             CompletableFuture.allOf(some.toArray(CompletableFuture[]::new))
-                    .get(MOMENT.toMillis(), TimeUnit.MILLISECONDS);
+                    .get(APPLY_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException | ExecutionException e) {
             // Each item that is not up reports its own reason.
         }

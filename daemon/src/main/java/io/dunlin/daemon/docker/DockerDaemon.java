@@ -8,8 +8,8 @@ import io.dunlin.daemon.swarm.ClusterMode;
 import io.dunlin.daemon.swarm.Integration;
 import io.dunlin.docker.DockerPlugin;
 import io.dunlin.node.PoolsConfig;
+import io.dunlin.node.reconcile.JoinPolicy;
 import io.dunlin.node.reconcile.NetworkReconciler;
-import io.dunlin.node.reconcile.Participation;
 import io.dunlin.runners.containers.DockerDriver;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -31,7 +31,7 @@ public record DockerDaemon(Path directory) implements Integration {
      * restarts.
      */
     @Override
-    public NodePlan completed(NodePlan plan) throws IOException {
+    public NodePlan configure(NodePlan plan) throws IOException {
         PoolsConfig pools = plan.node().pools();
         if (plan.docker().isEmpty() || pools.stateFile() != null) {
             return plan;
@@ -41,8 +41,8 @@ public record DockerDaemon(Path directory) implements Integration {
     }
 
     @Override
-    public ClusterMode.Care attend(
-            Participation participation, NetworkReconciler networks, NodePlan plan, Consumer<String> log) {
+    public ClusterMode.Session startSession(
+            JoinPolicy participation, NetworkReconciler networks, NodePlan plan, Consumer<String> log) {
         if (plan.docker().isEmpty()) {
             return List::of;
         }
@@ -54,14 +54,14 @@ public record DockerDaemon(Path directory) implements Integration {
         }
     }
 
-    private record RunningPlugin(DockerPlugin plugin) implements ClusterMode.Care {
+    private record RunningPlugin(DockerPlugin plugin) implements ClusterMode.Session {
         @Override
-        public List<Route> requests() {
+        public List<Route> routes() {
             return List.of();
         }
 
         @Override
-        public List<String> troubles() {
+        public List<String> failures() {
             return plugin.troubles();
         }
 

@@ -51,8 +51,8 @@ import io.dunlin.daemon.swarm.SwarmControl;
 import io.dunlin.daemon.swarm.SwarmHost;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.Problem;
+import io.dunlin.node.reconcile.JoinPolicy;
 import io.dunlin.node.reconcile.NetworkReconciler;
-import io.dunlin.node.reconcile.Participation;
 import io.dunlin.swarm.Swarm;
 import java.util.ArrayList;
 import java.util.List;
@@ -99,7 +99,7 @@ public final class Routes {
             OverlayNode node,
             FileReload reload,
             boolean mayReveal,
-            Participation participation,
+            JoinPolicy participation,
             Optional<SwarmControl> swarm) {
         NetworkReconciler reconciler = reload.networks();
         node.health()

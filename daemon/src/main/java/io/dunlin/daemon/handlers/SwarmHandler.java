@@ -13,8 +13,8 @@ import io.dunlin.daemon.api.spec.HostAddresses;
 import io.dunlin.daemon.config.PoolRanges;
 import io.dunlin.daemon.config.TypedAddress;
 import io.dunlin.daemon.errors.BadInput;
+import io.dunlin.daemon.swarm.SwarmAddresses;
 import io.dunlin.daemon.swarm.SwarmHost;
-import io.dunlin.daemon.swarm.SwarmPlace;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.ipam.IpamConfig;
 import io.dunlin.node.NodeConfig;
@@ -58,7 +58,7 @@ record SwarmHandler(SwarmHost host) {
             SwarmHost.checkToken(token);
         }
         List<InetSocketAddress> managers = request.managers().stream()
-                .map(text -> TypedAddress.parse(text, SwarmPlace.PORT))
+                .map(text -> TypedAddress.parse(text, SwarmAddresses.PORT))
                 .map(address -> new InetSocketAddress(address.host(), address.port()))
                 .toList();
         if (managers.isEmpty()) {
@@ -126,8 +126,8 @@ record SwarmHandler(SwarmHost host) {
                         : "this node is not part of a swarm: initialize one with \"overlay-node swarm init\", or join one with \"overlay-node swarm join\"");
     }
 
-    private static SwarmPlace resolve(HostAddresses addresses) {
-        return SwarmPlace.choose(
+    private static SwarmAddresses resolve(HostAddresses addresses) {
+        return SwarmAddresses.choose(
                 addresses.advertise(), addresses.listen(), addresses.dataPath(), addresses.dataPathPort());
     }
 

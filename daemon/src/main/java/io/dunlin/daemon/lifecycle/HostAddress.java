@@ -17,8 +17,8 @@ import java.util.function.Consumer;
  *
  * @param device the interface name, if the configuration gives one instead of an address
  */
-public record HostAddress(IpAddress address, Optional<String> device, Readiness.Pause pause) {
-    private static final Duration LOOK = Duration.ofMillis(500);
+public record HostAddress(IpAddress address, Optional<String> device, Readiness.Sleeper pause) {
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
     /** An action that needs the address. */
     @FunctionalInterface
@@ -27,34 +27,34 @@ public record HostAddress(IpAddress address, Optional<String> device, Readiness.
     }
 
     /** Returns the data-path address of the plan's node. */
-    static HostAddress of(NodePlan plan, Readiness.Pause pause) {
+    static HostAddress of(NodePlan plan, Readiness.Sleeper pause) {
         return new HostAddress(Objects.requireNonNull(plan.node().dataPath()), plan.device(), pause);
     }
 
     /**
      * Runs the action, and retries it while the host does not have the address.
      *
-     * @param steps receives a log line if the address is missing
+     * @param log receives a log line if the address is missing
      * @return the action's result, or empty if the interface has a different address by now
      * @throws IOException if the action fails although the host has the address
      */
-    <T> Optional<T> await(Start<T> start, Consumer<String> steps) throws IOException {
-        boolean isSaid = false;
+    <T> Optional<T> await(Start<T> start, Consumer<String> log) throws IOException {
+        boolean isLogged = false;
         while (true) {
             try {
                 return Optional.of(start.run());
             } catch (IOException e) {
-                if (isThere()) {
+                if (isAssigned()) {
                     throw e;
                 }
                 if (device.flatMap(InterfaceAddress::find).isPresent()) {
                     return Optional.empty();
                 }
-                if (!isSaid) {
-                    steps.accept(
+                if (!isLogged) {
+                    log.accept(
                             "is waiting for the address " + address
                                     + ", which no interface of this host has (compare dataPath.address with the output of ip address)");
-                    isSaid = true;
+                    isLogged = true;
                 }
                 pauseAfter(e);
             }
@@ -64,16 +64,16 @@ public record HostAddress(IpAddress address, Optional<String> device, Readiness.
     /**
      * Waits until an interface has an address, and returns it.
      *
-     * @param steps receives a log line if it has none yet
+     * @param log receives a log line if it has none yet
      */
-    public static IpAddress ofInterface(String name, Readiness.Pause pause, Consumer<String> steps) {
+    public static IpAddress ofInterface(String name, Readiness.Sleeper pause, Consumer<String> log) {
         Optional<IpAddress> found = InterfaceAddress.find(name);
         if (found.isEmpty()) {
-            steps.accept("waiting for interface " + name + " to have an address (configured in dataPath.address)");
+            log.accept("waiting for interface " + name + " to have an address (configured in dataPath.address)");
         }
         while (found.isEmpty()) {
             try {
-                pause.sleep(LOOK);
+                pause.sleep(POLL_INTERVAL);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 throw new IllegalStateException("interface " + name + " has no address", e);
@@ -83,17 +83,17 @@ public record HostAddress(IpAddress address, Optional<String> device, Readiness.
         return found.get();
     }
 
-    private boolean isThere() throws IOException {
+    private boolean isAssigned() throws IOException {
         InetAddress given = address.toInetAddress();
         return given.isLoopbackAddress() || NetworkInterface.getByInetAddress(given) != null;
     }
 
-    private void pauseAfter(IOException why) throws IOException {
+    private void pauseAfter(IOException cause) throws IOException {
         try {
-            pause.sleep(LOOK);
+            pause.sleep(POLL_INTERVAL);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw why;
+            throw cause;
         }
     }
 }

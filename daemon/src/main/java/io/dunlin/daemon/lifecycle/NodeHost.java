@@ -28,41 +28,41 @@ public final class NodeHost implements SwarmHost.Node, AutoCloseable {
 
     private final String name;
     private final Optional<Supplier<NodePlan>> file;
-    private final UnaryOperator<NodePlan> given;
+    private final UnaryOperator<NodePlan> applyOptions;
     private final Path directory;
-    private final boolean mayReveal;
-    private final Consumer<String> steps;
+    private final boolean mayRevealKeys;
+    private final Consumer<String> log;
     private final SwarmHost swarm;
     private final ControlSocket desk;
     private volatile @Nullable NodeSupervisor node;
-    private volatile @Nullable WatchPorts watchPorts;
+    private volatile @Nullable MonitoringPorts monitoringPorts;
 
     /**
      * Creates the host. Nothing runs until {@link #start} is called.
      *
      * @param name the name of the node
      * @param file reads the configuration file; if empty, the node runs only in a swarm
-     * @param given applies command-line options to the plan of a node without a file
+     * @param applyOptions applies command-line options to the plan of a node without a file
      * @param directory the directory for the swarm state
      * @param control the path of the control socket
-     * @param mayReveal whether clients of the control socket may read keys
-     * @param steps receives log lines, on any thread
+     * @param mayRevealKeys whether clients of the control socket may read keys
+     * @param log receives log lines, on any thread
      */
     public NodeHost(
             String name,
             Optional<Supplier<NodePlan>> file,
-            UnaryOperator<NodePlan> given,
+            UnaryOperator<NodePlan> applyOptions,
             Path directory,
             Path control,
-            boolean mayReveal,
-            Consumer<String> steps) {
+            boolean mayRevealKeys,
+            Consumer<String> log) {
         this.name = name;
         this.file = file;
-        this.given = given;
+        this.applyOptions = applyOptions;
         this.directory = directory;
-        this.mayReveal = mayReveal;
-        this.steps = steps;
-        this.swarm = new SwarmHost(name, directory, this, steps);
+        this.mayRevealKeys = mayRevealKeys;
+        this.log = log;
+        this.swarm = new SwarmHost(name, directory, this, log);
         this.desk = new ControlSocket(control, Routes.forHost(swarm));
     }
 
@@ -71,9 +71,9 @@ public final class NodeHost implements SwarmHost.Node, AutoCloseable {
     }
 
     /** Opens the read-only metrics and web ports. They stay open across node restarts. */
-    public void open(WatchPorts ports) throws IOException {
-        watchPorts = ports; // set first, so that close() releases the first port if the second is in use
-        ports.open(desk, steps);
+    public void open(MonitoringPorts ports) throws IOException {
+        monitoringPorts = ports; // set first, so that close() releases the first port if the second is in use
+        ports.open(desk, log);
     }
 
     /**
@@ -88,14 +88,14 @@ public final class NodeHost implements SwarmHost.Node, AutoCloseable {
         Optional<NodePlan> plan = read.or(this::plan);
         if (plan.isEmpty()) {
             desk.serveHostOnly(IDLE);
-            steps.accept("control socket " + desk.path());
-            steps.accept("node " + name + " waits: " + IDLE);
+            log.accept("control socket " + desk.path());
+            log.accept("node " + name + " waits: " + IDLE);
         }
         return plan.map(this::start);
     }
 
     private Optional<NodePlan> plan() {
-        return file.map(Supplier::get).or(() -> swarm.plan().map(given));
+        return file.map(Supplier::get).or(() -> swarm.plan().map(applyOptions));
     }
 
     private NodeSupervisor start(NodePlan plan) {
@@ -106,38 +106,38 @@ public final class NodeHost implements SwarmHost.Node, AutoCloseable {
                 each -> RunningNode.start(
                         closedToWorkloads(each),
                         next,
-                        swarm.belonging().with(new CniRuntimes(directory)).with(new DockerDaemon(directory)),
+                        swarm.mode().with(new CniRuntimes(directory)).with(new DockerDaemon(directory)),
                         desk,
-                        mayReveal,
-                        steps),
-                each -> swarm.belonging().gossip(each),
-                steps);
+                        mayRevealKeys,
+                        log),
+                each -> swarm.mode().gossip(each),
+                log);
         node = started;
-        started.startFollowing();
+        started.startMonitoring();
         return started;
     }
 
     private NodePlan closedToWorkloads(NodePlan plan) {
-        WatchPorts ports = watchPorts;
+        MonitoringPorts ports = monitoringPorts;
         return ports == null ? plan : ports.closedToWorkloads(plan);
     }
 
     @Override
     public Optional<OverlayNode> running() {
-        return Optional.ofNullable(node).map(here -> here.running().node());
+        return Optional.ofNullable(node).map(current -> current.running().node());
     }
 
     @Override
-    public void restart(String why) throws IOException {
-        NodeSupervisor here = node;
+    public void restart(String reason) throws IOException {
+        NodeSupervisor current = node;
         Optional<NodePlan> plan = plan();
-        if (here != null && plan.isPresent()) {
-            here.restart(why);
-        } else if (here != null) {
+        if (current != null && plan.isPresent()) {
+            current.restart(reason);
+        } else if (current != null) {
             node = null;
-            here.close();
+            current.close();
             desk.serveHostOnly(IDLE);
-            steps.accept("node " + name + " has stopped: " + why);
+            log.accept("node " + name + " has stopped: " + reason);
         } else if (plan.isPresent()) {
             NodeSupervisor started = start(plan.get());
             Thread.ofPlatform().daemon().name("warm-up").start(() -> warmUpWhenReady(started));
@@ -149,7 +149,7 @@ public final class NodeHost implements SwarmHost.Node, AutoCloseable {
             started.awaitReady();
             warmUp(started);
         } catch (BadInput e) {
-            steps.accept(String.valueOf(e.getMessage()));
+            log.accept(String.valueOf(e.getMessage()));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -157,15 +157,15 @@ public final class NodeHost implements SwarmHost.Node, AutoCloseable {
 
     /** Warms up the data path, so that it is JIT-compiled before traffic arrives. Waits for idle CPU time first. */
     public void warmUp(NodeSupervisor started) throws InterruptedException {
-        SpareTime.ofThisMachine().await();
+        IdleCpuWait.ofThisMachine().await();
         try {
             if (started.running().warmUp()) {
                 // Frees the warm-up's batches. The data path makes no garbage that would cause a collection.
                 System.gc();
-                steps.accept("node " + name + " is warm");
+                log.accept("node " + name + " is warm");
             }
         } catch (IOException e) { // the node still forwards packets
-            steps.accept("warm-up failed, so the first traffic will be slow: " + OneLine.of(e));
+            log.accept("warm-up failed, so the first traffic will be slow: " + OneLine.of(e));
         }
     }
 
@@ -184,31 +184,31 @@ public final class NodeHost implements SwarmHost.Node, AutoCloseable {
     }
 
     /** Reloads the configuration file and logs the changes. */
-    public void reload(String why) {
-        NodeSupervisor here = node;
-        if (here != null) {
-            here.reload(why);
+    public void reload(String reason) {
+        NodeSupervisor current = node;
+        if (current != null) {
+            current.reload(reason);
         } else {
-            steps.accept(
-                    why + ": nothing is changed: no node runs here. If the file now defines one, restart the daemon");
+            log.accept(reason
+                    + ": nothing is changed: no node runs here. If the file now defines one, restart the daemon");
         }
     }
 
     @Override
     public void close() throws IOException {
-        NodeSupervisor here = node;
+        NodeSupervisor current = node;
         try {
-            swarm.endTasks();
+            swarm.stopTasks();
         } catch (IOException e) {
-            steps.accept(OneLine.of(e));
+            log.accept(OneLine.of(e));
         }
         try {
-            if (here != null) {
-                here.close();
+            if (current != null) {
+                current.close();
             }
         } finally {
-            if (watchPorts != null) {
-                watchPorts.close();
+            if (monitoringPorts != null) {
+                monitoringPorts.close();
             }
             desk.close();
             swarm.close();

@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
  * networks and endpoints created by commands, and workloads keep their addresses.
  */
 public final class NodeSupervisor implements AutoCloseable {
-    private static final Duration LOOK = Duration.ofSeconds(1);
-    private static final Duration GOODBYE = Duration.ofSeconds(2);
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
+    private static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(2);
 
     /**
      * Starts a node without waiting for its endpoints. Returns empty if the interface's address no longer matches the
@@ -42,7 +42,7 @@ public final class NodeSupervisor implements AutoCloseable {
     private final Start start;
     private final Function<NodePlan, Optional<GossipConfig>> gossip;
     private final Supplier<NodePlan> file;
-    private final Consumer<String> steps;
+    private final Consumer<String> log;
 
     // Written while holding this object's lock.
     private volatile NodePlan plan;
@@ -51,7 +51,8 @@ public final class NodeSupervisor implements AutoCloseable {
 
     private final CompletableFuture<@Nullable Void> ready = new CompletableFuture<>();
     private final CountDownLatch closed = new CountDownLatch(1);
-    private final Thread follower = Thread.ofVirtual().name("address-follower").unstarted(this::follow);
+    private final Thread addressMonitor =
+            Thread.ofVirtual().name("address-follower").unstarted(this::monitorAddress);
 
     /**
      * Starts the node.
@@ -64,11 +65,11 @@ public final class NodeSupervisor implements AutoCloseable {
             Supplier<NodePlan> file,
             Start start,
             Function<NodePlan, Optional<GossipConfig>> gossip,
-            Consumer<String> steps) {
+            Consumer<String> log) {
         this.start = start;
         this.gossip = gossip;
         this.file = file;
-        this.steps = steps;
+        this.log = log;
         this.plan = plan;
         this.running = start(plan, UnaryOperator.identity());
     }
@@ -91,9 +92,9 @@ public final class NodeSupervisor implements AutoCloseable {
     }
 
     /** Starts monitoring the interface's address, if the configuration names an interface. */
-    void startFollowing() {
+    void startMonitoring() {
         awaitReady(running);
-        follower.start();
+        addressMonitor.start();
     }
 
     private void awaitReady(RunningNode started) {
@@ -104,7 +105,7 @@ public final class NodeSupervisor implements AutoCloseable {
                 }
             } catch (BadInput e) {
                 if (!ready.completeExceptionally(e)) {
-                    steps.accept(e.getMessage());
+                    log.accept(e.getMessage());
                 }
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
@@ -130,9 +131,9 @@ public final class NodeSupervisor implements AutoCloseable {
      *
      * @throws BadInput see {@link RunningNode#awaitReady}
      */
-    public void awaitReady(Duration longest) throws InterruptedException {
+    public void awaitReady(Duration timeout) throws InterruptedException {
         try {
-            ready.get(longest.toNanos(), TimeUnit.NANOSECONDS);
+            ready.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
         } catch (TimeoutException e) {
             // Startup continues in the background.
         } catch (ExecutionException e) {
@@ -145,8 +146,8 @@ public final class NodeSupervisor implements AutoCloseable {
     }
 
     /** Waits for any address change in progress, and then calls {@link RunningNode#reload}. */
-    void reload(String why) {
-        runningUnlessDown().ifPresent(node -> node.reload(why));
+    void reload(String reason) {
+        runningUnlessDown().ifPresent(node -> node.reload(reason));
     }
 
     /** Waits for a move in progress and returns the node, or empty if it has not started at its new address. That start reads the file again. */
@@ -154,18 +155,18 @@ public final class NodeSupervisor implements AutoCloseable {
         return isDown ? Optional.empty() : Optional.of(running);
     }
 
-    private void follow() {
+    private void monitorAddress() {
         Optional<String> device = plan.device();
         try {
-            while (device.isPresent() && !closed.await(LOOK.toMillis(), TimeUnit.MILLISECONDS)) {
-                followOnce(device.get());
+            while (device.isPresent() && !closed.await(POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)) {
+                checkAddress(device.get());
             }
         } catch (InterruptedException e) {
             // Interrupted by close().
         }
     }
 
-    private void followOnce(String device) throws InterruptedException {
+    private void checkAddress(String device) throws InterruptedException {
         IpAddress before = Objects.requireNonNull(plan.node().dataPath());
         if (InterfaceAddress.find(device).isEmpty() || InterfaceAddress.has(device, before) && !isDown) {
             return;
@@ -175,7 +176,7 @@ public final class NodeSupervisor implements AutoCloseable {
             awaitReady(running);
         } catch (BadInput e) {
             if (closed.getCount() > 0) {
-                steps.accept("cannot move the node to its new address yet: " + e.getMessage());
+                log.accept("cannot move the node to its new address yet: " + e.getMessage());
             }
         }
     }
@@ -186,7 +187,7 @@ public final class NodeSupervisor implements AutoCloseable {
         }
         UnaryOperator<NodePlan> completed = running::withCommands;
         NodePlan next = completed.apply(file.get());
-        end("node " + next.node().name() + " moves from " + from + " to "
+        stop("node " + next.node().name() + " moves from " + from + " to "
                 + next.node().dataPath() + ", the new address of " + device);
         Optional<GossipConfig> known = gossip.apply(next);
         if (known.isPresent()) {
@@ -196,25 +197,25 @@ public final class NodeSupervisor implements AutoCloseable {
         isDown = false;
     }
 
-    private void end(String why) {
-        steps.accept(why);
+    private void stop(String reason) {
+        log.accept(reason);
         isDown = true;
         try {
             running.close();
         } catch (IOException e) {
-            steps.accept("the node was not fully cleaned up: " + e.getMessage());
+            log.accept("the node was not fully cleaned up: " + e.getMessage());
         }
     }
 
     /** Restarts the node, keeping its desired state. */
-    void restart(String why) {
+    void restart(String reason) {
         synchronized (this) {
             if (closed.getCount() == 0) {
                 return;
             }
             UnaryOperator<NodePlan> completed = running::withCommands;
             NodePlan next = completed.apply(file.get());
-            end("node " + next.node().name() + " is restarting: " + why);
+            stop("node " + next.node().name() + " is restarting: " + reason);
             running = start(next, completed);
             isDown = false;
         }
@@ -228,10 +229,10 @@ public final class NodeSupervisor implements AutoCloseable {
     private static void leave(GossipConfig config) throws InterruptedException {
         try (var gossip = Gossip.start(config)) {
             long begin = System.nanoTime();
-            while (gossip.members().size() < 2 && System.nanoTime() - begin < GOODBYE.toNanos()) {
+            while (gossip.members().size() < 2 && System.nanoTime() - begin < LEAVE_TIMEOUT.toNanos()) {
                 Thread.sleep(Duration.ofMillis(20));
             }
-            gossip.leave(GOODBYE).join();
+            gossip.leave(LEAVE_TIMEOUT).join();
         } catch (IOException e) {
             // The node reports the same error when it starts.
         }
@@ -240,7 +241,7 @@ public final class NodeSupervisor implements AutoCloseable {
     @Override
     public void close() throws IOException {
         closed.countDown();
-        follower.interrupt(); // it may be waiting for an address indefinitely
+        addressMonitor.interrupt(); // it may be waiting for an address indefinitely
         synchronized (this) {
             running.close();
         }

@@ -13,35 +13,35 @@ import java.util.function.Supplier;
  * @param waitsFor returns the conditions that the node is still waiting for
  * @param nanoClock a monotonic clock in nanoseconds
  */
-public record Readiness(Supplier<List<String>> waitsFor, LongSupplier nanoClock, Pause pause) {
-    private static final Duration LOOK = Duration.ofMillis(50);
+public record Readiness(Supplier<List<String>> waitsFor, LongSupplier nanoClock, Sleeper pause) {
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
     /** The time before a wait is logged. Most waits are shorter. */
-    private static final Duration MOMENT = Duration.ofMillis(1500);
+    private static final Duration LOG_DELAY = Duration.ofMillis(1500);
 
     /** The maximum wait, so that one unresponsive peer cannot block readiness. Gossip detects a dead peer sooner. */
-    private static final Duration LONGEST = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     /** Sleeps for a given time. Tests replace it with virtual time. */
-    public interface Pause {
+    public interface Sleeper {
         void sleep(Duration time) throws InterruptedException;
     }
 
-    public void await(String node, Consumer<String> steps) throws InterruptedException {
+    public void await(String node, Consumer<String> log) throws InterruptedException {
         long begin = nanoClock.getAsLong();
-        List<String> said = List.of();
+        List<String> logged = List.of();
         List<String> awaited = waitsFor.get();
         while (!awaited.isEmpty()) {
             long waited = nanoClock.getAsLong() - begin;
-            if (waited >= LONGEST.toNanos()) {
-                steps.accept(node + " continues without " + String.join(" and ", awaited));
+            if (waited >= TIMEOUT.toNanos()) {
+                log.accept(node + " continues without " + String.join(" and ", awaited));
                 return;
             }
-            if (waited >= MOMENT.toNanos() && !awaited.equals(said)) {
-                steps.accept(node + " is waiting for " + String.join(" and ", awaited));
-                said = awaited;
+            if (waited >= LOG_DELAY.toNanos() && !awaited.equals(logged)) {
+                log.accept(node + " is waiting for " + String.join(" and ", awaited));
+                logged = awaited;
             }
-            pause.sleep(LOOK);
+            pause.sleep(POLL_INTERVAL);
             awaited = waitsFor.get();
         }
     }

@@ -11,8 +11,8 @@ import io.dunlin.daemon.swarm.ClusterMode;
 import io.dunlin.ipsec.SecurityAssociations;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.reconcile.RejectedStateException;
-import io.dunlin.node.upkeep.Upkeep;
-import io.dunlin.swarm.overlay.Troubles;
+import io.dunlin.node.upkeep.ReconcileLoop;
+import io.dunlin.swarm.overlay.FailureLog;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -23,30 +23,30 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * A node started from a {@link NodePlan}. Its networks are joined at startup, and {@link Upkeep} reconciles its
+ * A node started from a {@link NodePlan}. Its networks are joined at startup, and {@link ReconcileLoop} reconciles its
  * endpoints and services while it runs. Components are closed in reverse order, on shutdown or if a later one fails to
  * start.
  */
 public final class RunningNode implements AutoCloseable {
 
-    private final Deque<Part> parts = new ArrayDeque<>();
+    private final Deque<Component> components = new ArrayDeque<>();
     private final OverlayNode node;
-    private final Upkeep upkeep = new Upkeep();
-    private final Consumer<String> steps;
+    private final ReconcileLoop loop = new ReconcileLoop();
+    private final Consumer<String> log;
     private final FileReload reload;
     private volatile boolean isClosed;
 
     /** @param plan the part of the configuration that can be applied immediately */
-    private RunningNode(OverlayNode node, NodePlan plan, Supplier<NodePlan> file, Consumer<String> steps) {
+    private RunningNode(OverlayNode node, NodePlan plan, Supplier<NodePlan> file, Consumer<String> log) {
         this.node = node;
-        this.steps = steps;
-        this.reload = FileReload.of(node, plan, file, upkeep, steps);
-        parts.push(plan.associations()::wipe);
-        parts.push(node::close);
-        parts.push(upkeep::close);
+        this.log = log;
+        this.reload = FileReload.of(node, plan, file, loop, log);
+        components.push(plan.associations()::wipe);
+        components.push(node::close);
+        components.push(loop::close);
     }
 
-    private interface Part {
+    private interface Component {
         void close() throws IOException;
     }
 
@@ -55,10 +55,10 @@ public final class RunningNode implements AutoCloseable {
      * {@link #awaitReady}.
      *
      * @param file rereads the configuration file, for {@link #reload}
-     * @param belonging the cluster mode: swarm or standalone
+     * @param mode the cluster mode: swarm or standalone
      * @param desk the control socket's server
-     * @param mayReveal whether clients of the control socket may read keys
-     * @param steps receives log lines, on any thread
+     * @param mayRevealKeys whether clients of the control socket may read keys
+     * @param log receives log lines, on any thread
      * @return the node, or empty if the interface's address no longer matches the plan
      * @throws BadInput if the plan cannot be applied on this host, for example because of a non-local address, a port
      *     in use or a missing privilege
@@ -66,30 +66,30 @@ public final class RunningNode implements AutoCloseable {
     public static Optional<RunningNode> start(
             NodePlan plan,
             Supplier<NodePlan> file,
-            ClusterMode belonging,
+            ClusterMode mode,
             ControlSocket desk,
-            boolean mayReveal,
-            Consumer<String> steps) {
+            boolean mayRevealKeys,
+            Consumer<String> log) {
         var address = HostAddress.of(plan, Thread::sleep);
         Optional<OverlayNode> node = at(
                 plan.place(),
                 () -> address.await(
-                        () -> belonging.start(plan),
-                        line -> steps.accept("node " + plan.node().name() + " " + line)));
-        return node.map(started -> putUp(started, plan, file, belonging, desk, mayReveal, steps));
+                        () -> mode.start(plan),
+                        line -> log.accept("node " + plan.node().name() + " " + line)));
+        return node.map(started -> startComponents(started, plan, file, mode, desk, mayRevealKeys, log));
     }
 
-    private static RunningNode putUp(
+    private static RunningNode startComponents(
             OverlayNode node,
             NodePlan plan,
             Supplier<NodePlan> file,
-            ClusterMode belonging,
+            ClusterMode mode,
             ControlSocket desk,
-            boolean mayReveal,
-            Consumer<String> steps) {
-        var running = new RunningNode(node, belonging.first(plan), file, steps);
+            boolean mayRevealKeys,
+            Consumer<String> log) {
+        var running = new RunningNode(node, mode.initialPlan(plan), file, log);
         try {
-            running.putUp(plan, belonging, desk, mayReveal);
+            running.startComponents(plan, mode, desk, mayRevealKeys);
             return running;
         } catch (RuntimeException e) {
             try {
@@ -110,36 +110,35 @@ public final class RunningNode implements AutoCloseable {
         return node.warmUp();
     }
 
-    private void putUp(NodePlan plan, ClusterMode belonging, ControlSocket desk, boolean mayReveal) {
-        steps.accept(
+    private void startComponents(NodePlan plan, ClusterMode mode, ControlSocket desk, boolean mayRevealKeys) {
+        log.accept(
                 "data path " + plan.node().dataPath() + " port " + plan.node().port() + ": " + node.socketKind());
-        belonging
-                .gossip(plan)
-                .ifPresent(gossip -> steps.accept("gossip on " + gossip.listen()
+        mode.gossip(plan)
+                .ifPresent(gossip -> log.accept("gossip on " + gossip.listen()
                         + (gossip.seeds().isEmpty() ? ", waiting to be joined" : ", joining " + gossip.seeds())));
         if (!plan.associations().equals(SecurityAssociations.NONE)) {
             at(plan.place(), () -> {
                 node.associate(plan.associations());
                 return node;
             });
-            steps.accept("security associations with "
+            log.accept("security associations with "
                     + plan.associations().outbound().stream()
                             .map(each -> each.vtep().toString())
                             .collect(Collectors.joining(", ")));
         }
         reload.networks().start();
-        ClusterMode.Care care = belonging.attend(node, reload.networks(), plan, steps);
-        parts.push(care::close);
-        node.health().include(() -> Troubles.asProblems(desk.recentErrors()));
-        node.health().include(() -> Troubles.asProblems(care.troubles()));
-        RouteTable routes = Routes.forNode(node, reload, mayReveal, care.participation(), care.swarm())
-                .and(new RouteTable(care::requests));
+        ClusterMode.Session session = mode.startSession(node, reload.networks(), plan, log);
+        components.push(session::close);
+        node.health().include(() -> FailureLog.asProblems(desk.recentErrors()));
+        node.health().include(() -> FailureLog.asProblems(session.failures()));
+        RouteTable routes = Routes.forNode(node, reload, mayRevealKeys, session.joinPolicy(), session.swarm())
+                .and(new RouteTable(session::routes));
         at("", () -> {
             desk.serve(routes);
             return desk;
         });
-        parts.push(() -> desk.serveHostOnly("the node is shutting down or restarting: try again in a moment"));
-        steps.accept("control socket " + desk.path() + (mayReveal ? ", UNSAFE: it shows keys" : ""));
+        components.push(() -> desk.serveHostOnly("the node is shutting down or restarting: try again in a moment"));
+        log.accept("control socket " + desk.path() + (mayRevealKeys ? ", UNSAFE: it shows keys" : ""));
     }
 
     /**
@@ -152,14 +151,14 @@ public final class RunningNode implements AutoCloseable {
      */
     public boolean awaitReady() throws InterruptedException {
         try {
-            upkeep.awaitSettled();
+            loop.awaitSettled();
         } catch (RejectedStateException e) {
             throw badInput(e);
         }
         new Readiness(() -> isClosed ? List.of() : node.waitsFor(), System::nanoTime, Thread::sleep)
-                .await("node " + node.name(), steps);
+                .await("node " + node.name(), log);
         if (!isClosed) {
-            steps.accept("node " + node.name() + " is ready");
+            log.accept("node " + node.name() + " is ready");
         }
         return !isClosed;
     }
@@ -167,13 +166,13 @@ public final class RunningNode implements AutoCloseable {
     /**
      * Reloads the configuration file and logs the changes. An invalid file changes nothing.
      *
-     * @param why the reason for the reload, which starts each log line
+     * @param reason the reason for the reload, which starts each log line
      */
-    void reload(String why) {
+    void reload(String reason) {
         try {
-            ReloadReply.of(reload.run()).lines().forEach(line -> steps.accept(why + ": " + line));
+            ReloadReply.of(reload.run()).lines().forEach(line -> log.accept(reason + ": " + line));
         } catch (BadInput e) {
-            steps.accept(why + ": nothing is changed: " + e.getMessage());
+            log.accept(reason + ": nothing is changed: " + e.getMessage());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt(); // the node is shutting down
         }
@@ -213,9 +212,9 @@ public final class RunningNode implements AutoCloseable {
     public void close() throws IOException {
         isClosed = true;
         IOException first = null;
-        while (!parts.isEmpty()) {
+        while (!components.isEmpty()) {
             try {
-                parts.pop().close();
+                components.pop().close();
             } catch (IOException e) {
                 if (first == null) {
                     first = e;

@@ -4,8 +4,8 @@ import io.dunlin.daemon.api.Route;
 import io.dunlin.daemon.config.NodePlan;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.node.OverlayNode;
+import io.dunlin.node.reconcile.JoinPolicy;
 import io.dunlin.node.reconcile.NetworkReconciler;
-import io.dunlin.node.reconcile.Participation;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -14,7 +14,7 @@ import java.util.function.Consumer;
 /** Determines how a node runs: in a swarm, or standalone. */
 public interface ClusterMode {
     /** Standalone mode, in which all settings come from the configuration file. */
-    ClusterMode NOTHING = new ClusterMode() {
+    ClusterMode STANDALONE = new ClusterMode() {
         @Override
         public OverlayNode start(NodePlan plan) throws IOException {
             return OverlayNode.start(plan.node(), plan.options());
@@ -26,12 +26,12 @@ public interface ClusterMode {
         }
 
         @Override
-        public NodePlan first(NodePlan plan) {
+        public NodePlan initialPlan(NodePlan plan) {
             return plan;
         }
 
         @Override
-        public Care attend(OverlayNode node, NetworkReconciler networks, NodePlan plan, Consumer<String> lines) {
+        public Session startSession(OverlayNode node, NetworkReconciler networks, NodePlan plan, Consumer<String> log) {
             return List::of;
         }
     };
@@ -43,25 +43,25 @@ public interface ClusterMode {
     Optional<GossipConfig> gossip(NodePlan plan);
 
     /** Returns the part of the plan that can be applied at startup. */
-    NodePlan first(NodePlan plan);
+    NodePlan initialPlan(NodePlan plan);
 
     /**
      * Starts this mode's background work for a node, such as applying the swarm's state and the items omitted at
      * startup.
      *
-     * @param lines receives a log line for each change
+     * @param log receives a log line for each change
      */
-    Care attend(OverlayNode node, NetworkReconciler networks, NodePlan plan, Consumer<String> lines);
+    Session startSession(OverlayNode node, NetworkReconciler networks, NodePlan plan, Consumer<String> log);
 
     /** Returns this mode combined with an integration. */
-    default ClusterMode with(Integration companion) {
-        return new Accompanied(this, companion);
+    default ClusterMode with(Integration integration) {
+        return new IntegratedMode(this, integration);
     }
 
     /** The background work of a mode for one running node. Closing it stops the work. */
-    interface Care extends AutoCloseable {
+    interface Session extends AutoCloseable {
         /** Returns the control API routes that add to or override those of every node. */
-        List<Route> requests();
+        List<Route> routes();
 
         /** Returns the node's swarm, or empty if the node is not in one. */
         default Optional<SwarmControl> swarm() {
@@ -69,12 +69,12 @@ public interface ClusterMode {
         }
 
         /** Returns the policy for joining and leaving networks as endpoints are attached and detached. */
-        default Participation participation() {
-            return Participation.AS_TOLD;
+        default JoinPolicy joinPolicy() {
+            return JoinPolicy.STATIC;
         }
 
         /** Returns one line for each lasting failure, in the form "activity: reason", for the node's health report. */
-        default List<String> troubles() {
+        default List<String> failures() {
             return List.of();
         }
 

@@ -1,24 +1,24 @@
 package io.dunlin.daemon.swarm;
 
 import io.dunlin.daemon.config.NodePlan;
+import io.dunlin.node.reconcile.JoinPolicy;
 import io.dunlin.node.reconcile.NetworkReconciler;
-import io.dunlin.node.reconcile.Participation;
 import java.io.IOException;
 import java.util.function.Consumer;
 
 /** Connects a node to other software on the host, such as a container engine. */
 public interface Integration {
     /** Adds the settings that the integration needs to the plan, before the node starts. */
-    default NodePlan completed(NodePlan plan) throws IOException {
+    default NodePlan configure(NodePlan plan) throws IOException {
         return plan;
     }
 
     /**
      * Starts the integration. The returned object's network join policy is ignored.
      *
-     * @param participation the policy for joining and leaving networks as endpoints are attached and detached
-     * @param lines receives a log line for each change
+     * @param joinPolicy the policy for joining and leaving networks as endpoints are attached and detached
+     * @param log receives a log line for each change
      */
-    ClusterMode.Care attend(
-            Participation participation, NetworkReconciler networks, NodePlan plan, Consumer<String> lines);
+    ClusterMode.Session startSession(
+            JoinPolicy joinPolicy, NetworkReconciler networks, NodePlan plan, Consumer<String> log);
 }

@@ -29,7 +29,7 @@ public final class SwarmHost implements AutoCloseable {
     private final String name;
     private final Path directory;
 
-    private final Consumer<String> lines;
+    private final Consumer<String> log;
     private final Node node;
     private volatile @Nullable SwarmMode swarm;
 
@@ -39,7 +39,7 @@ public final class SwarmHost implements AutoCloseable {
         Optional<OverlayNode> running();
 
         /** Restarts the node in the host's current swarm, or standalone if it has none. */
-        void restart(String why) throws IOException;
+        void restart(String reason) throws IOException;
     }
 
     /**
@@ -47,20 +47,20 @@ public final class SwarmHost implements AutoCloseable {
      *
      * @param name the name of the host's node
      * @param directory the directory for the swarm state
-     * @param lines receives log lines
+     * @param log receives log lines
      */
-    public SwarmHost(String name, Path directory, Node node, Consumer<String> lines) {
+    public SwarmHost(String name, Path directory, Node node, Consumer<String> log) {
         this.name = name;
         this.directory = directory;
 
         this.node = node;
-        this.lines = lines;
+        this.log = log;
     }
 
     /** Returns the node's current cluster mode. */
-    public ClusterMode belonging() {
-        SwarmMode now = swarm;
-        return now == null ? ClusterMode.NOTHING : now;
+    public ClusterMode mode() {
+        SwarmMode current = swarm;
+        return current == null ? ClusterMode.STANDALONE : current;
     }
 
     /**
@@ -68,17 +68,18 @@ public final class SwarmHost implements AutoCloseable {
      * swarm.
      */
     public Optional<NodePlan> plan() {
-        return Optional.ofNullable(swarm).map(now -> SwarmPlan.of(name, now));
+        return Optional.ofNullable(swarm).map(current -> SwarmPlan.of(name, current));
     }
 
-    private SwarmMembership.Settings settings(SwarmPlace place) {
-        return new SwarmMembership.Settings(name, directory, place.listenNow(), place.advertiseNow(), lines);
+    private SwarmMembership.Settings settings(SwarmAddresses place) {
+        return new SwarmMembership.Settings(
+                name, directory, place.currentListenAddress(), place.currentAdvertiseAddress(), log);
     }
 
     /** Resumes the membership that is stored in the state directory, if there is one. */
     public synchronized void resume() throws IOException {
         if (SwarmMembership.exists(directory)) {
-            SwarmPlace place = SwarmPlace.read(directory);
+            SwarmAddresses place = SwarmAddresses.read(directory);
             SwarmMembership membership = SwarmMembership.resume(settings(place));
             try {
                 membership.awaitLostAssignments();
@@ -91,25 +92,25 @@ public final class SwarmHost implements AutoCloseable {
         }
     }
 
-    private void adopt(SwarmMembership membership, SwarmPlace place) throws IOException {
+    private void adopt(SwarmMembership membership, SwarmAddresses place) throws IOException {
         membership.activate();
         swarm = new SwarmMode(membership, place, directory);
         MemberStatus status = membership.status();
-        lines.accept("node " + status.nodeName() + " (" + status.nodeId() + ") is part of swarm " + status.swarmId()
+        log.accept("node " + status.nodeName() + " (" + status.nodeId() + ") is part of swarm " + status.swarmId()
                 + (status.isManager() ? ", as a manager" : ""));
     }
 
     // ------------------------------------------------------------------ changes
 
-    private void requireNone() {
+    private void requireNoMembership() {
         if (swarm != null) {
             throw new BadInput(ALREADY_MEMBER);
         }
     }
 
     /** Initializes a swarm, and imports the networks of the running node. */
-    public synchronized void init(SwarmPlace place, IpamConfig pools, int dataPathPort) throws IOException {
-        requireNone();
+    public synchronized void init(SwarmAddresses place, IpamConfig pools, int dataPathPort) throws IOException {
+        requireNoMembership();
         SwarmMembership membership = SwarmMembership.init(settings(place), pools, dataPathPort);
         enter(membership, place);
         membership.createIngressNetwork();
@@ -117,8 +118,8 @@ public final class SwarmHost implements AutoCloseable {
     }
 
     /** Restores a swarm from a backup file. */
-    public synchronized void restore(SwarmPlace place, Path file) throws IOException {
-        requireNone();
+    public synchronized void restore(SwarmAddresses place, Path file) throws IOException {
+        requireNoMembership();
         SwarmBackup backup;
         try {
             backup = SwarmBackup.read(file);
@@ -141,8 +142,9 @@ public final class SwarmHost implements AutoCloseable {
         }
     }
 
-    public synchronized void join(SwarmPlace place, String token, List<InetSocketAddress> managers) throws IOException {
-        requireNone();
+    public synchronized void join(SwarmAddresses place, String token, List<InetSocketAddress> managers)
+            throws IOException {
+        requireNoMembership();
         enter(SwarmMembership.join(settings(place), token, managers), place);
         node.restart("it has joined a swarm");
     }
@@ -156,27 +158,27 @@ public final class SwarmHost implements AutoCloseable {
      *
      * @param place the host's new addresses, or null to keep the current ones
      */
-    public synchronized void findManagers(@Nullable SwarmPlace place, List<InetSocketAddress> managers)
+    public synchronized void findManagers(@Nullable SwarmAddresses place, List<InetSocketAddress> managers)
             throws IOException {
-        SwarmMode now = requireNode();
+        SwarmMode current = requireNode();
         boolean haveManagersMoved;
         try {
-            haveManagersMoved = now.membership().findManagers(managers);
+            haveManagersMoved = current.membership().findManagers(managers);
         } catch (SwarmMembership.UnreachableException e) {
             throw new BadInput(ALREADY_MEMBER + ". No manager of its own swarm answers there: " + e.getMessage(), e);
         } catch (IOException e) {
             throw new BadInput(String.valueOf(e.getMessage()), e);
         }
-        boolean hasMoved = place != null && !place.equals(now.place());
+        boolean hasMoved = place != null && !place.equals(current.place());
         if (place != null && hasMoved) {
-            now.moveTo(place);
+            current.moveTo(place);
         }
         if (hasMoved || haveManagersMoved) {
             node.restart("its swarm has new addresses"); // Gossip reads its seeds only at startup.
         }
     }
 
-    private void enter(SwarmMembership membership, SwarmPlace place) throws IOException {
+    private void enter(SwarmMembership membership, SwarmAddresses place) throws IOException {
         try {
             place.write(directory);
             Optional<OverlayNode> running = node.running();
@@ -187,7 +189,7 @@ public final class SwarmHost implements AutoCloseable {
         } catch (IOException | RuntimeException e) {
             try {
                 membership.leave(true);
-                SwarmPlace.remove(directory);
+                SwarmAddresses.remove(directory);
             } catch (IOException second) {
                 e.addSuppressed(second);
             }
@@ -197,34 +199,34 @@ public final class SwarmHost implements AutoCloseable {
 
     /** Forces a new cluster with this node as its only manager, after the other managers have been lost permanently. */
     public synchronized void forceNewCluster() throws IOException {
-        SwarmMode now = requireNode();
-        now.membership().requireRaftLog();
-        now.membership().close();
+        SwarmMode current = requireNode();
+        current.membership().requireRaftLog();
+        current.membership().close();
         swarm = null;
-        adopt(SwarmMembership.forceNewCluster(settings(now.place())), now.place());
+        adopt(SwarmMembership.forceNewCluster(settings(current.place())), current.place());
         node.restart("it is now the only manager of its swarm");
     }
 
     public synchronized void leave(boolean isForced) throws IOException {
-        SwarmMode now = requireNode();
-        now.membership().leave(isForced);
-        now.stopTasks();
-        now.membership().close();
+        SwarmMode current = requireNode();
+        current.membership().leave(isForced);
+        current.stopTasks();
+        current.membership().close();
         swarm = null;
-        SwarmPlace.remove(directory);
-        now.membership().deleteKeyRing();
+        SwarmAddresses.remove(directory);
+        current.membership().deleteKeyRing();
         node.restart("it has left its swarm");
     }
 
     // ------------------------------------------------------------------ status
 
     private SwarmMode requireNode() {
-        SwarmMode now = swarm;
-        if (now == null) {
+        SwarmMode current = swarm;
+        if (current == null) {
             throw new BadInput(
                     "this node is not part of a swarm: create one with \"overlay-node swarm init\", or join one with \"swarm join\"");
         }
-        return now;
+        return current;
     }
 
     /** @throws BadInput if the host is not in a swarm */
@@ -248,19 +250,19 @@ public final class SwarmHost implements AutoCloseable {
     }
 
     /** Stops the swarm's tasks on this host. The node must still be running. */
-    public void endTasks() throws IOException {
-        SwarmMode now = swarm;
-        if (now != null) {
-            now.stopTasks();
+    public void stopTasks() throws IOException {
+        SwarmMode current = swarm;
+        if (current != null) {
+            current.stopTasks();
         }
     }
 
     @Override
     public void close() throws IOException {
-        SwarmMode now = swarm;
-        if (now != null) {
+        SwarmMode current = swarm;
+        if (current != null) {
 
-            now.membership().close();
+            current.membership().close();
         }
     }
 }

@@ -5,8 +5,8 @@ import io.dunlin.daemon.config.NodePlan;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.reconcile.DesiredNetwork;
+import io.dunlin.node.reconcile.JoinPolicy;
 import io.dunlin.node.reconcile.NetworkReconciler;
-import io.dunlin.node.reconcile.Participation;
 import io.dunlin.runners.TaskRunners;
 import io.dunlin.runners.containers.ContainerTasks;
 import io.dunlin.runners.programs.Programs;
@@ -29,12 +29,12 @@ import org.jspecify.annotations.Nullable;
 final class SwarmMode implements ClusterMode {
     private final SwarmMembership membership;
     private final Path directory;
-    private volatile SwarmPlace place;
+    private volatile SwarmAddresses place;
 
     /** The agent of the most recently started node. */
     private volatile @Nullable SwarmAgent agent;
 
-    SwarmMode(SwarmMembership membership, SwarmPlace place, Path directory) {
+    SwarmMode(SwarmMembership membership, SwarmAddresses place, Path directory) {
         this.membership = membership;
         this.place = place;
         this.directory = directory;
@@ -44,12 +44,12 @@ final class SwarmMode implements ClusterMode {
         return membership;
     }
 
-    SwarmPlace place() {
+    SwarmAddresses place() {
         return place;
     }
 
     /** Stores the host's new addresses, which take effect when the node restarts. */
-    void moveTo(SwarmPlace next) throws IOException {
+    void moveTo(SwarmAddresses next) throws IOException {
         next.write(directory);
         place = next;
     }
@@ -64,8 +64,8 @@ final class SwarmMode implements ClusterMode {
 
     @Override
     public OverlayNode start(NodePlan plan) throws IOException {
-        SwarmPlace here = place;
-        String advertise = here.advertiseNow();
+        SwarmAddresses here = place;
+        String advertise = here.currentAdvertiseAddress();
         return membership.startNode(
                 plan.node(), here.device() == null ? plan.options().advertise(advertise) : plan.options(), advertise);
     }
@@ -73,7 +73,7 @@ final class SwarmMode implements ClusterMode {
     @Override
     public Optional<GossipConfig> gossip(NodePlan plan) {
         try {
-            return Optional.of(membership.gossipConfig(plan.node(), place.advertiseNow()));
+            return Optional.of(membership.gossipConfig(plan.node(), place.currentAdvertiseAddress()));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -81,14 +81,14 @@ final class SwarmMode implements ClusterMode {
 
     /** Omits the networks that the swarm does not have yet. */
     @Override
-    public NodePlan first(NodePlan plan) {
+    public NodePlan initialPlan(NodePlan plan) {
         return plan.networks(plan.networks().stream()
                 .filter(each -> membership.hasNetwork(each.name()))
                 .toList());
     }
 
     @Override
-    public Care attend(OverlayNode node, NetworkReconciler networks, NodePlan plan, Consumer<String> log) {
+    public Session startSession(OverlayNode node, NetworkReconciler networks, NodePlan plan, Consumer<String> log) {
         List<DesiredNetwork> missing = plan.networks().stream()
                 .filter(each -> networks.wanted().network(each.name()).isEmpty())
                 .toList();
@@ -96,7 +96,7 @@ final class SwarmMode implements ClusterMode {
                 membership.startAgent(node, networks, new SwarmAgent.Settings(runners(plan, log), true, log));
         agent = started;
         return new Running(
-                started, new LateNetworks(missing, networks, started.networks(), membership::hasNetwork, log));
+                started, new PendingNetworks(missing, networks, started.networks(), membership::hasNetwork, log));
     }
 
     /**
@@ -113,10 +113,10 @@ final class SwarmMode implements ClusterMode {
         return runners;
     }
 
-    private record Running(SwarmAgent agent, LateNetworks lateNetworks) implements Care {
+    private record Running(SwarmAgent agent, PendingNetworks lateNetworks) implements Session {
 
         @Override
-        public List<Route> requests() {
+        public List<Route> routes() {
             return List.of();
         }
 
@@ -126,7 +126,7 @@ final class SwarmMode implements ClusterMode {
         }
 
         @Override
-        public Participation participation() {
+        public JoinPolicy joinPolicy() {
             return agent.networks();
         }
 

@@ -17,7 +17,7 @@ final class SwarmPlan {
 
     /** @throws BadInput if the data-path interface currently has no address */
     static NodePlan of(String name, SwarmMode node) {
-        String place = node.place().dataPathPlace();
+        String place = node.place().dataPathSetting();
         String address = InterfaceAddress.isName(place)
                 ? InterfaceAddress.find(place)
                         .map(IpAddress::toString)

@@ -128,7 +128,7 @@ class ControlLoadTest {
     }
 
     @Test
-    void idleClientsAndHalfSentRequestsGiveWay() throws IOException {
+    void idleClientsAndPartialRequestsAreEvicted() throws IOException {
         for (int i = 0; i < ControlServer.MAX_CONNECTIONS + 20; i++) {
             send(List.of("", "{\"ask\"", "GET /v1/status HTTP/1.1\r\n").get(i % 3));
         }
@@ -137,7 +137,7 @@ class ControlLoadTest {
     }
 
     @Test
-    void clientsThatDoNotReadTheirAnswersGiveWay() throws IOException {
+    void clientsThatDoNotReadTheirResponsesAreEvicted() throws IOException {
         for (int i = 0; i < ControlServer.MAX_QUERIES; i++) {
             ask("large");
         }

@@ -33,7 +33,7 @@ class ControlServerTest extends NodeUnderControl {
     }
 
     @Test
-    void vanishesWithTheNode() throws IOException {
+    void isRemovedWhenTheNodeStops() throws IOException {
         server.close();
 
         assertThat(path).doesNotExist();
@@ -70,7 +70,7 @@ class ControlServerTest extends NodeUnderControl {
     }
 
     @Test
-    void aLookForNodesRemovesWhatDeadOnesLeft() throws IOException {
+    void discoveryRemovesStaleSockets() throws IOException {
         Path left = directory.resolve("left.sock");
         Path live = directory.resolve("live.sock");
         Path file = Files.writeString(directory.resolve("notes"), "mine");
@@ -86,7 +86,7 @@ class ControlServerTest extends NodeUnderControl {
     }
 
     @Test
-    void leavesAFileAloneThatIsNoSocket() throws IOException {
+    void keepsAFileThatIsNotASocket() throws IOException {
         Path file = Files.writeString(directory.resolve("precious"), "data");
 
         assertThatThrownBy(() -> ControlServer.start(requests(node, false), file))
@@ -96,7 +96,7 @@ class ControlServerTest extends NodeUnderControl {
     }
 
     @Test
-    void refusesGarbageAndGoesOn() {
+    void rejectsGarbageAndContinues() {
         assertThat(ask("GET /\r\n")).startsWith("{\"error\":\"not JSON");
         assertThat(ask("GET / HTTP/1.1\r\n\r\n")).startsWith("HTTP/1.1 400 Bad Request\r\n");
         assertThat(ask("[]\n")).startsWith("{\"error\":\"unknown request ");
@@ -132,7 +132,7 @@ class ControlServerTest extends NodeUnderControl {
     }
 
     @Test
-    void closesAConnectionThatSaysNothing() throws IOException {
+    void closesAnIdleConnection() throws IOException {
         Path other = directory.resolve("impatient.sock");
         try (var _ = ControlServer.start(requests(node, false), other, Duration.ofMillis(50));
                 var channel = SocketChannel.open(UnixDomainSocketAddress.of(other))) {
@@ -141,7 +141,7 @@ class ControlServerTest extends NodeUnderControl {
     }
 
     @Test
-    void aPathLongerThanTheKernelTakesIsToldSo() {
+    void rejectsAPathAboveTheKernelsLimit() {
         Path path = Path.of("/run", "x".repeat(120));
 
         assertThatThrownBy(() -> ControlPath.checked(path))

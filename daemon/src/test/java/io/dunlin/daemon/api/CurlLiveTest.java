@@ -28,7 +28,7 @@ class CurlLiveTest extends NodeUnderControl {
     }
 
     @Test
-    void asksAndChanges() {
+    void servesQueriesAndChanges() {
         assertThat(curl("/v1/networks")).startsWith("{\"networks\":[]}").endsWith("200");
         assertThat(curl("/v1/create-network", "-d", "{\"network\":{\"name\":\"backend\"}}"))
                 .contains("\"name\":\"backend\"")
@@ -52,7 +52,7 @@ class CurlLiveTest extends NodeUnderControl {
     }
 
     @Test
-    void saysWhatIsWrong() {
+    void reportsErrors() {
         assertThat(curl("/v1/fly")).contains("unknown request").endsWith("404");
         assertThat(curl("/status")).contains("/v1/REQUEST").endsWith("400");
         assertThat(curl("/v1/remove-network?network=backend"))

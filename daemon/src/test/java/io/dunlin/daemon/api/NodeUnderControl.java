@@ -10,8 +10,8 @@ import io.dunlin.ipsec.SecurityAssociations;
 import io.dunlin.node.NodeConfig;
 import io.dunlin.node.NodeOptions;
 import io.dunlin.node.OverlayNode;
-import io.dunlin.node.reconcile.Participation;
-import io.dunlin.node.upkeep.Upkeep;
+import io.dunlin.node.reconcile.JoinPolicy;
+import io.dunlin.node.upkeep.ReconcileLoop;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.DatagramSocket;
@@ -44,7 +44,7 @@ public class NodeUnderControl {
     /** The node's configuration, which initially has no networks. */
     protected NodePlan file;
 
-    protected final Upkeep upkeep = new Upkeep();
+    protected final ReconcileLoop upkeep = new ReconcileLoop();
 
     @BeforeEach
     final void start() throws IOException {
@@ -57,8 +57,7 @@ public class NodeUnderControl {
         node = OverlayNode.start(config);
         file = plan(config);
         var reload = FileReload.of(node, file, () -> file, upkeep, _ -> {});
-        server =
-                ControlServer.start(Routes.forNode(node, reload, false, Participation.AS_TOLD, Optional.empty()), path);
+        server = ControlServer.start(Routes.forNode(node, reload, false, JoinPolicy.STATIC, Optional.empty()), path);
     }
 
     private static NodePlan plan(NodeConfig config) {
@@ -84,9 +83,9 @@ public class NodeUnderControl {
 
         return Routes.forNode(
                 node,
-                FileReload.of(node, plan, () -> plan, new Upkeep(), _ -> {}),
+                FileReload.of(node, plan, () -> plan, new ReconcileLoop(), _ -> {}),
                 mayReveal,
-                Participation.AS_TOLD,
+                JoinPolicy.STATIC,
                 swarm);
     }
 

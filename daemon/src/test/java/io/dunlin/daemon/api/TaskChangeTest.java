@@ -25,7 +25,7 @@ class TaskChangeTest {
     }
 
     @Test
-    void whatIsMissingStaysAsItIs() throws JsonProcessingException {
+    void absentOptionsStayUnchanged() throws JsonProcessingException {
         Tasks before = change("'image':'nginx','arguments':['-g','x'],'environment':['A=1','B=2=3'],'replicas':3,"
                         + "'constraints':['node.role==worker'],'stopGrace':'1m','pause':'5s','order':'Start-First'")
                 .create();
@@ -45,7 +45,7 @@ class TaskChangeTest {
 
     @ParameterizedTest
     @CsvSource({"1048576, 1048576", "2048k, 2097152", "64M, 67108864", "64mb, 67108864", "1.5 GiB, 1610612736"})
-    void readsMemoryAsPeopleWriteIt(String text, long bytes) throws JsonProcessingException {
+    void parsesMemorySizesWithUnits(String text, long bytes) throws JsonProcessingException {
         assertThat(change("'image':'a','memory':'" + text + "'").create().spec().memory())
                 .contains(bytes);
     }
@@ -72,7 +72,7 @@ class TaskChangeTest {
             'image':'a','everyNode':true,'replicas':1 | runs on every node has no number
             'image':'a','replica':1                   | unknown field "replica": expected one of
             """)
-    void refusesWhatCannotBe(String tasks, String reason) {
+    void rejectsInvalidOptions(String tasks, String reason) {
         assertThatThrownBy(() -> change(tasks).create())
                 .isInstanceOf(BadInput.class)
                 .hasMessageContaining(reason)
@@ -80,7 +80,7 @@ class TaskChangeTest {
     }
 
     @Test
-    void aServiceStaysOfItsKind() throws JsonProcessingException {
+    void aServiceCannotChangeItsKind() throws JsonProcessingException {
         var program = new Tasks(TaskSpec.program("/usr/bin/api"), Replicas.of(1));
         TaskChange image = change("'image':'nginx'");
         assertThatThrownBy(() -> image.applyTo(program))

@@ -8,8 +8,8 @@ import io.dunlin.daemon.api.NodeUnderControl;
 import io.dunlin.daemon.desired.PlanRules;
 import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.node.NetworkSpec;
+import io.dunlin.node.reconcile.JoinPolicy;
 import io.dunlin.node.reconcile.NetworkReconciler;
-import io.dunlin.node.reconcile.Participation;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -52,7 +52,7 @@ class CniAttachmentsTest extends NodeUnderControl {
                 wanted -> wanted.create(NetworkSpec.named("backend").subnet("10.0.0.0/24"))
                         .attach("backend", web.spec()));
 
-        new CniAttachments(networks, Participation.AS_TOLD, state).remove("backend", "0123", "eth0");
+        new CniAttachments(networks, JoinPolicy.STATIC, state).remove("backend", "0123", "eth0");
 
         assertThat(networks.wanted().network("backend").orElseThrow().endpoints())
                 .isEmpty();
@@ -66,7 +66,7 @@ class CniAttachmentsTest extends NodeUnderControl {
         state.add(web);
         Files.createDirectories(directory.resolve("cni.json.new").resolve("in the way"));
 
-        new CniAttachments(networks, Participation.AS_TOLD, state).restore(lines::add);
+        new CniAttachments(networks, JoinPolicy.STATIC, state).restore(lines::add);
 
         assertThat(lines).singleElement().asString().contains("cannot write " + directory.resolve("cni.json"));
         assertThat(networks.wanted().networks()).isEmpty();
@@ -75,21 +75,21 @@ class CniAttachmentsTest extends NodeUnderControl {
     }
 
     @Test
-    void nobodyGetsTheInterfaceOfAContainerWhosePathIsHisNow() throws IOException {
+    void aReusedNamespacePathDoesNotInheritTheInterface() throws IOException {
         CniState state = state();
         state.add(attachment(Files.createFile(directory.resolve("reused"))));
 
-        new CniAttachments(networks, Participation.AS_TOLD, state).restore(lines::add);
+        new CniAttachments(networks, JoinPolicy.STATIC, state).restore(lines::add);
 
         assertThat(networks.wanted().networks()).isEmpty();
         assertThat(state().all()).isEmpty();
     }
 
     @Test
-    void saysWhichFileItCannotRead() throws IOException {
+    void namesTheFileThatItCannotRead() throws IOException {
         Path readable = Files.writeString(directory.resolve("cni.json"), "{}");
         Files.setPosixFilePermissions(readable, PosixFilePermissions.fromString("rw-r--r--"));
-        assertThatThrownBy(() -> new CniRuntimes(directory).attend(Participation.AS_TOLD, networks, file, lines::add))
+        assertThatThrownBy(() -> new CniRuntimes(directory).startSession(JoinPolicy.STATIC, networks, file, lines::add))
                 .isInstanceOf(BadInput.class)
                 .hasMessageStartingWith("cannot load CNI state from " + readable + ": mode rw-r--r--");
     }

@@ -1,7 +1,7 @@
 package io.dunlin.daemon.config;
 
 import static io.dunlin.daemon.config.NodeFiles.GOOD;
-import static io.dunlin.daemon.config.NodeFiles.refused;
+import static io.dunlin.daemon.config.NodeFiles.assertRejected;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -22,9 +22,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests manually keyed security associations in the configuration file. */
 class AssociationReaderTest {
-    private static Path keyFile(Path directory, String name, String content, String rights) throws IOException {
+    private static Path keyFile(Path directory, String name, String content, String permissions) throws IOException {
         Path file = Files.writeString(directory.resolve(name), content);
-        return Files.setPosixFilePermissions(file, PosixFilePermissions.fromString(rights));
+        return Files.setPosixFilePermissions(file, PosixFilePermissions.fromString(permissions));
     }
 
     private static String association(Path out, Path in) {
@@ -55,11 +55,11 @@ class AssociationReaderTest {
     }
 
     @Test
-    void refusesKeyFilesThatOthersMayReadAndOnesThatAreNone(@TempDir Path directory) throws IOException {
+    void rejectsExposedAndInvalidKeyFiles(@TempDir Path directory) throws IOException {
         String key = "ab".repeat(20);
         Path good = keyFile(directory, "good", key, "rw-------");
         Path open = keyFile(directory, "open", key, "rw-r-----");
-        refused(
+        assertRejected(
                 association(good, open),
                 "node.yaml:14: associations[0].in.keyFile: key file " + open
                         + " has permissions rw-r-----: expected at most rw-------: chmod 600 " + open);
@@ -101,7 +101,7 @@ class AssociationReaderTest {
     }
 
     @Test
-    void readsWhereSequenceNumbersBegin(@TempDir Path directory) throws IOException {
+    void readsTheInitialSequenceNumber(@TempDir Path directory) throws IOException {
         Path key = keyFile(directory, "key", "ab".repeat(20), "rw-------");
         String good = association(key, key)
                 .replace("packets: 1000", "first: 4294967000")

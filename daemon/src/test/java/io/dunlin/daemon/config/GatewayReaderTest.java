@@ -10,10 +10,10 @@ import io.dunlin.vxlan.wire.IpAddress;
 import org.junit.jupiter.api.Test;
 
 class GatewayReaderTest {
-    private static final String BEGINNING = "node: host1\ndataPath: {address: 192.168.39.1}\n";
+    private static final String HEADER = "node: host1\ndataPath: {address: 192.168.39.1}\n";
 
     private static DesiredNetwork network(String text) {
-        return NodeFile.parse("node.yaml", BEGINNING + "networks: [{name: backend, " + text + "}]")
+        return NodeFile.parse("node.yaml", HEADER + "networks: [{name: backend, " + text + "}]")
                 .networks()
                 .getFirst();
     }
@@ -24,7 +24,7 @@ class GatewayReaderTest {
     }
 
     @Test
-    void anEndpointDoesAsItSaysAndElseAsItsNetwork() {
+    void anEndpointOverridesOrInheritsItsNetworksSetting() {
         EndpointOptions always = EndpointOptions.DEFAULT.gateway();
         assertThat(options("", "")).isEqualTo(EndpointOptions.DEFAULT);
         assertThat(options("", ", gateway: true")).isEqualTo(always);
@@ -34,7 +34,7 @@ class GatewayReaderTest {
     }
 
     @Test
-    void anInternalNetworkHasNoWayOut() {
+    void anInternalNetworkHasNoGateway() {
         assertThatThrownBy(() -> network("internal: true, gateway: true"))
                 .isInstanceOf(BadInput.class)
                 .hasMessageContaining("network \"backend\" is internal and cannot have a gateway");
@@ -44,15 +44,14 @@ class GatewayReaderTest {
     }
 
     @Test
-    void rulesSayWhatIsReached() {
-        var rules = NodeFile.parse(
-                        "node.yaml", BEGINNING + "gateway: {allow: [203.0.113.0/24], deny: [203.0.113.9/32]}")
+    void rulesDetermineTheReachableAddresses() {
+        var rules = NodeFile.parse("node.yaml", HEADER + "gateway: {allow: [203.0.113.0/24], deny: [203.0.113.9/32]}")
                 .options()
                 .gateway();
         assertThat(rules.allows(IpAddress.parse("203.0.113.8"))).isTrue();
         assertThat(rules.allows(IpAddress.parse("203.0.113.9"))).isFalse();
         assertThat(rules.allows(IpAddress.parse("198.51.100.1"))).isFalse();
-        var defaults = NodeFile.parse("node.yaml", BEGINNING).options().gateway();
+        var defaults = NodeFile.parse("node.yaml", HEADER).options().gateway();
         assertThat(defaults.allows(IpAddress.parse("198.51.100.1"))).isTrue();
         assertThat(defaults.allows(IpAddress.parse("169.254.169.254"))).isFalse();
     }

@@ -37,7 +37,7 @@ class InterfaceAddressTest {
     }
 
     @Test
-    void anInterfaceWithoutAddressIsRefusedWithItsPlace() {
+    void anInterfaceWithoutAnAddressIsRejectedWithItsLocation() {
         assertThatThrownBy(() -> file("eth77"))
                 .isInstanceOf(BadInput.class)
                 .hasMessageStartingWith("node.yaml:2: ")
@@ -47,7 +47,7 @@ class InterfaceAddressTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"10.1.0", "\"fd00:::1\"", "192.168.39.1/24", "\"\""})
-    void aMistypedAddressIsNoInterface(String address) {
+    void aMistypedAddressIsNotTreatedAsAnInterface(String address) {
         assertThatThrownBy(() -> file(address)).hasMessageContaining("not an IP address");
     }
 }

@@ -41,7 +41,7 @@ class KeyFileTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"rw-r-----", "rw----r--", "rw--w----", "rwx--x---", "rwx------", "rw-rw-rw-"})
-    void aFileThatOthersHaveRightsToIsRefused(String permissions) throws IOException {
+    void aFileAccessibleToOthersIsRejected(String permissions) throws IOException {
         Path file = file(KEY_32, permissions);
 
         assertThatThrownBy(() -> KeyFile.read(file))
@@ -52,7 +52,7 @@ class KeyFileTest {
 
     /** The error must not advise chmod 600 for these files, because that would lock other users out of them. */
     @Test
-    void whatHoldsNoKeyIsNotToBeClosedToOthers() throws IOException {
+    void chmodIsNotAdvisedForAFileWithoutAKey() throws IOException {
         Path text = file("root:x:0:0\n", "rw-r--r--");
         for (Path file : List.of(directory, text, Path.of("/dev/null"))) {
             assertThatThrownBy(() -> KeyFile.read(file))
@@ -79,7 +79,7 @@ class KeyFileTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"r--------", "rw-------"})
-    void aFileOfItsOwnerAloneIsRead(String permissions) throws IOException {
+    void anOwnerOnlyFileIsRead(String permissions) throws IOException {
         assertThat(KeyFile.read(file(KEY_32, permissions)).keys()).hasSize(1);
     }
 
@@ -92,7 +92,7 @@ class KeyFileTest {
                 "c2VjcmV0IQ==|line 1: invalid key length of 7 bytes: expected 16, 24 or 32",
                 "secret secret secret|line 1: invalid base64",
             })
-    void whatIsNoKeyIsToldWithoutBeingShown(String text, String why) throws IOException {
+    void anInvalidKeyIsReportedWithoutBeingShown(String text, String why) throws IOException {
         Path file = file(text, "rw-------");
 
         assertThatThrownBy(() -> KeyFile.read(file))
@@ -105,7 +105,7 @@ class KeyFileTest {
     }
 
     @Test
-    void aFileThatIsNotThereOrTooLongIsTold() throws IOException {
+    void aMissingOrOversizedFileIsReported() throws IOException {
         assertThatThrownBy(() -> KeyFile.read(directory.resolve("none"))).hasMessageContaining("does not exist");
         Path file = file(("#" + "x".repeat(80) + "\n").repeat(80), "rw-------");
         assertThatThrownBy(() -> KeyFile.read(file)).hasMessageContaining("the limit is 4096");

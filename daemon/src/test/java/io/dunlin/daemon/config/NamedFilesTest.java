@@ -30,7 +30,7 @@ class NamedFilesTest {
     }
 
     @Test
-    void relativePathsBeginAtTheNodesFile() {
+    void relativePathsResolveAgainstTheConfigurationFile() {
         var files = files();
         assertThat(files.generatedFile("s.sock")).isEqualTo(etc.resolve("s.sock"));
         assertThat(files.inputFile("keys/a")).isEqualTo(etc.resolve("keys/a"));
@@ -61,7 +61,7 @@ class NamedFilesTest {
     }
 
     @Test
-    void theStateThatWasWrittenLastIsTheNodes() throws IOException {
+    void theMostRecentStateFileIsUsed() throws IOException {
         Path old = Files.createFile(home.resolve("pools"));
         Path today = Files.createFile(etc.resolve("pools"));
 

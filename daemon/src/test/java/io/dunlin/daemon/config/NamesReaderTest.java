@@ -1,7 +1,7 @@
 package io.dunlin.daemon.config;
 
 import static io.dunlin.daemon.config.NodeFiles.GOOD;
-import static io.dunlin.daemon.config.NodeFiles.refused;
+import static io.dunlin.daemon.config.NodeFiles.assertRejected;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.lb.dns.upstream.UpstreamConfig;
@@ -20,7 +20,7 @@ class NamesReaderTest {
     }
 
     @Test
-    void readsHowNamesAreAnswered() {
+    void readsDnsSettings() {
         NamesConfig names = names(
                 "{upstream: [192.0.2.53, \"192.0.2.54:5353\", \"[fd00::53]:54\"], timeout: 0.5s, ttl: 1m, namespaceFiles: false}");
         UpstreamConfig upstream = Objects.requireNonNull(names.upstream());
@@ -46,27 +46,28 @@ class NamesReaderTest {
     }
 
     @Test
-    void refusesNamesThatCannotBe() {
-        refused(
+    void rejectsInvalidDnsSettings() {
+        assertRejected(
                 GOOD + "names: {upstream: [\"fe80::53%nowhere0\"]}\n",
                 "node.yaml:13: names.upstream[0]: \"fe80::53%nowhere0\": this host has no interface nowhere0 (ip address lists the available interfaces)");
-        refused(
+        assertRejected(
                 GOOD + "names: {upstream: [\"192.0.2.53%lo\"]}\n",
                 "node.yaml:13: names.upstream[0]: \"192.0.2.53%lo\": only link-local addresses can specify an interface, as in fe80::1%eth0");
-        refused(
+        assertRejected(
                 GOOD + "names: {upstream: [dns.example]}\n",
                 "node.yaml:13: names.upstream[0]: not an IP address: \"dns.example\" (like 10.0.0.2 or fd00::2)");
-        refused(
+        assertRejected(
                 GOOD + "names: {upstream: [\"192.0.2.53:0\"]}\n",
                 "node.yaml:13: names.upstream[0]: \"192.0.2.53:0\": invalid port 0: expected 1 to 65535");
-        refused(
+        assertRejected(
                 GOOD + "names: {ttl: 1.5s}\n",
                 "node.yaml:13: names: invalid TTL PT1.5S: expected whole seconds, up to one week");
-        refused(GOOD + "names: {ttl: 200h}\n", "node.yaml:13: names: invalid TTL 720000 s: expected 0 to 604800 s");
-        refused(
+        assertRejected(
+                GOOD + "names: {ttl: 200h}\n", "node.yaml:13: names: invalid TTL 720000 s: expected 0 to 604800 s");
+        assertRejected(
                 GOOD + "names: {timeout: 1s}\n",
                 "node.yaml:13: names: \"timeout\" requires \"upstream\": set both (e.g. upstream: [192.0.2.53])");
-        refused(
+        assertRejected(
                 GOOD + "names: {upstream: [192.0.2.53], timeout: 1m}\n",
                 "node.yaml:13: names: invalid upstream timeout PT1M: expected 100 ms to 30 s");
     }

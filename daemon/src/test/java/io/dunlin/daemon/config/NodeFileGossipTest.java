@@ -1,7 +1,7 @@
 package io.dunlin.daemon.config;
 
 import static io.dunlin.daemon.config.NodeFiles.GOOD;
-import static io.dunlin.daemon.config.NodeFiles.refused;
+import static io.dunlin.daemon.config.NodeFiles.assertRejected;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -58,28 +58,28 @@ class NodeFileGossipTest {
     }
 
     @Test
-    void refusesGossipThatCannotBe() {
-        refused(
+    void rejectsInvalidGossipSettings() {
+        assertRejected(
                 GOOD + "gossip: {listen: 0.0.0.0}\n",
                 "node.yaml:13: gossip: the listen address is a wildcard (0.0.0.0:7946): set \"advertise\" to the address that other nodes should use (e.g. advertise: 192.168.39.1)");
-        refused(
+        assertRejected(
                 GOOD + "gossip: {join: [\"10.1.1.2:x\"]}\n",
                 "node.yaml:13: gossip.join[0]: \"10.1.1.2:x\": the port is not a number: expected HOST:PORT, as in"
                         + " 10.0.0.1:7946 or [fd00::1]:7946");
-        refused(
+        assertRejected(
                 GOOD + "gossip: {profile: fast}\n",
                 "node.yaml:13: gossip.profile: \"fast\" is not a valid profile: expected one of lan, wan, local");
-        refused(
+        assertRejected(
                 GOOD + "gossip: {keyFile: /none/keys}\n",
                 "node.yaml:13: gossip.keyFile: key file /none/keys does not exist: generate a key with head -c 32 /dev/urandom | base64");
-        refused(
+        assertRejected(
                 GOOD + "gossip: {seeds: []}\n",
                 "node.yaml:13: unknown key \"gossip.seeds\": allowed here: listen, advertise, join, keyFile, profile, label,"
                         + " compression");
     }
 
     @Test
-    void readsHowKeysTurn(@TempDir Path directory) throws IOException {
+    void readsKeyRotationSettings(@TempDir Path directory) throws IOException {
         Path ring = keyFile(directory, "AAAAAAAAAAAAAAAAAAAAAA==\n");
         String gossip = GOOD + "gossip: {join: [192.168.39.2], keyFile: " + ring + "}\n";
         var keys = NodeFile.parse("node.yaml", gossip + "keys: {every: 1h30m, ringFile: /var/lib/dunlin/ring}\n")

@@ -2,7 +2,7 @@ package io.dunlin.daemon.config;
 
 import static io.dunlin.daemon.config.NodeFiles.GOOD;
 import static io.dunlin.daemon.config.NodeFiles.SHORT;
-import static io.dunlin.daemon.config.NodeFiles.refused;
+import static io.dunlin.daemon.config.NodeFiles.assertRejected;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -58,12 +58,12 @@ class NodeFileTest {
     }
 
     @Test
-    void refusesAnUnknownKeyWithItsPlaceAndTheKeysThere() {
-        refused(
+    void rejectsAnUnknownKeyWithItsLocationAndTheValidKeys() {
+        assertRejected(
                 GOOD.replace("{name: web.1, addresses", "{name: web.1, adresses"),
                 "node.yaml:10: unknown key \"networks[0].endpoints[0].adresses\": did you mean \"addresses\"? allowed here: name,"
                         + " addresses, namespace, pid, device, routes, gateway, service, weight");
-        refused(
+        assertRejected(
                 GOOD + "swarm: true\n",
                 "node.yaml:13: unknown key \"swarm\": allowed here: node, dataPath, gossip, keys, pools, names,"
                         + " gateway, control, metrics, ui, docker, associations, networks");
@@ -71,64 +71,64 @@ class NodeFileTest {
 
     @Test
     void refusesADuplicateKey() {
-        refused("node: a\nnode: b\n", "node.yaml:2: duplicate key \"node\" (first defined on line 1): keep one");
+        assertRejected("node: a\nnode: b\n", "node.yaml:2: duplicate key \"node\" (first defined on line 1): keep one");
     }
 
     @Test
     void refusesABadAddressOrMac() {
-        refused(
+        assertRejected(
                 GOOD.replace("address: 192.168.39.1", "address: host.example"),
                 "node.yaml:2: dataPath.address: not an IP address: \"host.example\" (like 10.0.0.2 or fd00::2)");
-        refused(
+        assertRejected(
                 GOOD.replace("02:42:0a:00:00:03", "02-42-0a-00-00-03"),
                 "node.yaml:12: networks[0].remotes[0].mac: not a MAC address: \"02-42-0a-00-00-03\" (like 02:42:0a:00:00:02)");
     }
 
     @Test
     void refusesABadPortOrVni() {
-        refused(
+        assertRejected(
                 GOOD.replace("port: 4789", "port: 65536"),
                 "node.yaml:2: dataPath.port: node \"host1\": invalid data-path port 65536: expected 1 to 65535");
-        refused(
+        assertRejected(
                 GOOD.replace("vni: 4096", "vni: 0"),
                 "node.yaml:6: networks[0].vni: VNI 0 is out of range: expected 1 to 16777215");
     }
 
     @Test
     void refusesAMissingKey() {
-        refused("dataPath: {address: 10.1.1.1}\n", "node.yaml:1: \"node\" is missing (e.g. node: host1)");
-        refused("node: a\n", "node.yaml:1: \"dataPath\" is missing (e.g. dataPath: {address: 192.168.39.1})");
-        refused(
+        assertRejected("dataPath: {address: 10.1.1.1}\n", "node.yaml:1: \"node\" is missing (e.g. node: host1)");
+        assertRejected("node: a\n", "node.yaml:1: \"dataPath\" is missing (e.g. dataPath: {address: 192.168.39.1})");
+        assertRejected(
                 GOOD.replace(", vtep: 192.168.39.2", ""),
                 "node.yaml:12: networks[0].remotes[0]: \"vtep\" is missing (e.g. vtep: 192.168.39.2)");
     }
 
     @Test
     void refusesAWrongType() {
-        refused(
+        assertRejected(
                 GOOD.replace("port: 4789", "port: \"4789\""),
                 "node.yaml:2: dataPath.port: \"4789\" is a string because it is quoted (e.g. port: 4789)");
-        refused(
+        assertRejected(
                 GOOD.replace("mtu: 1450", "mtu: big"),
                 "node.yaml:8: networks[0].mtu: \"big\" is not an integer (e.g. mtu: 1450)");
-        refused("node: [a]\n", "node.yaml:1: node: a list is not a single value (e.g. host1)");
-        refused(
+        assertRejected("node: [a]\n", "node.yaml:1: node: a list is not a single value (e.g. host1)");
+        assertRejected(
                 GOOD.replace("[10.0.0.3]", "10.0.0.3"),
                 "node.yaml:12: networks[0].remotes[0].addresses: \"10.0.0.3\" is not a list (e.g. addresses: [10.0.0.3])");
-        refused(
+        assertRejected(
                 "node: a\ndataPath: 10.1.1.1\n",
                 "node.yaml:2: dataPath: \"10.1.1.1\" is not a mapping (e.g. {address: 192.168.39.1})");
     }
 
     @Test
     void refusesAnUnknownKindOfSocket() {
-        refused(
+        assertRejected(
                 GOOD.replace("socket: auto", "socket: fast"),
                 "node.yaml:2: dataPath.socket: \"fast\" is not a valid socket type: expected one of auto, linux, portable");
     }
 
     @Test
-    void readsHowTheDataPathRuns() {
+    void readsDataPathSettings() {
         var plan = NodeFile.parse(
                 "node.yaml", "node: a\ndataPath: {address: 10.1.1.1, workers: 3, offloads: false, maxFlows: 2048}\n");
         assertThat(plan.node())
@@ -145,41 +145,43 @@ class NodeFileTest {
 
     @Test
     void refusesImpossibleWorkersOffloadsAndFlows() {
-        refused(
+        assertRejected(
                 "node: a\ndataPath: {address: 10.1.1.1, workers: 65}\n",
                 "node.yaml:2: dataPath.workers: node \"a\": invalid number of workers 65: expected 1 to 64, or 0 to choose automatically");
-        refused(
+        assertRejected(
                 "node: a\ndataPath: {address: 10.1.1.1, offloads: some}\n",
                 "node.yaml:2: dataPath.offloads: \"some\": expected true or false");
-        refused(
+        assertRejected(
                 "node: a\ndataPath: {address: 10.1.1.1, maxFlows: 1000}\n",
                 "node.yaml:2: dataPath.maxFlows: node \"a\": invalid maximum number of flows 1000: expected 1024 to 16777216");
     }
 
     @Test
-    void refusesWhatIsNoNodesFile() {
-        refused(
+    void rejectsADocumentThatIsNotAConfiguration() {
+        assertRejected(
                 "",
                 "node.yaml is empty: a configuration file starts with \"node: NAME\" (overlay-node run --help shows an example)");
-        refused(
+        assertRejected(
                 "# nothing\n",
                 "node.yaml is empty: a configuration file starts with \"node: NAME\" (overlay-node run --help shows an example)");
-        refused(
+        assertRejected(
                 "- a\n",
                 "node.yaml:1: a list is not a node configuration, which starts with \"node: NAME\" (overlay-node run --help shows an example)");
-        refused("node: a\n---\nnode: b\n", "node.yaml:3: unexpected second YAML document: a file configures one node");
+        assertRejected(
+                "node: a\n---\nnode: b\n", "node.yaml:3: unexpected second YAML document: a file configures one node");
     }
 
     @Test
-    void showsABlankThatIsNone() {
-        refused(
+    void revealsACharacterThatLooksLikeASpace() {
+        assertRejected(
                 "node:\u00a0host1\n",
                 "node.yaml:1: \"node:<U+00A0>host1\" is not a node configuration, which starts with \"node: NAME\" (overlay-node run --help shows an example)");
     }
 
     @Test
-    void refusesAliasesWhichMakeMuchOutOfLittle() {
-        refused("node: &a b\ndataPath: *a\n", "node.yaml:2: aliases (*) are not supported: repeat the value instead");
+    void rejectsYamlAliases() {
+        assertRejected(
+                "node: &a b\ndataPath: *a\n", "node.yaml:2: aliases (*) are not supported: repeat the value instead");
     }
 
     @Test
@@ -205,7 +207,7 @@ class NodeFileTest {
     }
 
     @Test
-    void readsAFileAsLargeAsItMayBe() {
+    void readsAFileOfTheMaximumSize() {
         String largest = GOOD + "#".repeat(YamlReader.MAX_BYTES - GOOD.length());
         assertThat(NodeFile.parse("node.yaml", largest).node().name()).isEqualTo("host1");
     }
@@ -213,7 +215,7 @@ class NodeFileTest {
     /** Guards against quadratic time: computing each number's position from the start of the text takes minutes. */
     @Test
     @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-    void aLongListOfNumbersTakesNoLongerThanItsLength() {
+    void aLongListOfNumbersIsParsedInLinearTime() {
         assertThatThrownBy(() -> NodeFile.parse("node.yaml", SHORT + "many: [" + "01, ".repeat(400_000) + "]\n"))
                 .isInstanceOf(BadInput.class)
                 .hasMessageContaining("unknown key \"many\"");
@@ -236,18 +238,18 @@ class NodeFileTest {
     }
 
     @Test
-    void aBadNameOfANodeIsToldInItsOwnLine() {
-        refused(
+    void anInvalidNodeNameIsReportedWithItsLine() {
+        assertRejected(
                 "node: \"host 1\"\n\n\ndataPath: {address: 192.168.39.1}\n",
                 "node.yaml:1: node: invalid node name \"host 1\": expected 1 to 63 letters, digits, dots, underscores or hyphens, starting with a letter or digit, with no consecutive or trailing dots");
     }
 
     @Test
-    void aBadValueIsToldInItsOwnLine() {
-        refused(
+    void anInvalidValueIsReportedWithItsLine() {
+        assertRejected(
                 GOOD.replace("mtu: 1450", "mtu: 100"),
                 "node.yaml:8: networks[0].mtu: network \"backend\": invalid MTU 100: expected 576 to 65535 (at least 1280 with IPv6), or 0 to derive it from the underlay");
-        refused(
+        assertRejected(
                 SHORT + """
                         networks:
                           - vni: 4096
@@ -265,7 +267,7 @@ class NodeFileTest {
                         .node()
                         .port())
                 .isEqualTo(123);
-        refused(
+        assertRejected(
                 GOOD.replace("port: 4789", "port: \"04789\""),
                 "node.yaml:2: dataPath.port: \"04789\" is a string because it is quoted (e.g. port: 4789)");
     }

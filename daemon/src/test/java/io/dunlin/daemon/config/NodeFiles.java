@@ -28,7 +28,7 @@ final class NodeFiles {
 
     private NodeFiles() {}
 
-    static void refused(String text, String message) {
+    static void assertRejected(String text, String message) {
         assertThatThrownBy(() -> NodeFile.parse("node.yaml", text))
                 .isInstanceOf(BadInput.class)
                 .hasMessage(message);

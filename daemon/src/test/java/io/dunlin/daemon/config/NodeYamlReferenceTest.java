@@ -43,7 +43,7 @@ class NodeYamlReferenceTest {
     }
 
     @Test
-    void theReaderTakesTheWholeReference() {
+    void theParserAcceptsTheWholeReference() {
         var plan = NodeFile.parse("node.yaml", reference);
 
         assertThat(plan.node().name()).isEqualTo("host1");
@@ -52,7 +52,7 @@ class NodeYamlReferenceTest {
     }
 
     @Test
-    void everyKeyThatTheReaderKnowsStandsInTheReference() throws IOException {
+    void everyAcceptedKeyIsDocumented() throws IOException {
         JsonNode document = new YAMLMapper().readTree(reference);
         var written = new TreeMap<String, Set<String>>();
         var known = new TreeMap<String, Set<String>>();

@@ -1,7 +1,7 @@
 package io.dunlin.daemon.config;
 
 import static io.dunlin.daemon.config.NodeFiles.SHORT;
-import static io.dunlin.daemon.config.NodeFiles.refused;
+import static io.dunlin.daemon.config.NodeFiles.assertRejected;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.ipam.IpamConfig;
@@ -36,20 +36,20 @@ class PoolsReaderTest {
     }
 
     @Test
-    void refusesPoolsThatCannotBe() {
-        refused(
+    void rejectsInvalidPools() {
+        assertRejected(
                 SHORT + "pools: {ranges: [10.0.0.1/8]}",
                 "node.yaml:3: pools: 10.0.0.1/8 has host bits set: did you mean 10.0.0.0/8?");
-        refused(
+        assertRejected(
                 SHORT + "pools: {ranges: [10.0.0.0/8, 10.1.0.0/16]}",
                 "node.yaml:3: pools: address pools: 10.1.0.0/16 overlaps the pool 10.0.0.0/8");
-        refused(
+        assertRejected(
                 SHORT + "pools: {maskLength: 7}",
                 "node.yaml:3: pools: address pools: a /7 subnet is larger than its pool 10.0.0.0/8: expected a mask length of 8 to 31");
-        refused(
+        assertRejected(
                 SHORT + "pools: {maskLength: 31}",
                 "node.yaml:3: pools: address pools: mask length 31 of pool 10.0.0.0/8 yields subnets that are too small for a network: expected at most 30");
-        refused(
+        assertRejected(
                 SHORT + "pools: {reclaimAfter: 0s}",
                 "node.yaml:3: pools: address pools: invalid reclaimAfter PT0S: expected a positive duration of at most PT87600H");
     }

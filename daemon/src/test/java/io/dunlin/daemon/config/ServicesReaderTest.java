@@ -24,7 +24,7 @@ class ServicesReaderTest {
     }
 
     @Test
-    void readsServicesAndWhoStandsBehindThem() {
+    void readsServicesAndTheirBackends() {
         var network = NodeFile.parse(
                         "node.yaml",
                         withService(
@@ -72,7 +72,7 @@ class ServicesReaderTest {
             'health: "tcp:80", healthTimeout: 99999999999999h' | : invalid health check timeout PT99999999999999H: expected PT0.01S to PT1M
             'health: "tcp:80", healthRetries: 0' | : invalid health check retries 0: expected 1 to 100
             """)
-    void aServiceThatCannotBeIsSaidWithItsPlace(String service, String reason) {
+    void anInvalidServiceIsReportedWithItsLocation(String service, String reason) {
         assertThatThrownBy(() -> NodeFile.parse("node.yaml", withService("{name: web, " + service + "}")))
                 .isInstanceOf(BadInput.class)
                 .hasMessage("node.yaml:14: networks[0].services[0]" + reason);
@@ -89,7 +89,7 @@ class ServicesReaderTest {
             {name: db, vips: [10.0.0.255]} | 15: networks[0].services[1]: address 10.0.0.255 is the broadcast address of 10.0.0.0/24, which no service can have
             {name: db, vips: ["fd00:a::"]} | 15: networks[0].services[1]: address fd00:a:: is the network address of fd00:a::/64, which no service can have
             """)
-    void aServiceThatCannotBeBesideWhatElseIsThereIsRefused(String second, String reason) {
+    void aConflictingServiceIsRejected(String second, String reason) {
         String file = withService("{name: web, vips: [10.0.0.80]}\n      - " + second);
         assertThatThrownBy(() -> NodeFile.parse("node.yaml", file))
                 .isInstanceOf(BadInput.class)
@@ -97,7 +97,7 @@ class ServicesReaderTest {
     }
 
     @Test
-    void readsThePortsThatLeadToAService() {
+    void readsPublishedPorts() {
         var network = NodeFile.parse("node.yaml", withService("{name: web, ports: [80:8080], publish: [8088:80]}"))
                 .networks()
                 .getFirst();

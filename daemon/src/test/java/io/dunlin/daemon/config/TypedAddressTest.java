@@ -21,7 +21,7 @@ class TypedAddressTest {
         "192.0.2.1:5353, 192.0.2.1:5353",
         "host:5353, host:5353"
     })
-    void readsWhatIsClear(String text, String address) {
+    void parsesUnambiguousAddresses(String text, String address) {
         assertThat(TypedAddress.parse(text, 53)).hasToString(address);
     }
 

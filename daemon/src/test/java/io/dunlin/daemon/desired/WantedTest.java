@@ -11,11 +11,11 @@ import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.PublishedPort;
 import io.dunlin.node.ServiceSpec;
 import io.dunlin.node.reconcile.DesiredState;
-import io.dunlin.node.reconcile.Difference;
-import io.dunlin.node.reconcile.Difference.Item;
-import io.dunlin.node.reconcile.Difference.Kind;
 import io.dunlin.node.reconcile.OfferedService;
 import io.dunlin.node.reconcile.RejectedStateException;
+import io.dunlin.node.reconcile.StateDiff;
+import io.dunlin.node.reconcile.StateDiff.Item;
+import io.dunlin.node.reconcile.StateDiff.Kind;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -47,26 +47,26 @@ class WantedTest {
         return new Item(Kind.ENDPOINT, "backend", name);
     }
 
-    private static Difference reloaded(DesiredState before, String networks) {
-        return Difference.between(
+    private static StateDiff reloaded(DesiredState before, String networks) {
+        return StateDiff.between(
                 before.networks(), RULES.reload(before, file(networks)).networks());
     }
 
     private final DesiredState wanted = RULES.initialState();
 
     @Test
-    void aFileWrittenOtherwiseThatSaysTheSameChangesNothing() {
+    void anEquivalentFileChangesNothing() {
         String sameInOtherWords =
                 "# a comment\n" + TWO_NETWORKS.replace("{name: web.1, addresses: [10.1.0.2], device: a}", """
                         name: web.1
                                 device: a
                                 addresses: ["10.1.0.2"]""");
-        assertThat(reloaded(wanted, sameInOtherWords).isNothing()).isTrue();
+        assertThat(reloaded(wanted, sameInOtherWords).isEmpty()).isTrue();
     }
 
     @Test
-    void onlyWhatTheFileSaysOtherwiseIsTouched() {
-        Difference difference = reloaded(
+    void onlyChangedItemsAreTouched() {
+        StateDiff difference = reloaded(
                 wanted,
                 TWO_NETWORKS
                         .replace("web.2, device: b", "web.3, device: b")
@@ -78,8 +78,8 @@ class WantedTest {
     }
 
     @Test
-    void aNetworkThatChangesTakesAlongWhatIsInIt() {
-        Difference difference = reloaded(wanted, TWO_NETWORKS.replace("10.1.0.0/24", "10.1.0.0/25"));
+    void aChangedNetworkIsRecreatedWithItsContents() {
+        StateDiff difference = reloaded(wanted, TWO_NETWORKS.replace("10.1.0.0/24", "10.1.0.0/25"));
         assertThat(difference.changed())
                 .containsExactly(
                         BACKEND,
@@ -92,14 +92,14 @@ class WantedTest {
     }
 
     @Test
-    void whatCommandsMadeStaysWhateverTheFileSays() {
+    void itemsCreatedByCommandsSurviveAReload() {
         DesiredState withCommands = wanted.create(NetworkSpec.named("lab"))
                 .attach("lab", EndpointSpec.named("probe").device("c"))
                 .attach("backend", EndpointSpec.named("db").device("d"))
                 .offer("backend", ServiceSpec.named("api"), List.of(PublishedPort.tcp(8080, 80)));
-        assertThat(reloaded(withCommands, TWO_NETWORKS).isNothing()).isTrue();
+        assertThat(reloaded(withCommands, TWO_NETWORKS).isEmpty()).isTrue();
 
-        Difference difference = reloaded(withCommands, "networks: []");
+        StateDiff difference = reloaded(withCommands, "networks: []");
         assertThat(difference.removed())
                 .containsExactly(
                         new Item(Kind.REMOTE, "backend", "kernel"),
@@ -112,18 +112,18 @@ class WantedTest {
     }
 
     @Test
-    void whatTheFileNamesTooIsTheFilesFromThenOn() {
+    void theFileTakesOverAnItemThatItAlsoDefines() {
         EndpointSpec db = EndpointSpec.named("db").device("d");
         DesiredState withCommand = wanted.attach("backend", db);
         String inFile = TWO_NETWORKS.replace("endpoints:\n", "endpoints:\n      - {name: db, device: d}\n");
-        assertThat(reloaded(withCommand, inFile).isNothing()).isTrue();
+        assertThat(reloaded(withCommand, inFile).isEmpty()).isTrue();
         assertThat(reloaded(RULES.reload(withCommand, file(inFile)), TWO_NETWORKS)
                         .removed())
                 .containsExactly(endpoint("db"));
     }
 
     @Test
-    void whatACommandTookAwayIsBackWithTheNextReload() {
+    void aReloadRestoresAnItemRemovedByACommand() {
         DesiredState without = wanted.detach("backend", "WEB.1").withdraw("backend", "web");
         assertThat(reloaded(without, TWO_NETWORKS).added())
                 .containsExactly(endpoint("web.1"), new Item(Kind.SERVICE, "backend", "web"));
@@ -137,7 +137,7 @@ class WantedTest {
         DesiredState before = RULES.reload(wanted, file(published));
         assertThat(reloaded(before, published.replace("8088:80", "8088:81")).changed())
                 .containsExactly(port);
-        assertThat(Difference.between(
+        assertThat(StateDiff.between(
                                 before.networks(),
                                 before.withdraw("backend", "web").networks())
                         .removed())
@@ -156,35 +156,35 @@ class WantedTest {
     }
 
     @Test
-    void aNodeTakesPartInNetworksWhoseServicesItsSwarmPublishes() {
+    void aNodeJoinsTheNetworksOfPublishedSwarmServices() {
         var ops = new Item(Kind.NETWORK, "ops", "ops");
         var port = new Item(Kind.PORT, "ops", "8080/tcp");
-        assertThat(wanted.ofSwarm(swarm("api")).network("ops")).isEmpty();
-        DesiredState published = wanted.ofSwarm(swarm("api", PublishedPort.tcp(8080, 80)));
-        assertThat(Difference.between(wanted.networks(), published.networks()).added())
+        assertThat(wanted.withSwarmServices(swarm("api")).network("ops")).isEmpty();
+        DesiredState published = wanted.withSwarmServices(swarm("api", PublishedPort.tcp(8080, 80)));
+        assertThat(StateDiff.between(wanted.networks(), published.networks()).added())
                 .containsExactly(ops, new Item(Kind.SERVICE, "ops", "api"), port);
-        assertThat(reloaded(published, TWO_NETWORKS).isNothing()).isTrue();
-        assertThat(published.ofSwarm(swarm("api")).network("ops")).isEmpty();
+        assertThat(reloaded(published, TWO_NETWORKS).isEmpty()).isTrue();
+        assertThat(published.withSwarmServices(swarm("api")).network("ops")).isEmpty();
         assertThat(published.withoutSwarm().network("ops")).isEmpty();
-        DesiredState staying = published.staying("ops").ofSwarm(swarm("api"));
+        DesiredState staying = published.retaining("ops").withSwarmServices(swarm("api"));
         assertThat(staying.published("ops", "api")).isEmpty();
         assertThat(staying.offers("ops", "api")).isTrue();
 
         DesiredState used = published.attach("ops", EndpointSpec.named("probe").device("c"));
-        DesiredState unpublished = used.ofSwarm(swarm("api"));
+        DesiredState unpublished = used.withSwarmServices(swarm("api"));
         assertThat(unpublished.network("ops")).as("for its endpoint").isPresent();
         assertThat(unpublished.detach("ops", "probe").release("ops").network("ops"))
                 .isEmpty();
         DesiredState left = used.detach("ops", "probe").release("ops");
         assertThat(left.network("ops")).as("for its port").isPresent();
-        assertThat(left.ofSwarm(Map.of()).network("ops")).isEmpty();
+        assertThat(left.withSwarmServices(Map.of()).network("ops")).isEmpty();
     }
 
     @Test
-    void aPortOfTheSwarmTakesThePlaceOfTheFiles() {
+    void aSwarmPortOverridesAConfiguredPort() {
         DesiredState before =
                 RULES.reload(wanted, file(TWO_NETWORKS.replace("{name: web}", "{name: web, publish: [\"8080:80\"]}")));
-        DesiredState after = before.ofSwarm(swarm("api", PublishedPort.tcp(8080, 80)));
+        DesiredState after = before.withSwarmServices(swarm("api", PublishedPort.tcp(8080, 80)));
         assertThat(after.published("backend", "web")).isEmpty();
         assertThat(after.published("ops", "api")).containsExactly(PublishedPort.tcp(8080, 80));
     }
@@ -214,7 +214,7 @@ class WantedTest {
     }
 
     @Test
-    void aFileThatDoesNotGoWithWhatCommandsMadeIsRefused() {
+    void aFileThatConflictsWithCommandsIsRejected() {
         DesiredState withCommand =
                 wanted.attach("backend", EndpointSpec.named("db").device("d").address("10.1.0.200"));
         refusesFile(
@@ -233,7 +233,7 @@ class WantedTest {
     }
 
     @Test
-    void whatOnlyARestartBringsIsNamedByItsKey() {
+    void settingsThatNeedARestartAreNamedByKey() {
         var file = NodeFile.parse("node.yaml", """
                 dataPath: {mtu: 1400, address: 192.168.39.1}
                 node: host1

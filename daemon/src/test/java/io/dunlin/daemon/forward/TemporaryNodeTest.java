@@ -32,8 +32,8 @@ class TemporaryNodeTest {
     /** A non-default port, which the temporary node has to learn from the cluster. */
     private static final int DATA_PATH_PORT = 14_789;
 
-    private static final String THERE = "127.0.72.1";
-    private static final String HERE = "127.0.72.2";
+    private static final String CLUSTER_ADDRESS = "127.0.72.1";
+    private static final String LOCAL_ADDRESS = "127.0.72.2";
     private static final TemporaryNode.Readiness READINESS = node ->
             await(() -> node.waitsFor().toString(), () -> node.waitsFor().isEmpty());
 
@@ -53,10 +53,10 @@ class TemporaryNodeTest {
     /** Starts the cluster, with a workload that runs an echo server. */
     private OverlayNode start(NetworkSpec... networks) throws IOException {
         OverlayNode started = OverlayNode.start(NodeConfig.named("host1")
-                .dataPath(THERE)
+                .dataPath(CLUSTER_ADDRESS)
                 .port(DATA_PATH_PORT)
                 .underlayMtu(1500)
-                .gossip(gossip("host1", THERE, 1)));
+                .gossip(gossip("host1", CLUSTER_ADDRESS, 1)));
         cluster = started;
         for (NetworkSpec network : networks) {
             ServerSocket web = started.network(network)
@@ -75,14 +75,15 @@ class TemporaryNodeTest {
     }
 
     @AfterEach
-    void end() throws IOException {
+    void tearDown() throws IOException {
         if (cluster != null) {
             cluster.close();
         }
     }
 
     private TemporaryNode join(int key, @Nullable String network) throws IOException, InterruptedException {
-        return TemporaryNode.join(gossip("laptop", HERE, key).join(THERE), network, READINESS, lines::add);
+        return TemporaryNode.join(
+                gossip("laptop", LOCAL_ADDRESS, key).join(CLUSTER_ADDRESS), network, READINESS, lines::add);
     }
 
     private static String echo(HostPort at) throws IOException {
@@ -94,7 +95,7 @@ class TemporaryNodeTest {
     }
 
     @Test
-    void leadsIntoAnEncryptedNetworkAndLeavesNothingBehind() throws Exception {
+    void forwardsIntoAnEncryptedNetworkAndLeavesNothingBehind() throws Exception {
         OverlayNode there =
                 start(NetworkSpec.named("backend").subnet("10.0.0.0/24").encrypted());
         try (TemporaryNode laptop = join(1, null)) {
@@ -129,27 +130,29 @@ class TemporaryNodeTest {
             }
         });
         assertThat(lines.take())
-                .isEqualTo("waiting for a member to respond: " + THERE + ":7946: cannot connect: Connection refused");
+                .isEqualTo("waiting for a member to respond: " + CLUSTER_ADDRESS
+                        + ":7946: cannot connect: Connection refused");
         start(NetworkSpec.named("backend"));
         joined.get().close();
     }
 
     @Test
-    void refusesWhatCannotBe() throws Exception {
+    void rejectsInvalidInput() throws Exception {
         start(NetworkSpec.named("backend"), NetworkSpec.named("frontend"));
         assertThatThrownBy(() -> join(2, "backend"))
                 .isInstanceOf(BadInput.class)
-                .hasMessageStartingWith("the member at " + THERE + ":7946 rejected this node");
+                .hasMessageStartingWith("the member at " + CLUSTER_ADDRESS + ":7946 rejected this node");
         assertThatThrownBy(() -> join(1, null))
                 .isInstanceOf(BadInput.class)
                 .hasMessage("the cluster has several networks, choose one with --network: backend, frontend");
         assertThatThrownBy(() -> join(1, "back"))
                 .isInstanceOf(BadInput.class)
                 .hasMessage("the cluster has no network \"back\": expected one of backend, frontend");
-        try (var _ = new DatagramSocket(new InetSocketAddress(HERE, DATA_PATH_PORT))) {
+        try (var _ = new DatagramSocket(new InetSocketAddress(LOCAL_ADDRESS, DATA_PATH_PORT))) {
             assertThatThrownBy(() -> join(1, "backend"))
                     .isInstanceOf(BadInput.class)
-                    .hasMessageStartingWith("the cluster's data path needs UDP port " + DATA_PATH_PORT + " on " + HERE);
+                    .hasMessageStartingWith(
+                            "the cluster's data path needs UDP port " + DATA_PATH_PORT + " on " + LOCAL_ADDRESS);
         }
     }
 }

@@ -120,7 +120,7 @@ class DesiredStateRequestsTest extends NodeUnderControl {
     }
 
     @Test
-    void aCheckSaysWhatAReloadWouldDoAndDoesNothing() throws IOException {
+    void aDryRunReportsTheChangesWithoutApplyingThem() throws IOException {
         reload(BACKEND, List.of(inMemory("a")));
         file = file.networks(List.of());
         assertThat(ask(client -> client.sendAndWait(new Reload(true))).lines())
@@ -129,7 +129,7 @@ class DesiredStateRequestsTest extends NodeUnderControl {
     }
 
     @Test
-    void aNetworkThatTheNodeCannotHaveLeavesEverythingAsItWas() throws IOException {
+    void aRejectedNetworkChangesNothing() throws IOException {
         reload(BACKEND, List.of(inMemory("a")));
         refuses(
                 client -> reload(BACKEND.mtu(9000), List.of(inMemory("a"))),
@@ -140,7 +140,7 @@ class DesiredStateRequestsTest extends NodeUnderControl {
     }
 
     @Test
-    void commandsMakeAndRemoveNetworks() throws IOException {
+    void commandsCreateAndRemoveNetworks() throws IOException {
         assertThat(ask(client -> client.sendAndWait(new CreateNetwork(NetworkJson.of(BACKEND.internal()))))
                         .networks())
                 .containsExactly(new NetworksReply.Network(
@@ -160,7 +160,7 @@ class DesiredStateRequestsTest extends NodeUnderControl {
     }
 
     @Test
-    void anEndpointWhoseWorkloadIsNotThereWaitsForIt() throws IOException {
+    void anEndpointWaitsForItsWorkload() throws IOException {
         refuses(
                 client ->
                         client.sendAndWait(new AttachEndpoint(null, EndpointJson.of(EndpointSpec.named("db"), false))),
@@ -191,7 +191,7 @@ class DesiredStateRequestsTest extends NodeUnderControl {
     }
 
     @Test
-    void anEndpointThatCanNeverBeIsRefusedAndNotWanted() throws IOException {
+    void anInvalidEndpointIsRejectedAndNotRetried() throws IOException {
         ask(client -> client.sendAndWait(
                 new CreateNetwork(NetworkJson.of(NetworkSpec.named("backend").vni(7)))));
         refuses(

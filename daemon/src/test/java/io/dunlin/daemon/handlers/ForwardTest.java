@@ -82,7 +82,7 @@ class ForwardTest extends NodeUnderControl {
     }
 
     @Test
-    void leadsToTheWorkloadAndBack() throws Exception {
+    void forwardsInBothDirections() throws Exception {
         try (var client = ControlClient.connect(path)) {
             try (Socket socket = dial(forward(client, "web:80"))) {
                 socket.getOutputStream().write("there and back".getBytes(UTF_8));
@@ -99,7 +99,7 @@ class ForwardTest extends NodeUnderControl {
     }
 
     @Test
-    void saysWhatDoesNotGetThrough() throws Exception {
+    void reportsFailedConnections() throws Exception {
         try (var client = ControlClient.connect(path);
                 var other = ControlClient.connect(path)) {
             assertThat(forward(other, "web:80")).as("one beside it").isPositive();
@@ -111,7 +111,7 @@ class ForwardTest extends NodeUnderControl {
     }
 
     @Test
-    void goesWhereASocksClientWantsTo() throws Exception {
+    void connectsToTheTargetOfASocksRequest() throws Exception {
         try (var client = ControlClient.connect(path)) {
             var proxy = new InetSocketAddress(InetAddress.getLoopbackAddress(), forward(client, null));
             try (var socket = new Socket(new Proxy(Proxy.Type.SOCKS, proxy))) {
@@ -145,7 +145,7 @@ class ForwardTest extends NodeUnderControl {
         // host name
         "050100 050100, 0500, a SOCKS client disconnected", // truncated request
     })
-    void refusesOtherSocksClientsInTheirOwnWords(String sent, String answer, String failure) throws Exception {
+    void rejectsUnsupportedSocksRequestsWithASocksReply(String sent, String answer, String failure) throws Exception {
         HexFormat hex = HexFormat.of();
         try (var client = ControlClient.connect(path);
                 Socket socket = dial(forward(client, null))) {
@@ -157,7 +157,7 @@ class ForwardTest extends NodeUnderControl {
     }
 
     @Test
-    void aSocketForTheNodesUserLeadsThereToo() throws Exception {
+    void forwardsFromAUnixSocket() throws Exception {
         Path socket;
         try (var client = ControlClient.connect(path)) {
             Thread.ofVirtual().start(() -> {
@@ -181,7 +181,7 @@ class ForwardTest extends NodeUnderControl {
     }
 
     @Test
-    void leadsDatagramsThereAndBack() throws Exception {
+    void forwardsDatagramsInBothDirections() throws Exception {
         var server = endpoint.datagramSocket(53);
         Thread.ofVirtual().start(() -> {
             try {
@@ -216,7 +216,7 @@ class ForwardTest extends NodeUnderControl {
     }
 
     @Test
-    void refusesWhatCannotBe() throws Exception {
+    void rejectsInvalidRequests() throws Exception {
         int taken;
         try (var other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             taken = other.getLocalPort();

@@ -27,7 +27,7 @@ import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.NodeConfig;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.RemoteSpec;
-import io.dunlin.node.upkeep.KeptEndpoint;
+import io.dunlin.node.upkeep.EndpointReconciler;
 import io.dunlin.vxlan.io.Traffic;
 import io.dunlin.vxlan.packet.Counter;
 import io.dunlin.vxlan.wire.IpAddress;
@@ -45,7 +45,7 @@ import org.junit.jupiter.api.Test;
 /** Tests the requests for a node's counters, pools, keys and packet traces. */
 class NodeRequestsTest extends NodeUnderControl {
     @Test
-    void answersWhatTheNodeCounted() throws IOException {
+    void reportsCounters() throws IOException {
         var network = node.network(NetworkSpec.named("backend").vni(7).subnet("10.0.0.0/24"));
         network.attach(EndpointSpec.named("e").address("10.0.0.2").inMemory());
 
@@ -70,13 +70,13 @@ class NodeRequestsTest extends NodeUnderControl {
     }
 
     @Test
-    void answersHowTheNodeIs() throws IOException {
+    void reportsStatus() throws IOException {
         var network = node.network(NetworkSpec.named("backend").vni(7).subnet("10.0.0.0/24"));
         network.attach(EndpointSpec.named("e").address("10.0.0.2").inMemory());
         network.remote(RemoteSpec.named("far").address("10.0.0.3").vtep("127.0.0.9"));
         EndpointSpec late = EndpointSpec.named("late").namespace("/run/netns/dunlin-none");
-        var kept = new KeptEndpoint(late, () -> () -> {}, _ -> {});
-        upkeep.keep(kept, "endpoint late of backend").settled().join();
+        var kept = new EndpointReconciler(late, () -> () -> {}, _ -> {});
+        upkeep.register(kept, "endpoint late of backend").settled().join();
 
         StatusReply status;
         try (var client = ControlClient.connect(path)) {
@@ -103,7 +103,7 @@ class NodeRequestsTest extends NodeUnderControl {
     }
 
     @Test
-    void answersHowFullPoolsAreAndReclaimsNothingOfANodeThatIsThere() throws IOException {
+    void reportsPoolUsageAndReclaimsNothingFromALiveNode() throws IOException {
         var network = node.network(NetworkSpec.named("backend").vni(7));
         network.attach(EndpointSpec.named("e").inMemory());
         try (var client = ControlClient.connect(path)) {
@@ -132,7 +132,7 @@ class NodeRequestsTest extends NodeUnderControl {
     }
 
     @Test
-    void answersWhatTheNodeKnowsThroughGossip() throws IOException {
+    void reportsGossipState() throws IOException {
         var config = NodeConfig.named("g")
                 .dataPath("127.0.0.1")
                 .port(freePort())
@@ -174,7 +174,7 @@ class NodeRequestsTest extends NodeUnderControl {
     }
 
     @Test
-    void showsKeysOnlyWhereTheNodeWasStartedSo() throws IOException {
+    void showsKeysOnlyIfEnabledAtStartup() throws IOException {
         byte[] key = HexFormat.of().parseHex("000102030405060708090a0b0c0d0e0fa0a1a2a3");
         var sa = new OutboundSa(new Spi(0x1001), new SaKey(key), true, 10);
         var associations = new SecurityAssociations(
@@ -201,7 +201,7 @@ class NodeRequestsTest extends NodeUnderControl {
     }
 
     @Test
-    void aNodeWithoutKeysThatTurnSaysSo() throws IOException {
+    void aNodeWithoutKeyRotationReportsThat() throws IOException {
         for (String what : List.of("keys", "rotate")) {
             assertThat(ask("{\"ask\":\"" + what + "\"}\n"))
                     .startsWith(

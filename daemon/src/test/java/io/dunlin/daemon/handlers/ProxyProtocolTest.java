@@ -89,7 +89,7 @@ class ProxyProtocolTest extends NodeUnderControl {
     }
 
     @Test
-    void aBackendIsToldOfItsClientBeforeThatSaysAnything() throws IOException {
+    void aBackendGetsTheHeaderBeforeTheClientSendsData() throws IOException {
         ServerSocket backend = publish("proxy=v1");
         assertThat(published).isEqualTo(HOST + ":" + PORT + "->80/tcp proxy=v1");
         try (Socket client = call(CLIENT, "");

@@ -66,7 +66,7 @@ class PublishedPortsTest extends NodeUnderControl {
         return Objects.requireNonNull(reply.services().getFirst().endpoint()).text();
     }
 
-    private void begin() throws IOException {
+    private void setUp() throws IOException {
         ask(client -> client.sendAndWait(new CreateNetwork(
                 NetworkJson.of(NetworkSpec.named("backend").vni(7).subnet("10.0.0.0/24")))));
         assertThat(published(publish(PORT + ":80"))).isEqualTo(HOST + ":" + PORT + "->80/tcp");
@@ -119,7 +119,7 @@ class PublishedPortsTest extends NodeUnderControl {
 
     @Test
     void aPortIsOpenWhileThereIsABackend() throws IOException {
-        begin();
+        setUp();
         await(() -> !isOpen());
         Web web = serve();
         try (Pair pair = connect(web)) {
@@ -131,8 +131,8 @@ class PublishedPortsTest extends NodeUnderControl {
     }
 
     @Test
-    void theEndOfOneDirectionAndAResetArePassedOn() throws IOException {
-        begin();
+    void aHalfCloseAndAResetArePropagated() throws IOException {
+        setUp();
         Web web = serve();
         try (Pair pair = connect(web)) {
             pair.client().shutdownOutput();
@@ -159,8 +159,8 @@ class PublishedPortsTest extends NodeUnderControl {
     }
 
     @Test
-    void aClientHearsOfABackendThatEndsAndThenBreaksOff() throws IOException {
-        begin();
+    void aResetAfterAHalfCloseReachesTheClient() throws IOException {
+        setUp();
         Web web = serve();
         try (Pair pair = connect(web)) {
             pair.accepted().shutdownOutput();
@@ -181,8 +181,8 @@ class PublishedPortsTest extends NodeUnderControl {
     }
 
     @Test
-    void aSlowReaderHoldsUpTheWriterAndLosesNothing() throws Exception {
-        begin();
+    void aSlowReaderAppliesBackpressureAndLosesNothing() throws Exception {
+        setUp();
         Web web = serve();
         var data = new byte[20_000_000];
         new Random(1).nextBytes(data);
@@ -208,7 +208,7 @@ class PublishedPortsTest extends NodeUnderControl {
     }
 
     private static final int DNS = 18_053;
-    private static final int PATIENCE = 20_000;
+    private static final int TIMEOUT_MILLIS = 20_000;
 
     /** Echoes each datagram, prefixed with the endpoint's name. */
     private static void serveEchoes(Endpoint endpoint) throws IOException {
@@ -245,7 +245,7 @@ class PublishedPortsTest extends NodeUnderControl {
 
     @Test
     void datagramsReachBackendsAndAnswersComeFromTheAddressThatWasCalled() throws IOException {
-        begin();
+        setUp();
         publishMore(HOST + ":" + DNS + ":53/udp");
         Endpoint endpoint = node.networks()
                 .getFirst()
@@ -254,7 +254,7 @@ class PublishedPortsTest extends NodeUnderControl {
         await(() -> !isFree());
         try (var socket = new DatagramSocket()) {
             socket.connect(new InetSocketAddress(HOST, DNS)); // A connected socket drops replies from other addresses.
-            socket.setSoTimeout(PATIENCE);
+            socket.setSoTimeout(TIMEOUT_MILLIS);
             for (int i = 0; i < 100; i++) {
                 assertThat(ask(socket, "no " + i)).isEqualTo("web.1 no " + i);
             }
@@ -282,7 +282,7 @@ class PublishedPortsTest extends NodeUnderControl {
 
     @Test
     void inModeHostEachBackendHasAPortOfItsOwnUnlessOneIsNamed() throws IOException {
-        begin();
+        setUp();
         publishMore("target=53,protocol=udp,mode=host");
         publishMore("published=" + HOST + ":" + DNS + ",target=53,protocol=udp,mode=host");
         var backends = new ArrayList<Endpoint>();
@@ -297,13 +297,13 @@ class PublishedPortsTest extends NodeUnderControl {
         var answers = new TreeSet<String>();
         for (int port : hostPorts()) {
             if (port != DNS) {
-                answers.add(ask("127.0.0.1", port, "hello", PATIENCE));
+                answers.add(ask("127.0.0.1", port, "hello", TIMEOUT_MILLIS));
             }
         }
         assertThat(answers).containsExactly("web.1 hello", "web.2 hello");
         answers.clear();
         for (int i = 0; i < 2; i++) {
-            answers.add(ask(HOST, DNS, "hello", PATIENCE));
+            answers.add(ask(HOST, DNS, "hello", TIMEOUT_MILLIS));
         }
         assertThat(answers).as("in turn").hasSize(2);
         backends.getFirst().close();
@@ -328,7 +328,7 @@ class PublishedPortsTest extends NodeUnderControl {
     @Test
     void anotherProgramsPortIsNamedAndTakenWhenItIsFree() throws IOException {
         try (var other = new ServerSocket(PORT, 1, InetAddress.getByName(HOST))) {
-            begin();
+            setUp();
             await(() -> upkeep.waiting().stream()
                     .anyMatch(each -> each.what().equals("port " + PORT + "/tcp")
                             && each.why().contains("the port is in use by another program on this host")));
@@ -340,7 +340,7 @@ class PublishedPortsTest extends NodeUnderControl {
 
     @Test
     void portsComeAndGoWhileTheServiceStays() throws IOException {
-        begin();
+        setUp();
         Web web = serve();
         int second = PORT + 1;
         var change = new PublishedChange(

@@ -54,7 +54,7 @@ class ServiceRequestsTest extends NodeUnderControl {
     }
 
     @Test
-    void makesShowsDrainsAndRemovesServices() throws IOException {
+    void createsListsDrainsAndRemovesServices() throws IOException {
         refuses(
                 client -> client.sendAndWait(CreateService.of(null, web("80"), List.of(), null)),
                 "node n is not attached to any network");

@@ -26,8 +26,8 @@ class FileWatchTest {
     /** The file's content at each detected change. */
     private final BlockingQueue<String> found = new LinkedBlockingQueue<>();
 
-    private FileWatch watch(Path file) throws IOException {
-        var watch = new FileWatch(file);
+    private FileWatcher watch(Path file) throws IOException {
+        var watch = new FileWatcher(file);
         watch.start(() -> {
             try {
                 found.add(Files.readString(file));
@@ -43,7 +43,7 @@ class FileWatchTest {
     }
 
     @Test
-    void aFileThatIsWrittenInPlaceAndOneThatTakesItsNameAreFound() throws Exception {
+    void inPlaceWritesAndRenamesAreDetected() throws Exception {
         Path file = Files.writeString(directory.resolve("node.yaml"), "first");
         try (var _ = watch(file)) {
             Files.writeString(file, "second");
@@ -72,7 +72,7 @@ class FileWatchTest {
     }
 
     @Test
-    void aLinkThatIsLedElsewhereIsFound() throws Exception {
+    void aRetargetedLinkIsDetected() throws Exception {
         Path file = directory.resolve("node.yaml");
         Path data = directory.resolve("..data");
         Files.createSymbolicLink(file, Path.of("..data/node.yaml"));

@@ -28,7 +28,7 @@ class HostAddressTest {
     }
 
     @Test
-    void anAddressThatTheHostDoesNotHaveYetIsWaitedForAndThatIsSaidOnce() throws IOException {
+    void waitsForAMissingAddressAndLogsThatOnce() throws IOException {
         assertThat(await("203.0.113.1", Optional.empty(), 3)).contains("started");
         assertThat(pauses).isEqualTo(3);
         assertThat(steps)
@@ -38,13 +38,13 @@ class HostAddressTest {
     }
 
     @Test
-    void whatFailsThoughTheAddressIsThereFailsAtOnce() {
+    void failsImmediatelyIfTheAddressIsPresent() {
         assertThatThrownBy(() -> await("127.0.0.1", Optional.empty(), 1)).hasMessage("not possible");
         assertThat(steps).isEmpty();
     }
 
     @Test
-    void anAddressThatItsInterfaceHasNoMoreIsNotWaitedForWhereThereIsAnother() throws IOException {
+    void doesNotWaitIfTheInterfaceHasAnotherAddress() throws IOException {
         assertThat(await("203.0.113.1", Optional.of("lo"), 3)).isEmpty();
         assertThat(steps).isEmpty();
     }

@@ -23,13 +23,13 @@ class ReadinessTest {
     }
 
     @Test
-    void whatIsThereIsNotWaitedFor() throws InterruptedException {
+    void doesNotWaitIfNothingIsPending() throws InterruptedException {
         assertThat(await(List::of)).isZero();
         assertThat(lines).isEmpty();
     }
 
     @Test
-    void aMomentsWaitIsNotWorthALineAndALongerOneIsSaidOnce() throws InterruptedException {
+    void onlyALongWaitIsLoggedAndOnlyOnce() throws InterruptedException {
         await(() -> isPast(Duration.ofSeconds(1)) ? List.of() : List.of("news"));
         assertThat(lines).isEmpty();
         now = 7;

@@ -14,7 +14,7 @@ class SpareTimeTest {
     /** Waits for idle CPU time, and returns the number of pauses between polls. */
     private int await(Stream<String> lines) throws InterruptedException {
         Iterator<String> each = lines.iterator();
-        new SpareTime(() -> each.hasNext() ? Optional.of(each.next()) : Optional.empty(), _ -> pauses++).await();
+        new IdleCpuWait(() -> each.hasNext() ? Optional.of(each.next()) : Optional.empty(), _ -> pauses++).await();
         return pauses;
     }
 
@@ -31,13 +31,13 @@ class SpareTimeTest {
     }
 
     @Test
-    void aMachineThatIsAlwaysBusyIsNotWaitedForForEver() throws InterruptedException {
+    void stopsWaitingOnAPermanentlyBusyMachine() throws InterruptedException {
         assertThat(await(Stream.iterate(1L, i -> i + 1).map(i -> "cpu  " + 100 * i + " 0 0 7 0 0 0 0 0 0")))
                 .isBetween(10, 100);
     }
 
     @Test
-    void doesNotWaitWhereNothingIsKnown() throws InterruptedException {
+    void doesNotWaitIfTheLoadIsUnknown() throws InterruptedException {
         assertThat(await(Stream.of("nothing of the kind"))).isZero();
         assertThat(await(Stream.empty())).isZero();
     }

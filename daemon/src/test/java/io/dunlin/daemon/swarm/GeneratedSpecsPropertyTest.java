@@ -198,7 +198,7 @@ class GeneratedSpecsPropertyTest {
     private void assertNodesCanApplyEverything() throws IOException {
         var empty =
                 new PlanRules(NodeFile.parse("node.yaml", "{node: n, dataPath: {address: 192.0.2.1}}")).initialState();
-        var _ = empty.ofSwarm(worker.services.services());
+        var _ = empty.withSwarmServices(worker.services.services());
         for (SwarmNetwork network : swarm.networks()) {
             if (!network.name().equals("backend") && network.underlayMtu() <= worker.node.underlayMtu()) {
                 try (OverlayNetwork joined = worker.node.network(NetworkSpec.named(network.name()))) {

@@ -12,7 +12,7 @@ import io.dunlin.node.NodeOptions;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.platform.MemoryPlatform;
 import io.dunlin.node.reconcile.NetworkReconciler;
-import io.dunlin.node.upkeep.Upkeep;
+import io.dunlin.node.upkeep.ReconcileLoop;
 import io.dunlin.swarm.RunningTask;
 import io.dunlin.swarm.TaskOrder;
 import io.dunlin.swarm.TaskRunner;
@@ -44,14 +44,14 @@ final class MemoryMember implements Closeable {
 
     private final Host host;
     private final SwarmGossip gossip;
-    private final Upkeep upkeep = new Upkeep();
+    private final ReconcileLoop upkeep = new ReconcileLoop();
     private final TaskAgent keeper;
     private Orchestrator leader;
 
     MemoryMember(MemoryManagers managers, MemoryPlatform platform, Host host, String name, String address, Role role)
             throws IOException {
         this.host = host;
-        part = managers.join(name, new InetSocketAddress(InetAddress.ofLiteral(address), SwarmPlace.PORT), role);
+        part = managers.join(name, new InetSocketAddress(InetAddress.ofLiteral(address), SwarmAddresses.PORT), role);
         gossip = SwarmGossip.of(part);
         NodeConfig config = SwarmSettings.complete(
                 NodeConfig.named(name).dataPath(address),
@@ -69,7 +69,7 @@ final class MemoryMember implements Closeable {
     }
 
     List<String> troubles() {
-        return Stream.of(unrunnable, services.troubles(), keeper.troubles(), leader.troubles())
+        return Stream.of(unrunnable, services.failures(), keeper.troubles(), leader.troubles())
                 .flatMap(List::stream)
                 .toList();
     }

@@ -19,18 +19,18 @@ class SwarmPlaceFuzzTest {
 
     @FuzzTest
     void readsAnyFile(byte[] file) throws IOException {
-        Files.write(directory.resolve(SwarmPlace.FILE), file);
-        SwarmPlace place;
+        Files.write(directory.resolve(SwarmAddresses.FILE), file);
+        SwarmAddresses place;
         try {
-            place = SwarmPlace.read(directory);
+            place = SwarmAddresses.read(directory);
         } catch (IOException e) {
-            assertThat(e.getMessage()).contains(SwarmPlace.FILE);
+            assertThat(e.getMessage()).contains(SwarmAddresses.FILE);
             return;
         }
-        assertThat(place.advertiseNow()).isNotNull();
-        assertThat(HostPort.parse(place.listen(), SwarmPlace.PORT)).isNotNull();
-        assertThat(place.dataPathPlace()).isNotNull();
+        assertThat(place.currentAdvertiseAddress()).isNotNull();
+        assertThat(HostPort.parse(place.listen(), SwarmAddresses.PORT)).isNotNull();
+        assertThat(place.dataPathSetting()).isNotNull();
         place.write(directory);
-        assertThat(SwarmPlace.read(directory)).isEqualTo(place);
+        assertThat(SwarmAddresses.read(directory)).isEqualTo(place);
     }
 }

@@ -48,7 +48,7 @@ class HostCheckTest {
     }
 
     @Test
-    void refusesWhoNamesNoHost() {
+    void rejectsAMissingHostHeader() {
         assertThat(check.allows(null)).isFalse();
     }
 }

@@ -27,7 +27,7 @@ class PageSiteTest extends NodeUnderControl {
     }
 
     @AfterEach
-    void end() throws IOException {
+    void tearDown() throws IOException {
         page.close();
         desk.close();
     }
@@ -42,7 +42,7 @@ class PageSiteTest extends NodeUnderControl {
     }
 
     @Test
-    void runsItsOwnScriptsAloneAndLetsNobodyReadIt() throws IOException {
+    void allowsOnlyItsOwnScriptsAndNoCrossOriginReads() throws IOException {
         for (String path : List.of("/", "/main.js", "/v1/status")) {
             assertThat(get(path, "localhost:8642"))
                     .as(path)
@@ -56,13 +56,13 @@ class PageSiteTest extends NodeUnderControl {
     }
 
     @Test
-    void answersNobodyWhoWasLedHereByAnotherName() throws IOException {
+    void rejectsAForeignHostName() throws IOException {
         assertThat(get("/v1/status", "elsewhere.example")).startsWith("HTTP/1.1 403 ");
         assertThat(get("/v1/status", "localhost\r\nHost: elsewhere.example")).startsWith("HTTP/1.1 403 ");
     }
 
     @Test
-    void hasNothingButThePageAndWhatItAsksFor() throws IOException {
+    void servesOnlyThePageAndItsResources() throws IOException {
         assertThat(get("/v1/stats", "localhost")).contains("\"counters\":{");
         for (String path :
                 List.of("/v1/reveal", "/v1/keys", "/../PageSite.class", "/package-info.class", "//", "/v1/")) {

@@ -52,7 +52,7 @@ class WebServerTest {
     }
 
     @Test
-    void answersWhoeverReads() throws IOException {
+    void servesReadRequests() throws IOException {
         assertThat(ask("GET /a?b=c HTTP/1.1\r\nHost: x\r\n\r\n"))
                 .startsWith("HTTP/1.1 200 OK\r\nContent-Type: text/plain; charset=utf-8\r\nContent-Length: 2\r\n")
                 .contains("X-Content-Type-Options: nosniff")
@@ -66,7 +66,7 @@ class WebServerTest {
     }
 
     @Test
-    void refusesWhateverElse() throws IOException {
+    void rejectsOtherRequests() throws IOException {
         assertThat(ask("POST /a HTTP/1.1\r\nHost: x\r\n\r\n"))
                 .startsWith("HTTP/1.1 405 ")
                 .contains("Allow: GET, HEAD");
@@ -76,7 +76,7 @@ class WebServerTest {
     }
 
     @Test
-    void holdsNoConnectionForEver() throws IOException {
+    void closesIdleConnections() throws IOException {
         server.close();
         server = WebServer.start(LOOPBACK, SITE, Duration.ofMillis(500));
         assertThat(ask("GET /a HTTP/1.1\r\n")).isEmpty(); // an incomplete request
@@ -99,7 +99,7 @@ class WebServerTest {
     }
 
     @Test
-    void saysThatAPortIsTaken() throws IOException {
+    void reportsAPortInUse() throws IOException {
         int taken = server.address().getPort();
         assertThatThrownBy(() -> WebServer.start(new HostPort("127.0.0.1", taken), SITE))
                 .isInstanceOf(BadInput.class)

@@ -64,61 +64,62 @@ public record DesiredState(String node, List<DesiredNetwork> networks, Rules rul
         var networks = new ArrayList<DesiredNetwork>();
         for (DesiredNetwork network : file) {
             DesiredNetwork was = before.remove(network.name());
-            networks.add(was == null ? network : withCommands(network, was));
+            networks.add(was == null ? network : withOtherSources(network, was));
         }
-        before.values().stream().flatMap(DesiredState::leftBehind).forEach(networks::add);
+        before.values().stream().flatMap(DesiredState::remainder).forEach(networks::add);
         return checked(networks);
     }
 
-    private static DesiredNetwork withCommands(DesiredNetwork inFile, DesiredNetwork before) {
+    private static DesiredNetwork withOtherSources(DesiredNetwork inFile, DesiredNetwork before) {
         Set<String> attached = Stream.concat(inFile.endpoints().stream(), inFile.remotes().stream())
-                .map(DesiredState::folded)
+                .map(DesiredState::lowerCaseName)
                 .collect(Collectors.toSet());
         Set<String> offered =
-                inFile.services().stream().map(DesiredState::folded).collect(Collectors.toSet());
+                inFile.services().stream().map(DesiredState::lowerCaseName).collect(Collectors.toSet());
         Set<String> published =
-                inFile.ports().stream().map(DesiredState::folded).collect(Collectors.toSet());
-        return inFile.endpoints(joined(
+                inFile.ports().stream().map(DesiredState::lowerCaseName).collect(Collectors.toSet());
+        return inFile.endpoints(concat(
                         inFile.endpoints(),
-                        byCommand(before.endpoints()).filter(each -> !attached.contains(folded(each)))))
-                .services(joined(
+                        notFromFile(before.endpoints()).filter(each -> !attached.contains(lowerCaseName(each)))))
+                .services(concat(
                         inFile.services(),
-                        byCommand(before.services()).filter(each -> !offered.contains(folded(each)))))
-                .ports(joined(
-                        inFile.ports(), byCommand(before.ports()).filter(each -> !published.contains(folded(each)))));
+                        notFromFile(before.services()).filter(each -> !offered.contains(lowerCaseName(each)))))
+                .ports(concat(
+                        inFile.ports(),
+                        notFromFile(before.ports()).filter(each -> !published.contains(lowerCaseName(each)))));
     }
 
     /**
      * Returns what remains of a network that the file omits: the items from other sources, or nothing if the network is
      * no longer needed.
      */
-    private static Stream<DesiredNetwork> leftBehind(DesiredNetwork before) {
-        boolean isOfSwarm = before.origin().equals(Origin.SWARM);
+    private static Stream<DesiredNetwork> remainder(DesiredNetwork before) {
+        boolean isFromSwarm = before.origin().equals(Origin.SWARM);
         var network = new DesiredNetwork(
-                isOfSwarm ? before.origin() : Origin.COMMAND,
+                isFromSwarm ? before.origin() : Origin.COMMAND,
                 before.spec(),
                 before.hasGateway(),
-                byCommand(before.endpoints()).toList(),
+                notFromFile(before.endpoints()).toList(),
                 List.of(),
-                byCommand(before.services()).toList(),
-                byCommand(before.ports()).toList());
-        boolean isWanted = isOfSwarm
+                notFromFile(before.services()).toList(),
+                notFromFile(before.ports()).toList());
+        boolean isNeeded = isFromSwarm
                 || before.origin().equals(Origin.COMMAND)
                 || !network.endpoints().isEmpty()
                 || !network.services().isEmpty();
-        return isWanted ? Stream.of(network) : Stream.empty();
+        return isNeeded ? Stream.of(network) : Stream.empty();
     }
 
-    private static <T extends DesiredNetwork.Part> Stream<T> byCommand(List<T> parts) {
+    private static <T extends DesiredNetwork.Part> Stream<T> notFromFile(List<T> parts) {
         return parts.stream().filter(part -> part.origin().source() != Origin.Source.FILE);
     }
 
-    private static <T> List<T> joined(List<T> first, Stream<T> second) {
+    private static <T> List<T> concat(List<T> first, Stream<T> second) {
         return Stream.concat(first.stream(), second).toList();
     }
 
     /** Returns the name in lower case, because names are case-insensitive. */
-    private static String folded(DesiredNetwork.Part part) {
+    private static String lowerCaseName(DesiredNetwork.Part part) {
         return part.name().toLowerCase(Locale.ROOT);
     }
 
@@ -139,7 +140,7 @@ public record DesiredState(String node, List<DesiredNetwork> networks, Rules rul
     public DesiredState create(NetworkSpec network, boolean hasGateway) {
         var created =
                 new DesiredNetwork(Origin.COMMAND, network, hasGateway, List.of(), List.of(), List.of(), List.of());
-        return asked(joined(networks(), Stream.of(created)));
+        return checkedCommand(concat(networks(), Stream.of(created)));
     }
 
     /**
@@ -148,7 +149,7 @@ public record DesiredState(String node, List<DesiredNetwork> networks, Rules rul
      * @throws RejectedStateException if it conflicts with the current state
      */
     public DesiredState with(DesiredNetwork network) {
-        return checked(joined(networks(), Stream.of(network)));
+        return checked(concat(networks(), Stream.of(network)));
     }
 
     /**
@@ -157,8 +158,8 @@ public record DesiredState(String node, List<DesiredNetwork> networks, Rules rul
      *
      * @param services the swarm's services, keyed by network name
      */
-    public DesiredState ofSwarm(Map<String, List<OfferedService>> services) {
-        return checked(new OfSwarm(services).in(networks()));
+    public DesiredState withSwarmServices(Map<String, List<OfferedService>> services) {
+        return checked(new SwarmServiceMerge(services).applyTo(networks()));
     }
 
     /**
@@ -166,12 +167,12 @@ public record DesiredState(String node, List<DesiredNetwork> networks, Rules rul
      * next supplies its own.
      */
     public DesiredState withoutSwarm() {
-        return ofSwarm(Map.of());
+        return withSwarmServices(Map.of());
     }
 
     /** Marks a network so that it is retained even if the swarm publishes no ports in it. */
-    public DesiredState staying(String network) {
-        return networks(changed(network, there -> there.origin(Origin.COMMAND)));
+    public DesiredState retaining(String network) {
+        return networks(changed(network, existing -> existing.origin(Origin.COMMAND)));
     }
 
     /**
@@ -180,10 +181,12 @@ public record DesiredState(String node, List<DesiredNetwork> networks, Rules rul
      * @throws RejectedStateException if the network does not exist or has endpoints
      */
     public DesiredState remove(String network) {
-        DesiredNetwork there = require(network);
-        if (!there.endpoints().isEmpty()) {
+        DesiredNetwork existing = require(network);
+        if (!existing.endpoints().isEmpty()) {
             throw new RejectedStateException("network \"" + network + "\" still has endpoints on this node: "
-                    + there.endpoints().stream().map(DesiredNetwork.Part::name).collect(Collectors.joining(", "))
+                    + existing.endpoints().stream()
+                            .map(DesiredNetwork.Part::name)
+                            .collect(Collectors.joining(", "))
                     + " (detach them with overlay-node endpoint detach)");
         }
         return checked(
@@ -193,15 +196,15 @@ public record DesiredState(String node, List<DesiredNetwork> networks, Rules rul
     /** Removes a network that a command added, if it has no endpoints and no published ports. */
     public DesiredState release(String network) {
         boolean isUsed = network(network)
-                .filter(there -> there.origin().equals(Origin.COMMAND)
-                        && there.endpoints().isEmpty())
+                .filter(existing -> existing.origin().equals(Origin.COMMAND)
+                        && existing.endpoints().isEmpty())
                 .isEmpty();
         if (isUsed) {
             return this;
         }
         return require(network).ports().isEmpty()
                 ? remove(network)
-                : checked(changed(network, there -> there.origin(Origin.SWARM)));
+                : checked(changed(network, existing -> existing.origin(Origin.SWARM)));
     }
 
     /**
@@ -220,7 +223,8 @@ public record DesiredState(String node, List<DesiredNetwork> networks, Rules rul
      */
     public DesiredState attach(String network, EndpointSpec endpoint, @Nullable Boolean gateway) {
         var attached = new DesiredNetwork.Endpoint(Origin.COMMAND, endpoint, gateway);
-        return asked(changed(network, there -> there.endpoints(joined(there.endpoints(), Stream.of(attached)))));
+        return checkedCommand(
+                changed(network, existing -> existing.endpoints(concat(existing.endpoints(), Stream.of(attached)))));
     }
 
     /**
@@ -229,8 +233,8 @@ public record DesiredState(String node, List<DesiredNetwork> networks, Rules rul
      * @throws RejectedStateException if the endpoint does not exist
      */
     public DesiredState detach(String network, String endpoint) {
-        return checked(
-                changed(network, there -> there.endpoints(without(endpoint, there.endpoints(), "endpoint", network))));
+        return checked(changed(
+                network, existing -> existing.endpoints(without(endpoint, existing.endpoints(), "endpoint", network))));
     }
 
     /**
@@ -240,11 +244,11 @@ public record DesiredState(String node, List<DesiredNetwork> networks, Rules rul
      * @throws RejectedStateException if the network does not exist, or the service conflicts with it
      */
     public DesiredState offer(String network, ServiceSpec service, List<PublishedPort> published) {
-        return asked(changed(
+        return checkedCommand(changed(
                 network,
-                there -> there.services(joined(
-                                there.services(), Stream.of(new DesiredNetwork.Service(Origin.COMMAND, service))))
-                        .ports(joined(there.ports(), ports(service.name(), published)))));
+                existing -> existing.services(concat(
+                                existing.services(), Stream.of(new DesiredNetwork.Service(Origin.COMMAND, service))))
+                        .ports(concat(existing.ports(), ports(service.name(), published)))));
     }
 
     private static Stream<DesiredNetwork.Port> ports(String service, List<PublishedPort> published) {
@@ -257,15 +261,16 @@ public record DesiredState(String node, List<DesiredNetwork> networks, Rules rul
      * @throws RejectedStateException if the network does not exist, or another service uses one of the ports
      */
     public DesiredState publish(String network, String service, List<PublishedPort> published) {
-        return asked(changed(
+        return checkedCommand(changed(
                 network,
-                there -> there.ports(joined(withoutPorts(there, service).ports(), ports(service, published)))));
+                existing ->
+                        existing.ports(concat(withoutPorts(existing, service).ports(), ports(service, published)))));
     }
 
     /** Returns the desired published ports of a service. */
     public List<PublishedPort> published(String network, String service) {
         return network(network).stream()
-                .flatMap(there -> there.ports().stream())
+                .flatMap(existing -> existing.ports().stream())
                 .filter(port -> port.spec().service().equalsIgnoreCase(service))
                 .map(port -> port.spec().port())
                 .toList();
@@ -280,7 +285,7 @@ public record DesiredState(String node, List<DesiredNetwork> networks, Rules rul
     /** Returns whether the desired state contains the service. */
     public boolean offers(String network, String service) {
         return network(network).stream()
-                .flatMap(there -> there.services().stream())
+                .flatMap(existing -> existing.services().stream())
                 .anyMatch(each -> each.name().equalsIgnoreCase(service));
     }
 
@@ -292,8 +297,8 @@ public record DesiredState(String node, List<DesiredNetwork> networks, Rules rul
     public DesiredState withdraw(String network, String service) {
         return checked(changed(
                 network,
-                there ->
-                        withoutPorts(there, service).services(without(service, there.services(), "service", network))));
+                existing -> withoutPorts(existing, service)
+                        .services(without(service, existing.services(), "service", network))));
     }
 
     private static <T extends DesiredNetwork.Part> List<T> without(
@@ -327,7 +332,7 @@ public record DesiredState(String node, List<DesiredNetwork> networks, Rules rul
      * Validates a change that a command requests. The error message omits the origin prefix, which the command's user
      * does not need.
      */
-    private DesiredState asked(List<DesiredNetwork> networks) {
+    private DesiredState checkedCommand(List<DesiredNetwork> networks) {
         try {
             DesiredState after = checked(networks);
             var deadEnds = new ArrayList<>(rules.deadEnds(after.networks()));
@@ -337,19 +342,19 @@ public record DesiredState(String node, List<DesiredNetwork> networks, Rules rul
             }
             return after;
         } catch (RejectedStateException e) {
-            throw toCommand(e);
+            throw withoutCommandPrefix(e);
         }
     }
 
     /**
      * Returns the exception without the prefix that attributes it to a command, for reporting to that command's user.
      */
-    public static RejectedStateException toCommand(RejectedStateException refusal) {
-        String message = String.valueOf(refusal.getMessage());
+    public static RejectedStateException withoutCommandPrefix(RejectedStateException rejection) {
+        String message = String.valueOf(rejection.getMessage());
         String prefix = Origin.COMMAND.prefix();
         return message.startsWith(prefix)
-                ? new RejectedStateException(message.substring(prefix.length()), refusal)
-                : refusal;
+                ? new RejectedStateException(message.substring(prefix.length()), rejection)
+                : rejection;
     }
 
     private DesiredState checked(List<DesiredNetwork> networks) {

@@ -3,7 +3,7 @@ package io.dunlin.node.reconcile;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.OverlayNode;
-import io.dunlin.node.upkeep.Upkeep;
+import io.dunlin.node.upkeep.ReconcileLoop;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -22,9 +22,9 @@ import java.util.function.UnaryOperator;
  */
 public final class NetworkReconciler {
     private final OverlayNode node;
-    private final Upkeep upkeep;
-    private final Consumer<String> lines;
-    private final Map<String, KeptNetwork> networks = new ConcurrentHashMap<>();
+    private final ReconcileLoop loop;
+    private final Consumer<String> log;
+    private final Map<String, JoinedNetwork> networks = new ConcurrentHashMap<>();
     private volatile DesiredState wanted;
 
     /** Whether the application opens, uses and closes networks on the node directly. */
@@ -39,25 +39,25 @@ public final class NetworkReconciler {
     /**
      * The result of a change.
      *
-     * @param begun the progress of each item that is being created
+     * @param progress the progress of each item that is being created
      */
-    public record Change(Difference difference, Map<Difference.Item, Upkeep.Progress> begun) {}
+    public record Change(StateDiff difference, Map<StateDiff.Item, ReconcileLoop.Progress> progress) {}
 
     /**
      * Creates the reconciler of a node whose networks nobody else opens or closes. Nothing is applied before {@link #start}.
      *
-     * @param lines receives a log line for each change
+     * @param log receives a log line for each change
      */
-    public NetworkReconciler(OverlayNode node, DesiredState initial, Upkeep upkeep, Consumer<String> lines) {
-        this(node, initial, upkeep, lines, false);
+    public NetworkReconciler(OverlayNode node, DesiredState initial, ReconcileLoop loop, Consumer<String> log) {
+        this(node, initial, loop, log, false);
     }
 
     private NetworkReconciler(
-            OverlayNode node, DesiredState initial, Upkeep upkeep, Consumer<String> lines, boolean isShared) {
+            OverlayNode node, DesiredState initial, ReconcileLoop loop, Consumer<String> log, boolean isShared) {
         this.node = node;
         this.wanted = initial;
-        this.upkeep = upkeep;
-        this.lines = lines;
+        this.loop = loop;
+        this.log = log;
         this.isShared = isShared;
     }
 
@@ -65,11 +65,11 @@ public final class NetworkReconciler {
      * Creates the reconciler of an embedded node, whose application may open and close networks at any time. The reconciler adopts those networks before
      * each change, and never closes a network that the application has opened or has endpoints in.
      *
-     * @param lines receives a log line for each change
+     * @param log receives a log line for each change
      */
-    public static NetworkReconciler shared(OverlayNode node, Upkeep upkeep, Consumer<String> lines) {
+    public static NetworkReconciler shared(OverlayNode node, ReconcileLoop loop, Consumer<String> log) {
         return new NetworkReconciler(
-                node, new DesiredState(node.name(), List.of(), DesiredState.Rules.NONE), upkeep, lines, true);
+                node, new DesiredState(node.name(), List.of(), DesiredState.Rules.NONE), loop, log, true);
     }
 
     /**
@@ -81,7 +81,7 @@ public final class NetworkReconciler {
     public synchronized void start() {
         List<DesiredNetwork> all = wanted.networks();
         open(all);
-        all.forEach(network -> kept(network).putUp(network, _ -> true));
+        all.forEach(network -> joined(network).create(network, _ -> true));
     }
 
     /** Returns the current desired state. */
@@ -91,7 +91,7 @@ public final class NetworkReconciler {
 
     /** Returns the open network, or empty if it is not in the desired state or is still being created. */
     public Optional<OverlayNetwork> network(String name) {
-        return Optional.ofNullable(networks.get(name)).map(KeptNetwork::network);
+        return Optional.ofNullable(networks.get(name)).map(JoinedNetwork::network);
     }
 
     /** Returns the open network of that name, ignoring case. Waits for a change in progress. */
@@ -126,17 +126,17 @@ public final class NetworkReconciler {
         List<OverlayNetwork> open = node.networks();
         var desired = new ArrayList<DesiredNetwork>();
         for (DesiredNetwork network : wanted.networks()) {
-            KeptNetwork kept = kept(network);
-            if (open.contains(kept.network())) {
+            JoinedNetwork joined = joined(network);
+            if (open.contains(joined.network())) {
                 desired.add(network);
             } else {
                 networks.remove(network.name());
-                kept.removeAll();
+                joined.removeAll();
             }
         }
         for (OverlayNetwork network : open) {
             String name = network.spec().name();
-            if (networks.putIfAbsent(name, new KeptNetwork(network, upkeep, lines)) == null) {
+            if (networks.putIfAbsent(name, new JoinedNetwork(network, loop, log)) == null) {
                 desired.add(DesiredNetwork.empty(Origin.APPLICATION, NetworkSpec.named(name)));
             }
         }
@@ -144,13 +144,13 @@ public final class NetworkReconciler {
     }
 
     /** Returns the resources that are not up, with their reasons, in the order in which they were added. */
-    public List<Upkeep.Waiting> waiting() {
-        return upkeep.waiting();
+    public List<ReconcileLoop.Waiting> waiting() {
+        return loop.waiting();
     }
 
     /** Returns why an item is not up, or empty if it is up or not in the desired state. */
-    public Optional<String> waitsFor(Difference.Item item) {
-        return Optional.ofNullable(networks.get(item.network())).flatMap(network -> network.waitsFor(item));
+    public Optional<String> pendingReason(StateDiff.Item item) {
+        return Optional.ofNullable(networks.get(item.network())).flatMap(network -> network.pendingReason(item));
     }
 
     /**
@@ -163,25 +163,25 @@ public final class NetworkReconciler {
         adoptApplicationNetworks();
         DesiredState before = wanted;
         DesiredState after = withHeld(before, step.apply(before), step);
-        var difference = Difference.between(before.networks(), after.networks());
+        var difference = StateDiff.between(before.networks(), after.networks());
         try {
-            takeDown(difference);
+            remove(difference);
             open(after.networks());
-            var begun = new LinkedHashMap<Difference.Item, Upkeep.Progress>();
-            Set<Difference.Item> up = difference.putUp();
+            var progress = new LinkedHashMap<StateDiff.Item, ReconcileLoop.Progress>();
+            Set<StateDiff.Item> toCreate = difference.toCreate();
             for (DesiredNetwork network : after.networks()) {
-                begun.putAll(kept(network).putUp(network, up::contains));
+                progress.putAll(joined(network).create(network, toCreate::contains));
             }
             wanted = after;
-            return new Change(difference, begun);
+            return new Change(difference, progress);
         } catch (RejectedStateException e) {
-            putBack(before, Difference.between(after.networks(), before.networks()));
+            rollBack(before, StateDiff.between(after.networks(), before.networks()));
             throw e;
         }
     }
 
     /**
-     * Retains a network for workloads that this reconciler does not manage, until {@link #letGo} is called.
+     * Retains a network for workloads that this reconciler does not manage, until {@link #release} is called.
      *
      * @param user the name of the network's user, for log lines
      */
@@ -190,7 +190,7 @@ public final class NetworkReconciler {
     }
 
     /** Releases a hold, so that a later change can remove the network. */
-    public void letGo(String network, String user) {
+    public void release(String network, String user) {
         held.remove(new Hold(network, user));
     }
 
@@ -205,11 +205,11 @@ public final class NetworkReconciler {
             Optional<String> user = after.network(network.name()).isEmpty() ? holder(network) : Optional.empty();
             if (user.isPresent()) {
                 // The step's changes to the network's services and ports still apply.
-                DesiredNetwork stays = step.apply(before.staying(network.name()))
+                DesiredNetwork stays = step.apply(before.retaining(network.name()))
                         .network(network.name())
                         .orElse(network.endpoints(List.of()));
                 whole = whole.with(stays.origin(network.origin()));
-                lines.accept("network " + network.name() + " stays: " + user.get() + " need"
+                log.accept("network " + network.name() + " stays: " + user.get() + " need"
                         + (user.get().endsWith("s") ? "" : "s") + " it");
             }
         }
@@ -222,7 +222,7 @@ public final class NetworkReconciler {
                 .filter(each -> each.network().equalsIgnoreCase(network.name()))
                 .map(Hold::user)
                 .findFirst()
-                .or(() -> isShared && kept(network).hasUnknownEndpoints(network)
+                .or(() -> isShared && joined(network).hasUnknownEndpoints(network)
                         ? Optional.of("the application")
                         : Optional.empty());
     }
@@ -230,37 +230,37 @@ public final class NetworkReconciler {
     /**
      * Applies a command's change, and blocks until each new item has been attempted once.
      *
-     * @param back undoes the step if an item fails permanently
+     * @param undo undoes the step if an item fails permanently
      * @throws RejectedStateException if the change is rejected or fails permanently
      */
-    public void ask(UnaryOperator<DesiredState> step, UnaryOperator<DesiredState> back) throws IOException {
+    public void applyCommand(UnaryOperator<DesiredState> step, UnaryOperator<DesiredState> undo) throws IOException {
         try {
             Change change = change(step);
             try {
-                Upkeep.await(change.begun().values().stream()
-                        .map(Upkeep.Progress::tried)
+                ReconcileLoop.await(change.progress().values().stream()
+                        .map(ReconcileLoop.Progress::tried)
                         .toList());
             } catch (RuntimeException e) {
-                var _ = change(back);
+                var _ = change(undo);
                 throw e;
             }
         } catch (RejectedStateException e) {
-            throw DesiredState.toCommand(e);
+            throw DesiredState.withoutCommandPrefix(e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IOException("the node is shutting down", e);
         }
     }
 
-    private void takeDown(Difference difference) {
-        Set<Difference.Item> gone = difference.takenDown();
-        for (Difference.Item item : gone) {
-            KeptNetwork left = item.kind() == Difference.Kind.NETWORK ? networks.remove(item.name()) : null;
+    private void remove(StateDiff difference) {
+        Set<StateDiff.Item> obsolete = difference.toRemove();
+        for (StateDiff.Item item : obsolete) {
+            JoinedNetwork left = item.kind() == StateDiff.Kind.NETWORK ? networks.remove(item.name()) : null;
             if (left != null) {
                 left.close();
             }
         }
-        networks.values().forEach(network -> network.takeDown(gone));
+        networks.values().forEach(network -> network.remove(obsolete));
     }
 
     /**
@@ -277,8 +277,8 @@ public final class NetworkReconciler {
             for (OverlayNetwork network :
                     node.networks(missing.stream().map(DesiredNetwork::spec).toList())) {
                 var spec = network.spec();
-                networks.put(spec.name(), new KeptNetwork(network, upkeep, lines));
-                lines.accept("network " + spec.name() + ": VNI " + spec.vni() + ", " + spec.subnets() + ", MTU "
+                networks.put(spec.name(), new JoinedNetwork(network, loop, log));
+                log.accept("network " + spec.name() + ": VNI " + spec.vni() + ", " + spec.subnets() + ", MTU "
                         + network.mtu() + (spec.isEncrypted() ? ", encrypted" : "")
                         + (spec.isInternal() ? ", internal" : ""));
             }
@@ -293,7 +293,7 @@ public final class NetworkReconciler {
         }
     }
 
-    private KeptNetwork kept(DesiredNetwork network) {
+    private JoinedNetwork joined(DesiredNetwork network) {
         return Objects.requireNonNull(networks.get(network.name()), network.name());
     }
 
@@ -301,23 +301,23 @@ public final class NetworkReconciler {
      * Restores the previous state after a partly applied change. A network that cannot be rejoined is dropped from the
      * desired state until the next reload.
      */
-    private void putBack(DesiredState before, Difference back) {
-        takeDown(back);
-        Set<Difference.Item> up = back.putUp();
-        var there = new ArrayList<DesiredNetwork>();
+    private void rollBack(DesiredState before, StateDiff undo) {
+        remove(undo);
+        Set<StateDiff.Item> toCreate = undo.toCreate();
+        var restored = new ArrayList<DesiredNetwork>();
         for (DesiredNetwork network : before.networks()) {
             try {
                 open(List.of(network));
-                var _ = kept(network).putUp(network, up::contains);
-                there.add(network);
+                var _ = joined(network).create(network, toCreate::contains);
+                restored.add(network);
             } catch (RejectedStateException e) {
-                lines.accept("network " + network.name() + " cannot be restored: " + e.getMessage());
-                KeptNetwork left = networks.remove(network.name());
+                log.accept("network " + network.name() + " cannot be restored: " + e.getMessage());
+                JoinedNetwork left = networks.remove(network.name());
                 if (left != null) {
                     left.close();
                 }
             }
         }
-        wanted = before.networks(there);
+        wanted = before.networks(restored);
     }
 }

@@ -1,12 +1,12 @@
 package io.dunlin.node.reconcile;
 
 import io.dunlin.node.OpenPort;
-import io.dunlin.node.upkeep.Attachment;
+import io.dunlin.node.upkeep.ResourceFactory;
 import java.io.IOException;
 import java.util.Optional;
 
 /** The reconciler's handle for an open published port. */
-record OpenedPort(OpenPort port) implements Attachment.Undo {
+record OpenedPort(OpenPort port) implements ResourceFactory.Handle {
     @Override
     public void close() throws IOException {
         port.close();

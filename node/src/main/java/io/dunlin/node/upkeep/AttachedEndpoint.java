@@ -12,8 +12,9 @@ import java.util.function.Supplier;
  * @param end detaches the endpoint and releases its addresses
  * @param refusal returns why the endpoint has lost its addresses, or empty if it has not
  */
-public record AttachedEndpoint(Attachment.Undo suspend, Attachment.Undo end, Supplier<Optional<String>> refusal)
-        implements Attachment.Undo {
+public record AttachedEndpoint(
+        ResourceFactory.Handle suspend, ResourceFactory.Handle end, Supplier<Optional<String>> refusal)
+        implements ResourceFactory.Handle {
     @Override
     public void close() throws IOException {
         (outdated().isPresent() ? end : suspend).close();

@@ -8,44 +8,44 @@ import org.jspecify.annotations.Nullable;
 
 /** Creates one resource, retrying with exponential backoff. Each distinct failure is logged once. Not thread-safe. */
 final class Retries {
-    static final Duration FIRST_PAUSE = Duration.ofMillis(250);
-    static final Duration LONGEST_PAUSE = Duration.ofSeconds(15);
+    static final Duration INITIAL_BACKOFF = Duration.ofMillis(250);
+    static final Duration MAX_BACKOFF = Duration.ofSeconds(15);
 
-    private final String what;
-    private final Attachment attachment;
-    private final Consumer<String> lines;
-    private Duration pause = FIRST_PAUSE;
+    private final String resourceName;
+    private final ResourceFactory attachment;
+    private final Consumer<String> log;
+    private Duration backoff = INITIAL_BACKOFF;
     private volatile @Nullable String reason;
     private @Nullable String loggedReason;
-    private boolean isDecided;
+    private boolean hasFirstResult;
 
-    /** @param what the resource's name in log lines, such as {@code endpoint web.1} */
-    Retries(String what, Attachment attachment, Consumer<String> lines) {
-        this.what = what;
+    /** @param resourceName the resource's name in log lines, such as {@code endpoint web.1} */
+    Retries(String resourceName, ResourceFactory attachment, Consumer<String> log) {
+        this.resourceName = resourceName;
         this.attachment = attachment;
-        this.lines = lines;
+        this.log = log;
     }
 
     /**
      * Makes one attempt.
      *
-     * @return the resource's handle, or null if the attempt failed; {@link #pause} then returns the retry delay
+     * @return the resource's handle, or null if the attempt failed; {@link #backoff} then returns the retry delay
      * @throws RuntimeException if the first conclusive attempt fails permanently. Later failures are all treated as
      *     temporary, because the circumstances may have changed
      */
-    Attachment.@Nullable Undo attempt() {
+    ResourceFactory.@Nullable Handle attempt() {
         try {
-            Attachment.Undo undo = attachment.attach();
-            pause = FIRST_PAUSE;
+            ResourceFactory.Handle undo = attachment.attach();
+            backoff = INITIAL_BACKOFF;
             reason = null;
             loggedReason = null;
-            isDecided = true;
+            hasFirstResult = true;
             return undo;
         } catch (IOException e) {
             failed(e);
         } catch (RuntimeException e) {
-            if (!isDecided) {
-                isDecided = true;
+            if (!hasFirstResult) {
+                hasFirstResult = true;
                 reason = String.valueOf(
                         e.getMessage()); // A caller that waits reports it. Otherwise the next attempt logs it.
                 throw e;
@@ -61,7 +61,7 @@ final class Retries {
         boolean isStopped = Thread.currentThread().isInterrupted();
         if (!now.equals(loggedReason) && !isStopped) {
             loggedReason = now;
-            lines.accept(what + " waits: " + now);
+            log.accept(resourceName + " waits: " + now);
         }
         reason = now;
     }
@@ -72,10 +72,10 @@ final class Retries {
     }
 
     /** Returns the delay until the next attempt, and doubles it up to the maximum. */
-    Duration pause() {
-        Duration now = pause;
-        Duration twice = pause.multipliedBy(2);
-        pause = twice.compareTo(LONGEST_PAUSE) > 0 ? LONGEST_PAUSE : twice;
+    Duration backoff() {
+        Duration now = backoff;
+        Duration doubled = backoff.multipliedBy(2);
+        backoff = doubled.compareTo(MAX_BACKOFF) > 0 ? MAX_BACKOFF : doubled;
         return now;
     }
 }

@@ -18,7 +18,7 @@ interface Workload {
     Optional<Object> identity();
 
     /** Returns a message that explains why the namespace is missing and how to create it. */
-    String absence();
+    String missingReason();
 
     static Workload at(EndpointSpec.Place place) {
         return switch (place) {
@@ -56,7 +56,7 @@ interface Workload {
         }
 
         @Override
-        public String absence() {
+        public String missingReason() {
             return Files.exists(path)
                     ? path + " is not a network namespace"
                     : "namespace " + path + " does not exist: ip netns add " + path.getFileName() + " creates it";
@@ -74,7 +74,7 @@ interface Workload {
         }
 
         @Override
-        public String absence() {
+        public String missingReason() {
             return "there is no process " + pid;
         }
     }
@@ -87,7 +87,7 @@ interface Workload {
         }
 
         @Override
-        public String absence() {
+        public String missingReason() {
             return "";
         }
     }

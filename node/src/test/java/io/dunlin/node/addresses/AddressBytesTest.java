@@ -53,7 +53,7 @@ class AddressBytesTest {
     }
 
     @Test
-    void aMessageIsNoneThatIsLongerThanAnyCanBe() {
+    void rejectsAnOversizedMessage() {
         String name = "n".repeat(255);
         var longest = new AddressMessage(name, name, new Attempt(name, name, 1), new Content.Refused(name)).encode();
         assertThat(AddressMessage.matches(longest)).isTrue();
@@ -62,7 +62,7 @@ class AddressBytesTest {
     }
 
     @Test
-    void aNetworksBytesAreThoseOfTheLayout() {
+    void aNetworkMatchesTheGoldenBytes() {
         assertThat(NETWORK_RECORD.encode()).isEqualTo(bytes(NETWORK));
         assertThat(NetworkRecord.decode(bytes(NETWORK))).contains(NETWORK_RECORD);
         assertThat(NetworkRecord.decode(bytes("02" + NETWORK.substring(2) + "cafe")))
@@ -106,7 +106,7 @@ class AddressBytesTest {
     }
 
     @Test
-    void aMessagesBytesAreThoseOfTheLayout() {
+    void aMessageMatchesTheGoldenBytes() {
         var addresses = List.of(IpAddress.parse("10.0.0.2"));
         check(new Content.Request(List.of()), "01", "00");
         check(new Content.Request(addresses), "01", "01040a000002");
@@ -129,7 +129,7 @@ class AddressBytesTest {
     }
 
     @Test
-    void passesOverMessagesThatAreNone() {
+    void ignoresInvalidMessages() {
         assertThat(AddressMessage.decode(bytes(HEADER.formatted("07"))))
                 .as("kind")
                 .isEmpty();
@@ -204,7 +204,7 @@ class AddressBytesTest {
     }
 
     @Test
-    void aTextThatIsNoUtf8IsRefused() {
+    void rejectsInvalidUtf8() {
         var read = new RecordReader(Bytes.wrap(new byte[] {2, 'a', (byte) 0xff}));
         assertThat(read.text()).isEmpty();
         assertThat(read.isMalformed()).isTrue();
@@ -220,7 +220,7 @@ class AddressBytesTest {
     }
 
     @Test
-    void refusesAddressesOfANetworkThatIsNone() {
+    void rejectsAddressesOfAnUnknownNetwork() {
         byte[] bytes = LedgerFormat.encode(Map.of("a", NETWORK_RECORD), Map.of("b", Map.of()), new byte[0]);
         assertThatThrownBy(() -> LedgerFormat.decode(bytes))
                 .hasMessageStartingWith("malformed despite a valid checksum: ")

@@ -84,7 +84,7 @@ class AddressLedgerTest {
     }
 
     @Test
-    void whatOthersHaveIsOutOfCirculation() {
+    void resourcesOfOtherNodesAreNotAllocated() {
         int vni = create(NetworkSpec.named("one")).vni().value();
         ledger.forget("one");
         nowMillis += 100_000;
@@ -148,7 +148,7 @@ class AddressLedgerTest {
     }
 
     @Test
-    void whoeverHasToChooseAgainGetsAnother() {
+    void choosingAgainGivesADifferentResult() {
         NetworkRecord first = create(NetworkSpec.named("one"));
         ledger.forget("one");
         nowMillis++;
@@ -158,7 +158,7 @@ class AddressLedgerTest {
     }
 
     @Test
-    void aNetworkThatStandsBackBehindAnElderOneLeavesNothingInThePools() {
+    void aNetworkSupersededByAnOlderOneLeavesNothingInThePools() {
         NetworkRecord own = create(NetworkSpec.named("one"));
         ledger.request("one", WEB, 1, List.of());
         ledger.learn("one", new NetworkRecord(own.vni(), own.subnets(), false, false, "n9", 1));
@@ -187,7 +187,7 @@ class AddressLedgerTest {
     }
 
     @Test
-    void asksTwiceGetsTheSame() {
+    void requestsAreIdempotent() {
         create(NetworkSpec.named("one"));
         assertThat(ledger.request("one", WEB, 1, List.of())).isEqualTo(has("10.0.0.2"));
         assertThat(ledger.request("one", WEB, 1, List.of())).isEqualTo(has("10.0.0.2"));
@@ -196,7 +196,7 @@ class AddressLedgerTest {
     }
 
     @Test
-    void whatComesLateOfAnEarlierAttemptHasNoEffect() {
+    void lateMessagesOfAnEarlierAttemptAreIgnored() {
         create(NetworkSpec.named("one"));
         ledger.request("one", WEB, 7, List.of());
         assertThat(ledger.release("one", WEB, 6)).isFalse();
@@ -207,7 +207,7 @@ class AddressLedgerTest {
     }
 
     @Test
-    void whatIsReleasedIsAnothersAfterTheQuarantineOnly() {
+    void aReleasedAddressIsReusedOnlyAfterTheQuarantine() {
         ledger = ledger(IpamConfig.of().pool("10.0.0.0/16", 29));
         create(NetworkSpec.named("one"));
         for (int i = 0; i < 5; i++) {
@@ -226,7 +226,7 @@ class AddressLedgerTest {
     }
 
     @Test
-    void anAddressByHandIsNotGrantedToAnotherAndTheRefusalNamesBoth() {
+    void aStaticAddressIsNotAllocatedTwiceAndTheErrorNamesBothHolders() {
         create(NetworkSpec.named("one"));
         ledger.request("one", WEB, 1, List.of(THIRD));
         assertThat(ledger.request("one", DB, 1, List.of())).isEqualTo(has("10.0.0.2"));
@@ -240,7 +240,7 @@ class AddressLedgerTest {
     }
 
     @Test
-    void whoSaysThatItHasAnotherAddressDoesNotHaveTheFirst() {
+    void claimingAnotherAddressReleasesTheFirst() {
         create(NetworkSpec.named("one"));
         ledger.request("one", WEB, 1, List.of());
         assertThat(ledger.request("one", WEB, 2, List.of(THIRD))).isEqualTo(has("10.0.0.3"));
@@ -248,7 +248,7 @@ class AddressLedgerTest {
     }
 
     @Test
-    void oneOfTwoNetworksOfOneSubnetGrantsItsAddresses() {
+    void oneOfTwoNetworksWithTheSameSubnetAllocatesItsAddresses() {
         create(NetworkSpec.named("one").vni(7).subnet("10.0.0.0/24"));
         create(NetworkSpec.named("two").vni(8).subnet("10.0.0.0/25"));
         assertThat(ledger.request("one", WEB, 1, List.of())).isEqualTo(has("10.0.0.2"));

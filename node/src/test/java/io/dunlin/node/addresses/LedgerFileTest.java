@@ -15,7 +15,7 @@ class LedgerFileTest {
     Path directory;
 
     @Test
-    void readsWhatItWroteLastAndNobodyElseCan() throws IOException {
+    void readsTheLastWriteFromAnOwnerOnlyFile() throws IOException {
         Path path = directory.resolve("pools");
         var file = new LedgerFile(path);
         assertThat(file.read()).isEmpty();
@@ -31,7 +31,7 @@ class LedgerFileTest {
     }
 
     @Test
-    void refusesWhatOthersMayHaveChangedOrIsNoFile() throws IOException {
+    void rejectsUnsafePermissionsAndNonFiles() throws IOException {
         Path path = directory.resolve("pools");
         new LedgerFile(path).write(new byte[1]);
         Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rw-rw----"));

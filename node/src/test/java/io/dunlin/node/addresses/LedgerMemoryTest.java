@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * covers its pools.
  */
 class LedgerMemoryTest {
-    private static final int MOST_PER_BYTE = 13;
+    private static final int MAX_HEAP_PER_BYTE = 13;
     private static final int COUNT = 1 << 16;
     private static final String NODE = "n";
 
@@ -75,7 +75,7 @@ class LedgerMemoryTest {
         long before = used();
         LedgerFormat.Content content = LedgerFormat.decode(bytes);
         long taken = used() - before;
-        assertThat(taken).as("%d bytes", bytes.length).isLessThan((long) MOST_PER_BYTE * bytes.length);
+        assertThat(taken).as("%d bytes", bytes.length).isLessThan((long) MAX_HEAP_PER_BYTE * bytes.length);
         byte[] again = LedgerFormat.encode(
                 content.networks(), content.allocations(), content.pools().array());
         assertThat(again).isEqualTo(bytes);

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * partitions. Rows arrive late, and each node detects failures at a different time. A node's disk survives a crash, and
  * the node may be killed before or after any write.
  *
- * <p>No two live endpoints may have the same address; {@link #doubles} records the violations.
+ * <p>No two live endpoints may have the same address; {@link #conflicts} records the violations.
  */
 final class SimulatedAddresses {
     static final String NETWORK = "backend";
@@ -43,12 +43,12 @@ final class SimulatedAddresses {
     static final long START_MILLIS = 1_700_000_000_000L;
 
     final SplittableRandom random;
-    final Map<String, Station> stations = new TreeMap<>();
-    final List<String> doubles = new ArrayList<>();
+    final Map<String, SimulatedNode> nodes = new TreeMap<>();
+    final List<String> conflicts = new ArrayList<>();
     private final VirtualTime time = new VirtualTime();
     private final Map<String, byte[]> disks = new HashMap<>();
     private final PoolsConfig config;
-    private final boolean isKept;
+    private final boolean isPersistent;
 
     /** The probability that a message is lost. */
     double loss;
@@ -70,10 +70,10 @@ final class SimulatedAddresses {
         private static final long serialVersionUID = 1;
     }
 
-    SimulatedAddresses(long seed, PoolsConfig config, boolean isKept) {
+    SimulatedAddresses(long seed, PoolsConfig config, boolean isPersistent) {
         this.random = new SplittableRandom(seed);
         this.config = config;
-        this.isKept = isKept;
+        this.isPersistent = isPersistent;
         time.pass(1); // the known seeds depend on the clock starting at 1
     }
 
@@ -81,25 +81,25 @@ final class SimulatedAddresses {
         return PoolsConfig.DEFAULT.ranges(IpamConfig.of().pool(range, prefix)).reclaimAfter(reclaimAfter);
     }
 
-    Station start(String name) throws IOException {
-        var station = new Station(name);
-        stations.put(name, station);
-        station.begin();
+    SimulatedNode start(String name) throws IOException {
+        var node = new SimulatedNode(name);
+        nodes.put(name, node);
+        node.begin();
         presenceChanged();
-        return station;
+        return node;
     }
 
-    Station station(String name) {
-        return Objects.requireNonNull(stations.get(name));
+    SimulatedNode node(String name) {
+        return Objects.requireNonNull(nodes.get(name));
     }
 
-    List<Station> up() {
-        return stations.values().stream().filter(each -> each.isUp).toList();
+    List<SimulatedNode> up() {
+        return nodes.values().stream().filter(each -> each.isUp).toList();
     }
 
     /** Partitions the network, so that nodes reach only their own partition. Unlisted nodes are in partition 0. */
     void partition(Map<String, Integer> parts) {
-        stations.values().forEach(each -> each.part = parts.getOrDefault(each.name, 0));
+        nodes.values().forEach(each -> each.part = parts.getOrDefault(each.name, 0));
         presenceChanged();
     }
 
@@ -112,19 +112,19 @@ final class SimulatedAddresses {
     }
 
     private void presenceChanged() {
-        for (Station seer : up()) {
-            for (Station seen : stations.values()) {
+        for (SimulatedNode seer : up()) {
+            for (SimulatedNode seen : nodes.values()) {
                 later(detection, () -> seer.look(seen.name));
             }
         }
     }
 
-    private static boolean reaches(Station from, Station to) {
+    private static boolean reaches(SimulatedNode from, SimulatedNode to) {
         return from.isUp && to.isUp && from.part == to.part;
     }
 
     /** One process of a node. A restart creates a new instance. */
-    final class Station implements AddressCluster, LedgerStore {
+    final class SimulatedNode implements AddressCluster, LedgerStore {
         final String name;
         final Map<String, List<IpAddress>> endpoints = new TreeMap<>();
         final Set<String> attaching = new HashSet<>();
@@ -138,7 +138,7 @@ final class SimulatedAddresses {
         private boolean hasLeft;
         private int part;
 
-        Station(String name) throws IOException {
+        SimulatedNode(String name) throws IOException {
             this.name = name;
             this.errors = new ErrorLog(name);
             this.tables = new SimulatedTables(name, time.now());
@@ -147,7 +147,7 @@ final class SimulatedAddresses {
             var times = new AddressTimes(
                     time.now(),
                     false,
-                    !stations.isEmpty(),
+                    !nodes.isEmpty(),
                     Duration.ofSeconds(1).toNanos(),
                     config.patience().toNanos(),
                     config.reclaimAfter().toNanos());
@@ -156,13 +156,13 @@ final class SimulatedAddresses {
 
         private void begin() {
             put("node", name, Bytes.EMPTY);
-            doing(protocol::start);
+            runTask(protocol::start);
             time.after(random.nextLong(TICK.toNanos()), this::tick);
             time.after(random.nextLong(SYNC.toNanos()), this::sync);
         }
 
         /** Runs a task, during which the process may be killed. */
-        private void doing(Runnable task) {
+        private void runTask(Runnable task) {
             if (isUp) {
                 try {
                     task.run();
@@ -175,7 +175,7 @@ final class SimulatedAddresses {
         }
 
         private void tick() {
-            doing(protocol::tick);
+            runTask(protocol::tick);
             if (isUp) {
                 time.after(TICK.toNanos(), this::tick);
             }
@@ -184,7 +184,7 @@ final class SimulatedAddresses {
         // ---- test operations
 
         void open(NetworkSpec asked) {
-            doing(() -> protocol.open(asked, outcome -> {
+            runTask(() -> protocol.open(asked, outcome -> {
                 if (outcome instanceof NetworkDefinitions.Outcome.Opened(var record)) {
                     open = record.complete(asked);
                 }
@@ -198,7 +198,7 @@ final class SimulatedAddresses {
         void close() {
             String network = Objects.requireNonNull(open).name();
             open = null;
-            doing(() -> protocol.close(network));
+            runTask(() -> protocol.close(network));
         }
 
         void attach(String endpoint) {
@@ -206,7 +206,7 @@ final class SimulatedAddresses {
                 return;
             }
             String network = open.name();
-            doing(() -> protocol.attach(network, endpoint, List.of(), false, outcome -> {
+            runTask(() -> protocol.attach(network, endpoint, List.of(), false, outcome -> {
                 attaching.remove(endpoint);
                 switch (outcome) {
                     case AddressRequests.Outcome.Allocated(var addresses) -> attached(endpoint, addresses);
@@ -221,10 +221,10 @@ final class SimulatedAddresses {
 
         private void attached(String endpoint, List<IpAddress> addresses) {
             grants++;
-            for (Station other : up()) {
+            for (SimulatedNode other : up()) {
                 other.endpoints.forEach((its, theirs) -> {
                     if (theirs.stream().anyMatch(addresses::contains)) {
-                        doubles.add(addresses + " of " + name + "/" + endpoint + " and " + other.name + "/" + its);
+                        conflicts.add(addresses + " of " + name + "/" + endpoint + " and " + other.name + "/" + its);
                     }
                 });
             }
@@ -234,8 +234,8 @@ final class SimulatedAddresses {
         }
 
         /** Delivers a message from an arbitrary sender. */
-        void hear(AddressMessage message) {
-            doing(() -> protocol.onMessage(message.encode()));
+        void deliver(AddressMessage message) {
+            runTask(() -> protocol.onMessage(message.encode()));
         }
 
         Optional<String> refusal(String endpoint) {
@@ -246,13 +246,13 @@ final class SimulatedAddresses {
             if (endpoints.remove(endpoint) != null) {
                 NetworkSpec network = Objects.requireNonNull(open);
                 remove(EndpointRecord.TABLE, RowKey.of(Objects.requireNonNull(network.vni()), endpoint));
-                doing(() -> protocol.detach(network.name(), endpoint));
+                runTask(() -> protocol.detach(network.name(), endpoint));
             }
         }
 
         int reclaim(String node) {
             var freed = new int[1];
-            doing(() -> freed[0] = protocol.reclaim(node));
+            runTask(() -> freed[0] = protocol.reclaim(node));
             return freed[0];
         }
 
@@ -288,7 +288,7 @@ final class SimulatedAddresses {
             if (isKilled && random.nextBoolean()) {
                 throw new Killed();
             }
-            if (isKept) {
+            if (isPersistent) {
                 disks.put(name, content);
             }
             if (isKilled) {
@@ -310,7 +310,7 @@ final class SimulatedAddresses {
 
         private void tell() {
             learn(name, tables.own());
-            for (Station other : up()) {
+            for (SimulatedNode other : up()) {
                 if (other != this && random.nextDouble() >= loss) {
                     later(delay, () -> {
                         if (reaches(this, other)) {
@@ -322,11 +322,11 @@ final class SimulatedAddresses {
         }
 
         private void sync() {
-            List<Station> others = up().stream()
+            List<SimulatedNode> others = up().stream()
                     .filter(each -> each != this && reaches(this, each))
                     .toList();
             if (!others.isEmpty()) {
-                Station other = others.get(random.nextInt(others.size()));
+                SimulatedNode other = others.get(random.nextInt(others.size()));
                 other.tables.known().forEach(this::learn);
                 tables.known().forEach(other::learn);
             }
@@ -335,14 +335,14 @@ final class SimulatedAddresses {
             }
         }
 
-        private void learn(String owner, SimulatedTables.Told told) {
+        private void learn(String owner, SimulatedTables.Snapshot told) {
             if (isUp) {
                 tables.learn(owner, told);
             }
         }
 
         private void look(String other) {
-            Station seen = station(other);
+            SimulatedNode seen = node(other);
             if (seen != this && reaches(this, seen)) {
                 tables.joined(other);
             } else {
@@ -397,9 +397,9 @@ final class SimulatedAddresses {
                 Duration most = random.nextDouble() < duplicates ? Duration.ofSeconds(10) : delay;
                 if (random.nextDouble() >= loss) {
                     later(most, () -> {
-                        Station receiver = stations.get(node);
+                        SimulatedNode receiver = nodes.get(node);
                         if (receiver != null && isUp && reaches(this, receiver)) {
-                            receiver.doing(() -> receiver.protocol.onMessage(message));
+                            receiver.runTask(() -> receiver.protocol.onMessage(message));
                         }
                     });
                 }

@@ -23,15 +23,15 @@ final class SimulatedTables {
             Comparator.comparing(Row::key).thenComparingLong(Row::generation).thenComparing(Row::owner);
 
     private final String name;
-    private final Map<String, Told> known = new HashMap<>();
+    private final Map<String, Snapshot> known = new HashMap<>();
     private final Set<String> alive = new HashSet<>();
     private final Set<String> left = new HashSet<>();
-    private Told own;
+    private Snapshot own;
     private Collection<Row> networks = List.of();
 
     /** All rows of a node. */
-    record Told(long generation, long version, Map<String, Row> rows) {
-        private boolean isNewerThan(@Nullable Told other) {
+    record Snapshot(long generation, long version, Map<String, Row> rows) {
+        private boolean isNewerThan(@Nullable Snapshot other) {
             return other == null
                     || generation > other.generation
                     || generation == other.generation && version > other.version;
@@ -40,37 +40,37 @@ final class SimulatedTables {
 
     SimulatedTables(String name, long generation) {
         this.name = name;
-        this.own = new Told(generation, 0, Map.of());
+        this.own = new Snapshot(generation, 0, Map.of());
     }
 
     // ---- rows
 
     /** Returns the node's own rows, to be gossiped to the others. */
-    Told own() {
+    Snapshot own() {
         return own;
     }
 
     void put(String table, String key, Bytes value) {
         var rows = new HashMap<>(own.rows());
         rows.put(table + " " + key, new Row(table, key, value, name, own.generation(), own.version() + 1));
-        own = new Told(own.generation(), own.version() + 1, Map.copyOf(rows));
+        own = new Snapshot(own.generation(), own.version() + 1, Map.copyOf(rows));
     }
 
     void remove(String table, String key) {
         var rows = new HashMap<>(own.rows());
         rows.remove(table + " " + key);
-        own = new Told(own.generation(), own.version() + 1, Map.copyOf(rows));
+        own = new Snapshot(own.generation(), own.version() + 1, Map.copyOf(rows));
     }
 
     /** Stores a node's rows unless newer ones are already known. */
-    void learn(String owner, Told told) {
-        if (owner.equals(name) ? told.equals(own) : told.isNewerThan(known.get(owner))) {
-            known.put(owner, told);
+    void learn(String owner, Snapshot snapshot) {
+        if (owner.equals(name) ? snapshot.equals(own) : snapshot.isNewerThan(known.get(owner))) {
+            known.put(owner, snapshot);
             networks = rows(NetworkRecord.TABLE);
         }
     }
 
-    Map<String, Told> known() {
+    Map<String, Snapshot> known() {
         return Map.copyOf(known);
     }
 
@@ -94,9 +94,9 @@ final class SimulatedTables {
 
     private SortedSet<Row> rows(String table) {
         var rows = new TreeSet<>(ORDER);
-        known.forEach((owner, told) -> {
+        known.forEach((owner, snapshot) -> {
             if (owner.equals(name) || alive.contains(owner)) {
-                told.rows().values().stream()
+                snapshot.rows().values().stream()
                         .filter(row -> row.table().equals(table))
                         .forEach(rows::add);
             }

@@ -32,7 +32,7 @@ class ErrorLogTest {
     }
 
     @Test
-    void keepsAFailureOnceWithItsNumber() {
+    void keepsARepeatedFailureOnceWithItsCount() {
         errors.record("disk", new IOException("full"));
         errors.record("disk", new IOException("full"));
         assertThat(errors.snapshot()).containsExactlyEntriesOf(Map.of("disk: java.io.IOException: full", 2L));
@@ -40,7 +40,7 @@ class ErrorLogTest {
 
     /** Recording an OutOfMemoryError may itself run out of memory while building the message. */
     @Test
-    void countsWhatThereIsNoMemoryToWriteDown() {
+    void countsErrorsThatCannotBeFormattedForLackOfMemory() {
         errors.record("worker", new OutOfMemoryError("Java heap space") {
             @Override
             public String getMessage() {

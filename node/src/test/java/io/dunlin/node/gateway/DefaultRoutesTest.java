@@ -18,14 +18,14 @@ class DefaultRoutesTest {
     }
 
     @Test
-    void whoHasNoneGetsOneForEachAddress() {
+    void addsADefaultRouteForEachAddressFamily() {
         assertThat(missing(BOTH, true, false, false)).containsExactly("0.0.0.0/0", "::/0");
         assertThat(missing(EndpointSpec.named("a").address("10.0.0.2"), false, false, false))
                 .containsExactly("0.0.0.0/0");
     }
 
     @Test
-    void whoHasOneKeepsItUnlessAsked() {
+    void keepsAnExistingDefaultRouteUnlessOverridden() {
         assertThat(missing(BOTH, true, true, false)).containsExactly("::/0");
         assertThat(missing(BOTH, false, true, true))
                 .as("two halves go before a whole")
@@ -33,7 +33,7 @@ class DefaultRoutesTest {
     }
 
     @Test
-    void whatTheEndpointIsToHaveAnywayIsNotAddedTwice() {
+    void aConfiguredRouteIsNotAddedTwice() {
         assertThat(missing(BOTH.route("0.0.0.0/0"), false, true, false)).containsExactly("::/0");
     }
 }

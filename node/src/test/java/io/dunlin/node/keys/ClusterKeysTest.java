@@ -41,16 +41,16 @@ class ClusterKeysTest {
     /** A duration longer than the grace period after which the first node generates keys. */
     private static final Duration A_MINUTE = Duration.ofMinutes(1);
 
-    private final Map<String, Station> stations = new TreeMap<>();
+    private final Map<String, TestNode> nodes = new TreeMap<>();
     private final Queue<Runnable> messages = new ArrayDeque<>();
     private long nowNanos = 1;
     private long wallMillis = 1_700_000_000_000L;
 
     /** An executor that runs its periodic task only when the test calls it. */
-    private static final class ByHand extends ScheduledThreadPoolExecutor {
+    private static final class ManualExecutor extends ScheduledThreadPoolExecutor {
         Runnable tick = () -> {};
 
-        ByHand() {
+        ManualExecutor() {
             super(0);
         }
 
@@ -67,9 +67,9 @@ class ClusterKeysTest {
         }
     }
 
-    private final class Station implements ClusterKeys.Node {
+    private final class TestNode implements ClusterKeys.Node {
         final String name;
-        final ByHand thread = new ByHand();
+        final ManualExecutor thread = new ManualExecutor();
         final ErrorLog errors;
         final ClusterKeys keys;
         final Set<String> unknown = new HashSet<>();
@@ -80,7 +80,7 @@ class ClusterKeysTest {
         long sealedByGossipKey;
         boolean refuses;
 
-        Station(String name, KeysConfig config) throws IOException {
+        TestNode(String name, KeysConfig config) throws IOException {
             this.name = name;
             this.errors = new ErrorLog(name);
             this.keys = new ClusterKeys(
@@ -97,7 +97,7 @@ class ClusterKeysTest {
 
         @Override
         public List<Row> nodes() {
-            return stations.values().stream()
+            return nodes.values().stream()
                     .filter(each -> !failed.contains(each.name) && !left.contains(each.name))
                     .map(each -> new Row("nodes", each.name, Bytes.EMPTY, each.name, 1, 1))
                     .toList();
@@ -122,7 +122,7 @@ class ClusterKeysTest {
         public void send(String to, Bytes message) {
             messages.add(() -> {
                 if (!failed.contains(to) && !left.contains(to)) {
-                    station(to).keys.onMessage(message);
+                    node(to).keys.onMessage(message);
                 }
             });
         }
@@ -169,17 +169,17 @@ class ClusterKeysTest {
         return IpAddress.parse("192.0.2." + (int) name.charAt(0));
     }
 
-    private Station station(String name) {
-        return Objects.requireNonNull(stations.get(name));
+    private TestNode node(String name) {
+        return Objects.requireNonNull(nodes.get(name));
     }
 
     private void start(String... names) throws IOException {
         for (String name : names) {
-            stations.put(name, new Station(name, KeysConfig.DEFAULT));
+            nodes.put(name, new TestNode(name, KeysConfig.DEFAULT));
         }
         pass(A_MINUTE);
         for (String name : names) {
-            assertThat(station(name).sendsTo()).as(name).hasSize(names.length - 1);
+            assertThat(node(name).sendsTo()).as(name).hasSize(names.length - 1);
         }
     }
 
@@ -187,7 +187,7 @@ class ClusterKeysTest {
         for (long passed = 0; passed < duration.toNanos(); passed += TICK.toNanos()) {
             nowNanos += TICK.toNanos();
             wallMillis += TICK.toMillis();
-            for (Station each : stations.values()) {
+            for (TestNode each : nodes.values()) {
                 if (!failed.contains(each.name) && !left.contains(each.name)) {
                     each.thread.tick.run();
                 }
@@ -200,7 +200,7 @@ class ClusterKeysTest {
 
     @AfterEach
     void close() {
-        for (Station each : stations.values()) {
+        for (TestNode each : nodes.values()) {
             each.keys.stop();
             each.keys.wipe();
         }
@@ -209,7 +209,7 @@ class ClusterKeysTest {
     @Test
     void nodesThatKnowEachOthersAddressesAgreeOnAssociations() throws IOException {
         start("a", "b", "c");
-        Station a = station("a");
+        TestNode a = node("a");
         assertThat(a.sendsTo()).containsExactlyInAnyOrder(vtep("b"), vtep("c"));
         assertThat(a.given.inbound()).extracting(Inbound::vtep).containsExactlyInAnyOrder(vtep("b"), vtep("c"));
         assertThat(a.keys.status().epoch()).isOne();
@@ -220,165 +220,163 @@ class ClusterKeysTest {
     @Test
     void aNewClusterHasKeysAsSoonAsItsNodesKnowOfEachOther() throws IOException {
         for (String name : List.of("a", "b", "c")) {
-            stations.put(name, new Station(name, KeysConfig.DEFAULT));
+            nodes.put(name, new TestNode(name, KeysConfig.DEFAULT));
         }
         pass(Duration.ofSeconds(5));
-        assertThat(station("a").keys.missing()).contains("the first keys of encrypted networks");
-        stations.values().forEach(each -> each.knowsAllNodes = true);
+        assertThat(node("a").keys.missing()).contains("the first keys of encrypted networks");
+        nodes.values().forEach(each -> each.knowsAllNodes = true);
         pass(Duration.ofSeconds(2));
-        for (Station each : stations.values()) {
+        for (TestNode each : nodes.values()) {
             assertThat(each.sendsTo()).as(each.name).hasSize(2);
             assertThat(each.keys.missing()).as(each.name).isEmpty();
         }
     }
 
     @Test
-    void saysWithWhomItHasNoKeysYet() throws IOException {
+    void reportsPeersWithoutKeys() throws IOException {
         start("a", "b");
-        stations.put("c", new Station("c", KeysConfig.DEFAULT));
+        nodes.put("c", new TestNode("c", KeysConfig.DEFAULT));
         failed.add("c");
         pass(TICK);
-        assertThat(station("a").keys.missing())
-                .as("who failed is not waited for")
-                .isEmpty();
+        assertThat(node("a").keys.missing()).as("who failed is not waited for").isEmpty();
         failed.clear();
-        station("a").thread.tick.run();
-        assertThat(station("a").keys.missing()).contains("key agreement with c");
+        node("a").thread.tick.run();
+        assertThat(node("a").keys.missing()).contains("key agreement with c");
         pass(Duration.ofSeconds(3));
-        assertThat(station("a").keys.missing()).isEmpty();
+        assertThat(node("a").keys.missing()).isEmpty();
     }
 
     @Test
-    void gossipsKeysTurnWithTheRing() throws IOException {
+    void gossipKeysRotateWithTheRing() throws IOException {
         start("a", "b", "c");
-        String first = station("a").gossipKeys.getFirst();
-        for (Station each : stations.values()) {
+        String first = node("a").gossipKeys.getFirst();
+        for (TestNode each : nodes.values()) {
             assertThat(each.gossipKeys).as(each.name).containsExactly(first);
         }
-        station("b").keys.rotate();
+        node("b").keys.rotate();
         pass(Duration.ofSeconds(2));
-        String second = station("a").gossipKeys.getFirst();
-        for (Station each : stations.values()) {
+        String second = node("a").gossipKeys.getFirst();
+        for (TestNode each : nodes.values()) {
             assertThat(each.gossipKeys).as(each.name).containsExactly(second, first);
         }
         pass(A_MINUTE);
-        for (Station each : stations.values()) {
+        for (TestNode each : nodes.values()) {
             assertThat(each.gossipKeys).as(each.name).containsExactly(second).doesNotContain(first);
         }
     }
 
     @Test
-    void gossipsKeyTurnsBeforeItIsDueWhenAllTogetherMayHaveSealedTooMuchByIt() throws IOException {
+    void theGossipKeyRotatesEarlyAtItsClusterWideUsageLimit() throws IOException {
         start("a", "b", "c", "d");
-        station("c").sealedByGossipKey = (1L << 30) - 1;
+        node("c").sealedByGossipKey = (1L << 30) - 1;
         pass(Duration.ofSeconds(2));
-        assertThat(station("c").keys.status().epoch()).isOne();
-        station("c").sealedByGossipKey = 1L << 30;
+        assertThat(node("c").keys.status().epoch()).isOne();
+        node("c").sealedByGossipKey = 1L << 30;
         pass(Duration.ofSeconds(2));
-        assertThat(station("c").keys.status().epoch()).isEqualTo(2);
+        assertThat(node("c").keys.status().epoch()).isEqualTo(2);
         pass(A_MINUTE);
-        assertThat(station("a").keys.status().epoch()).isEqualTo(2);
+        assertThat(node("a").keys.status().epoch()).isEqualTo(2);
     }
 
     @Test
-    void gossipsKeysComeBackFromTheFile(@TempDir Path directory) throws IOException {
+    void gossipKeysAreRestoredFromTheFile(@TempDir Path directory) throws IOException {
         KeysConfig kept = KeysConfig.DEFAULT.ringFile(directory.resolve("ring"));
-        stations.put("a", new Station("a", kept));
+        nodes.put("a", new TestNode("a", kept));
         pass(A_MINUTE);
-        List<String> before = station("a").gossipKeys;
+        List<String> before = node("a").gossipKeys;
         assertThat(before).hasSize(1);
-        station("a").keys.stop();
-        station("a").keys.wipe();
-        stations.put("a", new Station("a", kept));
-        assertThat(station("a").gossipKeys).isEqualTo(before);
+        node("a").keys.stop();
+        node("a").keys.wipe();
+        nodes.put("a", new TestNode("a", kept));
+        assertThat(node("a").gossipKeys).isEqualTo(before);
     }
 
     @Test
-    void whoseAddressIsNotKnownYetIsGivenAsSoonAsItIs() throws IOException {
-        stations.put("a", new Station("a", KeysConfig.DEFAULT));
-        stations.put("b", new Station("b", KeysConfig.DEFAULT));
-        station("a").unknown.add("b");
+    void associationsAreInstalledOnceThePeerAddressIsKnown() throws IOException {
+        nodes.put("a", new TestNode("a", KeysConfig.DEFAULT));
+        nodes.put("b", new TestNode("b", KeysConfig.DEFAULT));
+        node("a").unknown.add("b");
         pass(A_MINUTE);
-        assertThat(station("b").sendsTo()).containsExactly(vtep("a"));
-        assertThat(station("a").given).isEqualTo(SecurityAssociations.NONE);
-        station("a").unknown.clear();
+        assertThat(node("b").sendsTo()).containsExactly(vtep("a"));
+        assertThat(node("a").given).isEqualTo(SecurityAssociations.NONE);
+        node("a").unknown.clear();
         pass(TICK);
-        assertThat(station("a").sendsTo()).containsExactly(vtep("b"));
-        assertThat(station("a").receivesBy()).hasSize(1);
+        assertThat(node("a").sendsTo()).containsExactly(vtep("b"));
+        assertThat(node("a").receivesBy()).hasSize(1);
     }
 
     @Test
-    void aClockThatWasSetMakesANodeBeginAnew() throws IOException {
+    void aClockJumpRestartsKeyAgreement() throws IOException {
         start("a", "b");
-        Set<Spi> before = station("a").receivesBy();
+        Set<Spi> before = node("a").receivesBy();
         wallMillis += 4_000;
         pass(TICK);
-        assertThat(station("a").receivesBy()).as("after four seconds").isEqualTo(before);
+        assertThat(node("a").receivesBy()).as("after four seconds").isEqualTo(before);
         wallMillis -= 6_000;
         pass(Duration.ofSeconds(5));
-        assertThat(station("a").receivesBy()).hasSize(1).doesNotContainAnyElementsOf(before);
-        assertThat(station("a").sendsTo()).containsExactly(vtep("b"));
-        assertThat(station("b").sendsTo()).containsExactly(vtep("a"));
+        assertThat(node("a").receivesBy()).hasSize(1).doesNotContainAnyElementsOf(before);
+        assertThat(node("a").sendsTo()).containsExactly(vtep("b"));
+        assertThat(node("b").sendsTo()).containsExactly(vtep("a"));
     }
 
     @Test
-    void whoFailedIsKeptAndWhoLeftIsForgotten() throws IOException {
+    void failedPeersAreKeptAndDepartedOnesForgotten() throws IOException {
         start("a", "b", "c");
         failed.add("b");
         pass(Duration.ofSeconds(5));
-        assertThat(station("a").sendsTo()).as("packets may reach it").contains(vtep("b"));
+        assertThat(node("a").sendsTo()).as("packets may reach it").contains(vtep("b"));
         failed.clear();
         left.add("b");
         pass(TICK);
-        assertThat(station("a").sendsTo()).containsExactly(vtep("c"));
-        assertThat(station("a").given.inbound()).extracting(Inbound::vtep).containsExactly(vtep("c"));
+        assertThat(node("a").sendsTo()).containsExactly(vtep("c"));
+        assertThat(node("a").given.inbound()).extracting(Inbound::vtep).containsExactly(vtep("c"));
     }
 
     @Test
-    void whatTheDataPathRefusesIsTriedAgainAndToldOnce() throws IOException {
-        stations.put("a", new Station("a", KeysConfig.DEFAULT));
-        stations.put("b", new Station("b", KeysConfig.DEFAULT));
-        station("a").refuses = true;
+    void rejectedAssociationsAreRetriedAndReportedOnce() throws IOException {
+        nodes.put("a", new TestNode("a", KeysConfig.DEFAULT));
+        nodes.put("b", new TestNode("b", KeysConfig.DEFAULT));
+        node("a").refuses = true;
         pass(A_MINUTE);
-        assertThat(station("a").refusals).isGreaterThan(10);
-        assertThat(station("a").errors.snapshot())
+        assertThat(node("a").refusals).isGreaterThan(10);
+        assertThat(node("a").errors.snapshot())
                 .containsOnlyKeys(
                         "cannot install new security associations in the data path: java.io.IOException: no engine");
-        station("a").refuses = false;
+        node("a").refuses = false;
         pass(TICK);
-        assertThat(station("a").sendsTo()).containsExactly(vtep("b"));
+        assertThat(node("a").sendsTo()).containsExactly(vtep("b"));
     }
 
     @Test
-    void aRingThatCouldNotBeKeptIsKeptAsSoonAsItCan(@TempDir Path directory) throws IOException {
+    void aFailedKeyRingWriteIsRetried(@TempDir Path directory) throws IOException {
         Path place = directory.resolve("not-there-yet");
         Path file = place.resolve("ring");
-        stations.put("a", new Station("a", KeysConfig.DEFAULT.ringFile(file)));
+        nodes.put("a", new TestNode("a", KeysConfig.DEFAULT.ringFile(file)));
         pass(A_MINUTE);
-        assertThat(station("a").keys.status().epoch()).isOne();
-        assertThat(station("a").errors.snapshot()).hasSize(1);
+        assertThat(node("a").keys.status().epoch()).isOne();
+        assertThat(node("a").errors.snapshot()).hasSize(1);
         Files.createDirectory(place);
         pass(TICK);
         assertThat(file).exists();
-        Map<String, Long> errors = new HashMap<>(station("a").errors.snapshot());
+        Map<String, Long> errors = new HashMap<>(node("a").errors.snapshot());
         pass(A_MINUTE);
-        assertThat(station("a").errors.snapshot()).as("no more of it").isEqualTo(errors);
+        assertThat(node("a").errors.snapshot()).as("no more of it").isEqualTo(errors);
     }
 
     /** Other applications in the cluster may send arbitrary gossip user messages. */
     @Test
-    void messagesThatAreNoneOfItsOwnArePassedOver() throws IOException {
+    void unrelatedMessagesAreIgnored() throws IOException {
         start("a", "b");
-        SecurityAssociations before = station("a").given;
+        SecurityAssociations before = node("a").given;
         var strangers = new ArrayList<Bytes>();
         strangers.add(Bytes.EMPTY);
         strangers.add(Bytes.wrap(new byte[] {0x64, 0x6b, 1, 1}));
         strangers.add(new KeyMessage("b", "a", Bytes.wrap(new byte[200])).encode());
         strangers.add(new KeyMessage("nobody", "a", Bytes.EMPTY).encode());
         strangers.add(new KeyMessage("a", "b", Bytes.EMPTY).encode());
-        strangers.forEach(station("a").keys::onMessage);
+        strangers.forEach(node("a").keys::onMessage);
         pass(TICK);
-        assertThat(station("a").given).isEqualTo(before);
-        assertThat(station("a").errors.snapshot()).isEmpty();
+        assertThat(node("a").given).isEqualTo(before);
+        assertThat(node("a").errors.snapshot()).isEmpty();
     }
 }

@@ -10,12 +10,12 @@ class KeyMessageTest {
     private static final KeyMessage MESSAGE = new KeyMessage("node-ä", "b", Bytes.wrap(new byte[] {1, 2, 3}));
 
     @Test
-    void isReadAsItWasWritten() {
+    void survivesARoundTrip() {
         assertThat(KeyMessage.decode(MESSAGE.encode())).isEqualTo(MESSAGE);
     }
 
     @Test
-    void isNoneThatEndsBeforeItsNamesDo() {
+    void rejectsTruncatedNames() {
         byte[] whole = MESSAGE.encode().array();
         int names = whole.length - MESSAGE.content().length();
         for (int length = 0; length < names; length++) {
@@ -27,7 +27,7 @@ class KeyMessageTest {
     }
 
     @Test
-    void isNoneThatIsLongerThanAnyCanBe() {
+    void rejectsAnOversizedMessage() {
         assertThat(KeyMessage.decode(new KeyMessage("a", "b", Bytes.wrap(new byte[1024])).encode()))
                 .isNotNull();
         assertThat(KeyMessage.decode(new KeyMessage("a", "b", Bytes.wrap(new byte[2048])).encode()))
@@ -35,7 +35,7 @@ class KeyMessageTest {
     }
 
     @Test
-    void isNoneOfAnotherMarkOrVersion() {
+    void rejectsAnUnknownMarkerOrVersion() {
         for (int at = 0; at < 3; at++) {
             byte[] other = MESSAGE.encode().array().clone();
             other[at] ^= 1;
@@ -44,7 +44,7 @@ class KeyMessageTest {
     }
 
     @Test
-    void isNoneWhoseNameIsLongerThanIt() {
+    void rejectsANameLongerThanTheMessage() {
         byte[] other = MESSAGE.encode().array().clone();
         other[3] = (byte) 0xff;
         assertThat(KeyMessage.decode(Bytes.wrap(other))).isNull();

@@ -17,7 +17,7 @@ class MeshWarmUpTest {
     }
 
     @Test
-    void answersItsClientsToTheEnd() throws IOException {
+    void runsToCompletion() throws IOException {
         var looks = new AtomicInteger();
         try (var warmUp = open()) {
             assertThat(warmUp.run(() -> looks.incrementAndGet() < 0)).isTrue();
@@ -27,7 +27,7 @@ class MeshWarmUpTest {
     }
 
     @Test
-    void stopsWhenItIsTold() throws IOException {
+    void stopsOnRequest() throws IOException {
         try (var warmUp = open()) {
             assertThat(warmUp.run(() -> true)).isFalse();
         }

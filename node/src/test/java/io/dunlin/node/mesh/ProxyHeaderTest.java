@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ProxyHeaderTest {
     private static final String SIGNATURE = "0d0a0d0a000d0a515549540a";
     private static final String IPV4 = SIGNATURE + "2111000c" + "c0a80001" + "c0a8000b" + "dc0401bb";
-    private static final byte[] BEHIND = ascii("GET / HTTP/1.1\r\n\r\n");
+    private static final byte[] PAYLOAD = ascii("GET / HTTP/1.1\r\n\r\n");
 
     private static ClientAddresses caller(String client, int port, String called, int calledPort) {
         return new ClientAddresses(
@@ -37,9 +37,9 @@ class ProxyHeaderTest {
 
     /** Parses a header followed by payload, in chunks of every length up to the whole input. */
     private static ProxyHeader read(byte[] header) throws ProtocolException {
-        byte[] all = ByteBuffer.allocate(header.length + BEHIND.length)
+        byte[] all = ByteBuffer.allocate(header.length + PAYLOAD.length)
                 .put(header)
-                .put(BEHIND)
+                .put(PAYLOAD)
                 .array();
         var last = new ProxyHeader();
         for (int length = 1; length <= all.length; length++) {
@@ -68,7 +68,7 @@ class ProxyHeaderTest {
     }
 
     @Test
-    void readsVersion2AndPassesOverWhatFollowsTheAddresses() throws ProtocolException {
+    void readsVersion2AndSkipsWhatFollowsTheAddresses() throws ProtocolException {
         ClientAddresses expected = caller("192.168.0.1", 56324, "192.168.0.11", 443);
         assertThat(read(hex(IPV4)).caller()).contains(expected);
         String withAuthority = IPV4.replace("2111000c", "21110014") + "020005" + "6261736531";
@@ -79,7 +79,7 @@ class ProxyHeaderTest {
     }
 
     @Test
-    void aBalancerMaySpeakForItself() throws ProtocolException {
+    void aHeaderMayOmitTheClientAddress() throws ProtocolException {
         assertThat(read(ascii("PROXY UNKNOWN\r\n")).caller()).isEmpty();
         assertThat(read(ascii("PROXY UNKNOWN ffff:f:f:f:f:f:f:ffff ffff:f:f:f:f:f:f:ffff 65535 65535\r\n"))
                         .caller())
@@ -115,7 +115,7 @@ class ProxyHeaderTest {
     }
 
     @Test
-    void noHeaderIsLongerThanItMayBe() throws ProtocolException {
+    void enforcesTheMaximumLength() throws ProtocolException {
         String start = "PROXY UNKNOWN ";
         assertThat(read(ascii(start + "x".repeat(105 - start.length()) + "\r\n"))
                         .caller())

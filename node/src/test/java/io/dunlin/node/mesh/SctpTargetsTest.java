@@ -24,7 +24,7 @@ class SctpTargetsTest {
     }
 
     @Test
-    void newAssociationsGoInTurnByWeight() {
+    void newAssociationsUseWeightedRoundRobin() {
         SctpTargets targets =
                 targets(false, backend(ONE, "here", 20, State.HEALTHY), backend(TWO, "there", 10, State.HEALTHY));
         assertThat(targets.next()).containsExactly(ONE, TWO, ONE);

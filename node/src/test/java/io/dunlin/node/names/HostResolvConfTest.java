@@ -33,7 +33,7 @@ class HostResolvConfTest {
     }
 
     @Test
-    void isReadAgainWhenItWasWritten() throws IOException {
+    void isReloadedWhenModified() throws IOException {
         Path file = write("resolv.conf", NAMES_FIRST, 1000);
         var host = new HostResolvConf(file, "n1");
         assertThat(servers(host)).containsExactly(FIRST);
@@ -44,7 +44,7 @@ class HostResolvConfTest {
     }
 
     @Test
-    void isReadAgainWhenAnotherWasMovedToItsPlace() throws IOException {
+    void isReloadedWhenReplaced() throws IOException {
         Path file = write("resolv.conf", NAMES_FIRST, 1000);
         var host = new HostResolvConf(file, "n1");
         Files.move(write("other", NAMES_SECOND, 1000), file, StandardCopyOption.ATOMIC_MOVE);
@@ -52,7 +52,7 @@ class HostResolvConfTest {
     }
 
     @Test
-    void countsAsItWasWhileItIsGone() throws IOException {
+    void keepsTheLastContentWhileMissing() throws IOException {
         Path file = write("resolv.conf", NAMES_FIRST, 1000);
         var host = new HostResolvConf(file, "n1");
         Files.delete(file);
@@ -62,7 +62,7 @@ class HostResolvConfTest {
     }
 
     @Test
-    void isTheLocalMachineUntilThereIsOne() throws IOException {
+    void defaultsToLocalhostUntilTheFileExists() throws IOException {
         var host = new HostResolvConf(directory.resolve("resolv.conf"), "n1");
         assertThat(servers(host)).containsExactly(IpAddress.parse("127.0.0.1"));
         write("resolv.conf", NAMES_FIRST, 1000);

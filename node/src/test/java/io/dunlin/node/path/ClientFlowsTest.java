@@ -34,7 +34,7 @@ class ClientFlowsTest {
     }
 
     @Test
-    void aUdpFlowIsItsNodesUntilItIsSilentForFiveMinutes() {
+    void aUdpFlowStaysWithItsNodeUntilIdleForFiveMinutes() {
         assertThat(flows.fromClient(client(1, IpProtocol.UDP), ONE, 0, 0)).isTrue();
         assertThat(flows.toClient(client(1), DATA, 0)).as("another protocol").isNull();
         assertThat(flows.fromClient(client(1, IpProtocol.UDP), OTHER, 0, 300)).isFalse();
@@ -47,7 +47,7 @@ class ClientFlowsTest {
     }
 
     @Test
-    void anAssociationOfSctpIsHeldByHeartbeatsAndSoonForgottenUntilItIsOne() {
+    void anSctpFlowIsKeptByHeartbeatsAndExpiresEarlyUntilEstablished() {
         ClientKey association = client(1, IpProtocol.SCTP);
         assertThat(flows.fromClient(association, ONE, 0, 0)).isTrue();
         assertThat(flows.toClient(association, TcpHeader.FLAG_RST, 0))
@@ -64,7 +64,7 @@ class ClientFlowsTest {
     }
 
     @Test
-    void silentUdpFlowsMakeRoomWhereThereIsLittle() {
+    void idleUdpFlowsAreEvictedUnderPressure() {
         for (long i = 0; i < 1_200_000; i++) {
             flows.fromClient(client(i, IpProtocol.UDP), ONE, 0, 0);
         }
@@ -75,7 +75,7 @@ class ClientFlowsTest {
     }
 
     @Test
-    void aConnectionIsItsNodesUntilItIsOver() {
+    void aConnectionStaysWithItsNodeUntilClosed() {
         assertThat(flows.toClient(client(1), DATA, 0)).isNull();
         assertThat(flows.fromClient(client(1), ONE, SYN, 0)).isTrue();
         assertThat(flows.fromClient(client(1), OTHER, SYN, 1)).isFalse();
@@ -94,7 +94,7 @@ class ClientFlowsTest {
     }
 
     @Test
-    void oneThatNobodyAnswersIsSoonForgotten() {
+    void anUnansweredConnectionExpiresEarly() {
         assertThat(flows.fromClient(client(1), ONE, SYN, 0)).isTrue();
         assertThat(flows.fromClient(client(1), OTHER, SYN, 30)).isFalse();
         assertThat(flows.fromClient(client(1), OTHER, SYN, 31)).isTrue();
@@ -112,7 +112,7 @@ class ClientFlowsTest {
     }
 
     @Test
-    void isAsASlowModelWhileItGrowsAndForgets() {
+    void matchesTheModelWhileGrowingAndExpiring() {
         var random = new Random(5);
         Map<Long, Route.Remote> model = new HashMap<>();
         int now = 0;

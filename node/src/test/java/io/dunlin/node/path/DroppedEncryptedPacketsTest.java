@@ -23,7 +23,7 @@ class DroppedEncryptedPacketsTest {
     private final TwoNodes nodes = TwoNodes.encrypted();
     private final SimulatedUnderlay.Host westHost = nodes.westHost;
     private final SimulatedUnderlay.Host eastHost = nodes.eastHost;
-    private final Bench west = nodes.west;
+    private final PathFixture west = nodes.west;
 
     @AfterEach
     void close() {
@@ -34,7 +34,7 @@ class DroppedEncryptedPacketsTest {
 
     @Test
     void dropsAPlainPacketOfAnEncryptedNetwork() {
-        nodes.westHears(datagram(VNI));
+        nodes.westReceives(datagram(VNI));
         nodes.assertWestDropped(DropReason.NOT_ENCRYPTED);
     }
 
@@ -49,7 +49,7 @@ class DroppedEncryptedPacketsTest {
 
     @Test
     void dropsASealedPacketOfANetworkThatIsNotEncrypted() {
-        nodes.westHears(sealed(Associations.outbound(EAST_TO_WEST), datagram(OTHER)));
+        nodes.westReceives(sealed(Associations.outbound(EAST_TO_WEST), datagram(OTHER)));
         nodes.assertWestDropped(DropReason.NETWORK_NOT_ENCRYPTED);
     }
 
@@ -68,7 +68,7 @@ class DroppedEncryptedPacketsTest {
     // ---- malformed or misdirected ESP
 
     @Test
-    void dropsWhatWasChangedAnywhere() {
+    void dropsAPacketModifiedAtAnyByte() {
         byte[] datagram = sealed(Associations.outbound(EAST_TO_WEST), datagram(VNI));
         for (int i = 0; i < datagram.length; i++) {
             byte[] changed = datagram.clone();
@@ -84,22 +84,22 @@ class DroppedEncryptedPacketsTest {
         assertThat(west.counters.drops().keySet())
                 .containsExactlyInAnyOrder(
                         DropReason.ESP_UNKNOWN_SPI, DropReason.ESP_REPLAYED, DropReason.ESP_NOT_AUTHENTIC);
-        nodes.westHears(datagram);
+        nodes.westReceives(datagram);
         assertThat(west.arrived("web")).as("the packet as it was is still good").hasSize(1);
     }
 
     @Test
-    void dropsAPacketThatCameBefore() {
+    void dropsAReplayedPacket() {
         byte[] datagram = sealed(Associations.outbound(EAST_TO_WEST), datagram(VNI));
-        nodes.westHears(datagram);
+        nodes.westReceives(datagram);
         assertThat(west.arrived("web")).hasSize(1);
-        nodes.westHears(datagram);
+        nodes.westReceives(datagram);
         nodes.assertWestDropped(DropReason.ESP_REPLAYED);
     }
 
     @Test
     void dropsAnUnknownSpi() {
-        nodes.westHears(sealed(Associations.outbound(0x8000_0033), datagram(VNI)));
+        nodes.westReceives(sealed(Associations.outbound(0x8000_0033), datagram(VNI)));
         nodes.assertWestDropped(DropReason.ESP_UNKNOWN_SPI);
     }
 
@@ -113,15 +113,15 @@ class DroppedEncryptedPacketsTest {
     }
 
     @Test
-    void anAuthenticVtepIsAStrangerInANetworkItTakesNoPartIn() {
+    void anAuthenticatedVtepIsRejectedOnANetworkItIsNotAttachedTo() {
         west.network(9, ENCRYPTED_MTU, true).local(9, "green", "10.0.0.2");
-        nodes.westHears(sealed(Associations.outbound(EAST_TO_WEST), datagram(9)));
+        nodes.westReceives(sealed(Associations.outbound(EAST_TO_WEST), datagram(9)));
         nodes.assertWestDropped(DropReason.UNKNOWN_VTEP);
     }
 
     @Test
     void ignoresAndCountsKeepalives() {
-        nodes.westHears(Frames.bytes(0xff));
+        nodes.westReceives(Frames.bytes(0xff));
         nodes.assertWestDropped(DropReason.NAT_KEEPALIVE);
     }
 
@@ -140,32 +140,33 @@ class DroppedEncryptedPacketsTest {
     }
 
     @Test
-    void dropsWhatIsNoVxlanInside() {
+    void dropsEspThatDoesNotContainVxlan() {
         byte[] frame = datagram(VNI);
-        nodes.westHears(sealed(Associations.outbound(EAST_TO_WEST), 4790, 8 + frame.length, IpProtocol.UDP, frame));
+        nodes.westReceives(sealed(Associations.outbound(EAST_TO_WEST), 4790, 8 + frame.length, IpProtocol.UDP, frame));
         nodes.assertWestDropped(DropReason.ESP_OTHER_PROTOCOL);
     }
 
     @Test
     void dropsDummies() {
         int noNextHeader = 59;
-        nodes.westHears(sealed(Associations.outbound(EAST_TO_WEST), 4789, 8, noNextHeader, new byte[20]));
+        nodes.westReceives(sealed(Associations.outbound(EAST_TO_WEST), 4789, 8, noNextHeader, new byte[20]));
         nodes.assertWestDropped(DropReason.ESP_OTHER_PROTOCOL);
     }
 
     @Test
     void dropsAnInnerDatagramThatIsLongerThanWhatCame() {
         byte[] frame = datagram(VNI);
-        nodes.westHears(sealed(Associations.outbound(EAST_TO_WEST), 4789, 8 + frame.length + 1, IpProtocol.UDP, frame));
+        nodes.westReceives(
+                sealed(Associations.outbound(EAST_TO_WEST), 4789, 8 + frame.length + 1, IpProtocol.UDP, frame));
         nodes.assertWestDropped(DropReason.ESP_MALFORMED);
     }
 
     /** Traffic flow confidentiality padding follows the datagram to hide its length (RFC 4303 section 2.7). */
     @Test
-    void passesOverWhatHidesTheLength() {
+    void skipsTfcPadding() {
         byte[] frame = datagram(VNI);
         byte[] longer = Arrays.copyOf(frame, frame.length + 100);
-        nodes.westHears(sealed(Associations.outbound(EAST_TO_WEST), 4789, 8 + frame.length, IpProtocol.UDP, longer));
+        nodes.westReceives(sealed(Associations.outbound(EAST_TO_WEST), 4789, 8 + frame.length, IpProtocol.UDP, longer));
         assertThat(west.arrived("web")).hasSize(1);
     }
 }

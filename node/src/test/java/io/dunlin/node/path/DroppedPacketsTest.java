@@ -38,7 +38,7 @@ class DroppedPacketsTest {
     private final SimulatedUnderlay.Host westHost = nodes.westHost;
     private final SimulatedUnderlay.Host eastHost = nodes.eastHost;
     private final SimulatedUnderlay.Host stranger = nodes.underlay.host("192.0.2.66");
-    private final Bench west = nodes.west;
+    private final PathFixture west = nodes.west;
 
     @AfterEach
     void close() {
@@ -210,7 +210,7 @@ class DroppedPacketsTest {
     }
 
     @Test
-    void strangerIsNotHeardWhateverItSays() {
+    void dropsEverythingFromAnUnknownVtep() {
         for (byte[] datagram : List.of(
                 datagram(VNI),
                 Frames.vxlan(
@@ -226,7 +226,7 @@ class DroppedPacketsTest {
     }
 
     @Test
-    void aVtepOfOneNetworkIsAStrangerInAnother() {
+    void aVtepOfOneNetworkIsUnknownInAnother() {
         west.network(9, 1450).local(9, "green", "10.0.0.2");
         westHost.deliver(eastHost.address(), datagram(9));
         west.receive();
@@ -249,7 +249,7 @@ class DroppedPacketsTest {
     }
 
     @Test
-    void dropsWhatADeviceCallsASuperPacketAndIsNone() throws IOException {
+    void dropsAnInvalidGsoPacket() throws IOException {
         byte[] packet = Ipv4Packet.of("10.0.0.2", "10.0.0.3")
                 .carrying(Transport.icmp(8, 0, 1, payload(1000)))
                 .bytes();

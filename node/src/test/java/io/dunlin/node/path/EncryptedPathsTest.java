@@ -38,8 +38,8 @@ class EncryptedPathsTest {
     private final TwoNodes nodes = TwoNodes.encrypted();
     private final SimulatedUnderlay.Host westHost = nodes.westHost;
     private final SimulatedUnderlay.Host eastHost = nodes.eastHost;
-    private final Bench west = nodes.west;
-    private final Bench east = nodes.east;
+    private final PathFixture west = nodes.west;
+    private final PathFixture east = nodes.east;
 
     @AfterEach
     void close() {
@@ -73,7 +73,7 @@ class EncryptedPathsTest {
     }
 
     @Test
-    void theOtherNetworkGoesOnInTheClear() {
+    void theOtherNetworkStaysUnencrypted() {
         west.send("red", OTHER, packet(100));
         east.receive();
         assertThat(east.arrived("blue")).hasSize(1);
@@ -104,7 +104,7 @@ class EncryptedPathsTest {
 
     /** Covers forwarded packets and the node's own replies: ARP, neighbor advertisements and ICMP "too big". */
     @Test
-    void whateverLeavesIsSealed() {
+    void allOutgoingPacketsAreEncrypted() {
         byte[] pattern = Frames.bytes(0x50, 0x4c, 0x41, 0x49, 0x4e);
         west.send(
                 "web",
@@ -129,11 +129,11 @@ class EncryptedPathsTest {
                 Frames.ethernet(macOf("fd00::2"), macOf("fd00::3"), solicitation),
                 Frames.ethernet(macOf("10.0.0.2"), macOf("10.0.0.3"), large4),
                 Frames.ethernet(macOf("fd00::2"), macOf("fd00::3"), large6))) {
-            nodes.westHears(sealed(sa, Frames.vxlan(VNI, frame)));
+            nodes.westReceives(sealed(sa, Frames.vxlan(VNI, frame)));
         }
         assertThat(west.count(Counter.NEIGHBOUR_ANSWERED)).isEqualTo(2);
         assertThat(west.count(Counter.TOO_BIG_ANSWERED)).isEqualTo(2);
-        List<byte[]> left = Bench.takeAll(eastHost);
+        List<byte[]> left = PathFixture.takeAll(eastHost);
         assertThat(left).hasSize(5);
         for (byte[] datagram : left) {
             String hex = HexFormat.of().formatHex(datagram);
@@ -158,7 +158,7 @@ class EncryptedPathsTest {
     }
 
     @Test
-    void whatWaitedForAnAssociationIsSealedAndSentInOrderWhenItIsThere() {
+    void heldPacketsAreEncryptedAndSentInOrderOnceAnAssociationExists() {
         west.esp.adopt(SecurityAssociations.NONE, Associations.jdk());
         List<byte[]> packets = List.of(packet(1), packet(ENCRYPTED_MTU - 28), packet(300), packet(0));
         packets.forEach(each -> west.send("web", VNI, each));
@@ -177,7 +177,7 @@ class EncryptedPathsTest {
     }
 
     @Test
-    void whatWaitsBeyondItsShareIsDroppedAtOnce() {
+    void packetsBeyondThePerPeerLimitAreDroppedImmediately() {
         west.esp.adopt(SecurityAssociations.NONE, Associations.jdk());
         for (int i = 0; i < HeldPackets.MAX_PACKETS_PER_PEER + 3; i++) {
             west.send("web", VNI, packet(10));
@@ -193,7 +193,7 @@ class EncryptedPathsTest {
                 List.of(), List.of(new Inbound(IpAddress.parse("192.0.2.2"), Associations.inbound(EAST_TO_WEST))));
         west.esp.adopt(receiveOnly, Associations.jdk());
         byte[] arp = Frames.arp(1, macOf("10.0.0.3"), "10.0.0.3", 0, "10.0.0.2");
-        nodes.westHears(sealed(
+        nodes.westReceives(sealed(
                 Associations.outbound(EAST_TO_WEST),
                 Frames.vxlan(VNI, Frames.ethernet(Frames.BROADCAST, macOf("10.0.0.3"), Frames.ARP, arp))));
         assertThat(eastHost.waiting()).isZero();
@@ -205,7 +205,7 @@ class EncryptedPathsTest {
     }
 
     @Test
-    void aTraceTellsThatAPacketWaits() throws IOException {
+    void aTraceShowsThatAPacketIsHeld() throws IOException {
         west.esp.adopt(SecurityAssociations.NONE, Associations.jdk());
         var lines = new ArrayList<String>();
         west.device("web").write(ByteBuffer.wrap(packet(10)));
@@ -234,35 +234,35 @@ class EncryptedPathsTest {
         for (int i = 0; i < 5; i++) {
             west.send("web", VNI, packet(10));
         }
-        assertThat(Bench.takeAll(eastHost)).hasSize(2);
+        assertThat(PathFixture.takeAll(eastHost)).hasSize(2);
         assertThat(west.counters.drops()).isEqualTo(Map.of(DropReason.SECURITY_ASSOCIATION_USED_UP, 3L));
     }
 
     // ---- rekeying
 
     @Test
-    void anOldKeyOpensUntilItIsGone() {
+    void anOldKeyDecryptsUntilItIsRemoved() {
         var old = Associations.outbound(EAST_TO_WEST);
         var next = Associations.outbound(0x8000_0033);
         var vtep = eastHost.address();
         var oldIn = new Inbound(vtep, Associations.inbound(EAST_TO_WEST));
         var nextIn = new Inbound(vtep, Associations.inbound(0x8000_0033));
         west.esp.adopt(new SecurityAssociations(List.of(), List.of(oldIn)), Associations.jdk());
-        nodes.westHears(sealed(old, datagram(VNI)));
+        nodes.westReceives(sealed(old, datagram(VNI)));
         west.esp.adopt(new SecurityAssociations(List.of(), List.of(oldIn, nextIn)), Associations.jdk());
-        nodes.westHears(sealed(old, datagram(VNI)));
-        nodes.westHears(sealed(next, datagram(VNI)));
+        nodes.westReceives(sealed(old, datagram(VNI)));
+        nodes.westReceives(sealed(next, datagram(VNI)));
         assertThat(west.arrived("web")).hasSize(3);
         west.esp.adopt(new SecurityAssociations(List.of(), List.of(nextIn)), Associations.jdk());
-        nodes.westHears(sealed(next, datagram(VNI)));
+        nodes.westReceives(sealed(next, datagram(VNI)));
         assertThat(west.arrived("web")).hasSize(1);
-        nodes.westHears(sealed(old, datagram(VNI)));
+        nodes.westReceives(sealed(old, datagram(VNI)));
         nodes.assertWestDropped(DropReason.ESP_UNKNOWN_SPI);
     }
 
     /** The sequence numbers continue, so no nonce is reused and the receiver's replay window stays valid. */
     @Test
-    void anAssociationThatStaysGoesOnWhereItWas() {
+    void aRetainedAssociationKeepsItsSequenceNumber() {
         var vtep = eastHost.address();
         var stays = new Outbound(vtep, 0, Associations.outbound(WEST_TO_EAST));
         for (int number = 1; number <= 3; number++) {

@@ -45,7 +45,7 @@ class HeldPacketsPropertyTest {
         Arbitrary<Integer> nanos = Arbitraries.integers().between(0, 40_000_000);
         Arbitrary<Step> hold = Combinators.combine(
                         peers,
-                        Arbitraries.integers().between(22, Holding.LARGEST),
+                        Arbitraries.integers().between(22, HeldPacketsFixture.LARGEST),
                         Arbitraries.integers().between(0, 255),
                         nanos)
                 .as(Step.Hold::new);
@@ -57,13 +57,13 @@ class HeldPacketsPropertyTest {
     }
 
     @Property(tries = 200)
-    void whatComesOutIsWhatWentIn(@ForAll("steps") List<Step> steps) {
-        try (var holding = new Holding()) {
+    void matchesTheQueueModel(@ForAll("steps") List<Step> steps) {
+        try (var holding = new HeldPacketsFixture()) {
             run(holding, steps);
         }
     }
 
-    private static void run(Holding holding, List<Step> steps) {
+    private static void run(HeldPacketsFixture holding, List<Step> steps) {
         Deque<Waiting> model = new ArrayDeque<>();
         long now = 0;
         for (Step step : steps) {

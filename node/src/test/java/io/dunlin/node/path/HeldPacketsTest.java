@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the size and age limits of held packets. */
 class HeldPacketsTest {
-    private final Holding holding = new Holding();
+    private final HeldPacketsFixture holding = new HeldPacketsFixture();
 
     @AfterEach
     void close() {
@@ -28,11 +28,11 @@ class HeldPacketsTest {
 
     @Test
     void aPeersBytesAreBoundedToo() {
-        int large = HeldPackets.MAX_BYTES_PER_PEER / Holding.LARGEST;
+        int large = HeldPackets.MAX_BYTES_PER_PEER / HeldPacketsFixture.LARGEST;
         for (int i = 0; i < large; i++) {
-            assertThat(holding.hold(1, payload(Holding.LARGEST), 0)).isTrue();
+            assertThat(holding.hold(1, payload(HeldPacketsFixture.LARGEST), 0)).isTrue();
         }
-        assertThat(holding.hold(1, payload(Holding.LARGEST), 0)).isFalse();
+        assertThat(holding.hold(1, payload(HeldPacketsFixture.LARGEST), 0)).isFalse();
         assertThat(holding.take(1)).hasSize(large);
     }
 
@@ -48,7 +48,7 @@ class HeldPacketsTest {
     }
 
     @Test
-    void timeRunsOutForTheFirstFirst() {
+    void theOldestPacketExpiresFirst() {
         holding.hold(1, payload(10), 5);
         holding.hold(2, payload(20), 7);
         assertThat(holding.held.dueNanos()).isEqualTo(5 + HeldPackets.MAX_AGE_NANOS);
@@ -59,7 +59,7 @@ class HeldPacketsTest {
     }
 
     @Test
-    void whatWasTakenFromTheMiddleIsNotGivenUpAsWell() {
+    void aReleasedPacketDoesNotAlsoExpire() {
         holding.hold(1, payload(10), 0);
         holding.hold(2, payload(20), 0);
         holding.hold(1, payload(30), 0);

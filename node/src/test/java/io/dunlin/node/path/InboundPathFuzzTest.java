@@ -24,7 +24,7 @@ class InboundPathFuzzTest {
     private static final SimulatedUnderlay.Host HOST = UNDERLAY.host("192.0.2.1");
     private static final SimulatedUnderlay.Host FRIEND = UNDERLAY.host("192.0.2.2");
     private static final IpAddress STRANGER = IpAddress.parse("192.0.2.66");
-    private static final Bench BENCH = new Bench(HOST, 2048)
+    private static final PathFixture BENCH = new PathFixture(HOST, 2048)
             .network(VNI, 1450)
             .network(OTHER, 1280)
             .local(VNI, "web", "10.0.0.2", "fd00::2")
@@ -72,7 +72,7 @@ class InboundPathFuzzTest {
 
         List<byte[]> web = BENCH.arrived("web");
         List<byte[]> red = BENCH.arrived("red");
-        List<byte[]> answers = Bench.takeAll(FRIEND);
+        List<byte[]> answers = PathFixture.takeAll(FRIEND);
         assertThat(web.size() + red.size() + answers.size()).isLessThanOrEqualTo(1);
         if (fromStranger) {
             assertThat(web.size() + red.size() + answers.size()).isZero();

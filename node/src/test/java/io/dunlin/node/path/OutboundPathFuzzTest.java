@@ -19,7 +19,7 @@ class OutboundPathFuzzTest {
     private static final int VNI = 7;
     private static final SimulatedUnderlay UNDERLAY = new SimulatedUnderlay(1);
     private static final SimulatedUnderlay.Host PEER = UNDERLAY.host("192.0.2.2");
-    private static final Bench BENCH = new Bench(UNDERLAY.host("192.0.2.1"))
+    private static final PathFixture BENCH = new PathFixture(UNDERLAY.host("192.0.2.1"))
             .network(VNI, 1450)
             .network(8, 1450)
             .local(VNI, "web", "10.0.0.2", "fd00::2")
@@ -52,7 +52,7 @@ class OutboundPathFuzzTest {
         BENCH.late.forEach(answer -> BENCH.outbound.sendDnsResponse(answer, BENCH.table));
         BENCH.late.clear();
         assertThat(BENCH.arrived("red")).isEmpty();
-        List<byte[]> sent = Bench.takeAll(PEER);
+        List<byte[]> sent = PathFixture.takeAll(PEER);
         List<byte[]> app = BENCH.arrived("app");
         List<byte[]> answers = BENCH.arrived("web");
         assertThat(sent.size() + app.size() + answers.size()).isLessThanOrEqualTo(1);

@@ -36,8 +36,8 @@ class PathsTest {
     private final TwoNodes nodes = TwoNodes.inTheClear();
     private final SimulatedUnderlay.Host westHost = nodes.westHost;
     private final SimulatedUnderlay.Host eastHost = nodes.eastHost;
-    private final Bench west = nodes.west;
-    private final Bench east = nodes.east;
+    private final PathFixture west = nodes.west;
+    private final PathFixture east = nodes.east;
 
     @AfterEach
     void close() {
@@ -109,12 +109,12 @@ class PathsTest {
     }
 
     @Test
-    void aBatchForManyGoalsReachesEachInOrder() {
+    void aBatchForManyDestinationsReachesEachInOrder() {
         var toDb = new ArrayList<byte[]>();
         var toApp = new ArrayList<byte[]>();
         for (int i = 0; i < 60; i++) {
-            String goal = i % 3 == 0 ? "10.0.0.4" : i % 3 == 1 ? "10.0.0.3" : "10.0.0.99";
-            byte[] packet = Ipv4Packet.of("10.0.0.2", goal)
+            String destination = i % 3 == 0 ? "10.0.0.4" : i % 3 == 1 ? "10.0.0.3" : "10.0.0.99";
+            byte[] packet = Ipv4Packet.of("10.0.0.2", destination)
                     .carrying(Transport.udp(1, i, payload(i)))
                     .bytes();
             west.device("web").write(java.nio.ByteBuffer.wrap(packet));
@@ -134,7 +134,7 @@ class PathsTest {
     // ---- replies from the node
 
     @Test
-    void gatewayAnswersAnEchoAndSendsItToTheAskerAlone() {
+    void gatewayAnswersAnEchoOnlyToItsSender() {
         west.send(
                 "web",
                 VNI,
@@ -229,7 +229,7 @@ class PathsTest {
     }
 
     @Test
-    void tellsTheSenderWhereTheWayToAVtepCarriesLess() {
+    void reportsASmallerPathMtuToTheSender() {
         byte[] packet = ipv4().carrying(Transport.udp(1, 2, payload(1351 - 28))).bytes();
         west.mtus.replace(Map.of(IpAddress.parse("192.0.2.77"), 600, eastHost.address(), 1400));
         west.send("web", VNI, packet);
@@ -242,9 +242,9 @@ class PathsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"10.0.0.3", "fd00::3"})
-    void tellsTheSenderOnAnotherNodeThatItsPacketIsTooBig(String goal) {
+    void tellsTheSenderOnAnotherNodeThatItsPacketIsTooBig(String destination) {
         west.network(VNI, 8000); // west has a larger MTU than east
-        boolean ipv4 = goal.equals("10.0.0.3");
+        boolean ipv4 = destination.equals("10.0.0.3");
         Transport large = Transport.udp(1, 2, payload(4000));
         west.send(
                 "web",
@@ -288,11 +288,11 @@ class PathsTest {
         var one = bad.host("192.0.2.1");
         var two = bad.host("192.0.2.2");
         bad.setFaults(new SimulatedUnderlay.Faults(0.2, 0, 0.2, 0.3));
-        try (var sender = new Bench(one)
+        try (var sender = new PathFixture(one)
                         .network(VNI, 1450)
                         .local(VNI, "web", "10.0.0.2")
                         .remote(VNI, "192.0.2.2", "10.0.0.3");
-                var receiver = new Bench(two)
+                var receiver = new PathFixture(two)
                         .network(VNI, 1450)
                         .local(VNI, "db", "10.0.0.3")
                         .remote(VNI, "192.0.2.1", "10.0.0.2")) {
@@ -323,11 +323,11 @@ class PathsTest {
         var one = bad.host("192.0.2.1");
         var two = bad.host("192.0.2.2");
         bad.setFaults(new SimulatedUnderlay.Faults(0, 1, 0, 0));
-        try (var sender = new Bench(one)
+        try (var sender = new PathFixture(one)
                         .network(VNI, 1450)
                         .local(VNI, "web", "10.0.0.2")
                         .remote(VNI, "192.0.2.2", "10.0.0.3");
-                var receiver = new Bench(two)
+                var receiver = new PathFixture(two)
                         .network(VNI, 1450)
                         .network(VNI ^ 1, 1450)
                         .local(VNI, "db", "10.0.0.3")

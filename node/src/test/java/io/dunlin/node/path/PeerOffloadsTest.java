@@ -29,7 +29,7 @@ class PeerOffloadsTest {
     private static final int TCP_HEADERS = 40;
 
     private final TwoNodes nodes = TwoNodes.inTheClear();
-    private final Bench west = nodes.west;
+    private final PathFixture west = nodes.west;
 
     @AfterEach
     void close() {
@@ -94,14 +94,15 @@ class PeerOffloadsTest {
         byte[] fragment = unfinished(ipv4(Transport.udp(1, 2, payload(64)).unchecked())
                 .flagsAndOffset(0x2000)
                 .bytes());
-        nodes.westHears(datagram(VNI, packet));
-        nodes.westHears(datagram(VNI, fragment));
+        nodes.westReceives(datagram(VNI, packet));
+        nodes.westReceives(datagram(VNI, fragment));
         assertThat(west.arrived("web")).usingElementComparator(Arrays::compare).containsExactly(packet, fragment);
     }
 
     @Test
-    void tcpThatWasNeverCutIsCut() {
-        nodes.westHears(datagram(VNI, unfinished(ipv4(tcp(Transport.ACK, 5000)).bytes())));
+    void unsegmentedTcpIsSegmented() {
+        nodes.westReceives(
+                datagram(VNI, unfinished(ipv4(tcp(Transport.ACK, 5000)).bytes())));
         List<byte[]> segments = west.arrived("web");
         assertThat(segments).extracting(segment -> segment.length).containsExactly(1450, 1450, 1450, 810);
         var together = new ByteArrayOutputStream();
@@ -123,9 +124,9 @@ class PeerOffloadsTest {
     }
 
     @Test
-    void onlyTcpWithoutAChecksumIsTakenForUncut() {
-        nodes.westHears(datagram(VNI, ipv4(tcp(Transport.ACK, 5000)).bytes()));
-        nodes.westHears(datagram(
+    void onlyTcpWithAPartialChecksumIsTreatedAsUnsegmented() {
+        nodes.westReceives(datagram(VNI, ipv4(tcp(Transport.ACK, 5000)).bytes()));
+        nodes.westReceives(datagram(
                 VNI, unfinished(ipv4(Transport.udp(1, 2, payload(5000))).bytes())));
         assertThat(west.counters.drops()).isEqualTo(Map.of(DropReason.TOO_BIG, 2L));
     }

@@ -23,10 +23,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ProbesTest {
     private static final int NUMBER = 0x11223344;
 
-    private static final String QUESTION = "0800000000000100" + "00005e005202" + "0242c0000202" + "0800"
+    private static final String PROBE = "0800000000000100" + "00005e005202" + "0242c0000202" + "0800"
             + "4500003400004000ff113ab5c00002027f000001" + "c0001e6800200000"
             + "2042011811223344" + "0000004d" + "000f4240" + "0000000000000000";
-    private static final String ANSWER = "0800000000000100" + "00005e005202" + "0242c0000201" + "0800"
+    private static final String RESPONSE = "0800000000000100" + "00005e005202" + "0242c0000201" + "0800"
             + "4500003400004000ff113ab6c00002017f000001" + "1e68c00000200000"
             + "20c001180000004d" + "11223344" + "000f4240" + "000f4240" + "00000000";
     private static final String QUESTION_IPV6 = "0800000000000100" + "00005e005202" + "024200000002" + "86dd"
@@ -52,8 +52,8 @@ class ProbesTest {
     }
 
     @Test
-    void aQuestionIsAnsweredAndTheAnswerHeard() {
-        ask(Bench.DISCRIMINATOR, 0);
+    void aProbeGetsAResponse() {
+        ask(PathFixture.DISCRIMINATOR, 0);
         nodes.west.receive();
         nodes.east.receive();
         assertThat(nodes.east.answers).containsExactly(NUMBER);
@@ -65,66 +65,67 @@ class ProbesTest {
     }
 
     @Test
-    void bytesAreThoseThatOthersKnow() {
-        ask(Bench.DISCRIMINATOR, 0);
-        assertThat(nodes.westHost.take()).isEqualTo(bytes(QUESTION));
-        nodes.westHears(bytes(QUESTION));
-        assertThat(nodes.eastHost.take()).isEqualTo(bytes(ANSWER));
+    void matchesTheGoldenBytes() {
+        ask(PathFixture.DISCRIMINATOR, 0);
+        assertThat(nodes.westHost.take()).isEqualTo(bytes(PROBE));
+        nodes.westReceives(bytes(PROBE));
+        assertThat(nodes.eastHost.take()).isEqualTo(bytes(RESPONSE));
     }
 
     @Test
-    void bytesOverIpv6AreThoseThatOthersKnow() {
+    void matchesTheGoldenBytesOverIpv6() {
         var underlay = new SimulatedUnderlay(1);
         SimulatedUnderlay.Host one = underlay.host("2001:db8::1");
         SimulatedUnderlay.Host other = underlay.host("2001:db8::2");
-        try (var here = new Bench(one);
-                var there = new Bench(other)) {
+        try (var here = new PathFixture(one);
+                var there = new PathFixture(other)) {
             there.outbound.sendProbes(
-                    other.address(), List.of(new ProbeStage.Probe(one.address(), Bench.DISCRIMINATOR, NUMBER, 0)));
+                    other.address(),
+                    List.of(new ProbeStage.Probe(one.address(), PathFixture.DISCRIMINATOR, NUMBER, 0)));
             assertThat(one.take()).isEqualTo(bytes(QUESTION_IPV6));
             one.deliver(other.address(), bytes(QUESTION_IPV6));
             here.receive();
             there.receive();
             assertThat(there.answers).containsExactly(NUMBER);
-            one.deliver(other.address(), bytes(QUESTION)); // wrong IP version
+            one.deliver(other.address(), bytes(PROBE)); // wrong IP version
             here.receive();
             assertThat(here.counters.drops()).isEqualTo(Map.of(DropReason.UNKNOWN_VNI, 1L));
         }
     }
 
     @Test
-    void manyQuestionsGoOutInSeveralBatches() {
-        var question = new ProbeStage.Probe(nodes.westHost.address(), Bench.DISCRIMINATOR, NUMBER, 0);
+    void manyProbesAreSentInSeveralBatches() {
+        var question = new ProbeStage.Probe(nodes.westHost.address(), PathFixture.DISCRIMINATOR, NUMBER, 0);
         nodes.east.outbound.sendProbes(nodes.eastHost.address(), Collections.nCopies(200, question));
         assertThat(nodes.westHost.waiting()).isEqualTo(200);
     }
 
     @Test
-    void whoDoesNotKnowTheNodesNumberGetsNoAnswer() {
-        ask(Bench.DISCRIMINATOR + 1, 0);
+    void aProbeWithTheWrongDiscriminatorIsIgnored() {
+        ask(PathFixture.DISCRIMINATOR + 1, 0);
         nodes.west.receive();
         nodes.assertWestDropped(DropReason.UNKNOWN_VNI);
     }
 
     @Test
     void anAnswerIsNotAnsweredSoThatNoPacketGoesRoundForEver() {
-        nodes.westHears(bytes(ANSWER));
+        nodes.westReceives(bytes(RESPONSE));
         assertThat(nodes.west.answers).containsExactly(NUMBER);
         assertThat(nodes.eastHost.waiting()).isZero();
     }
 
     /** Path MTU discovery needs large probes. Responses are short, so probes cannot be used for amplification. */
     @Test
-    void aLongQuestionHasAShortAnswer() {
-        nodes.westHears(Arrays.copyOf(bytes(QUESTION), 1450));
-        assertThat(nodes.eastHost.take()).isEqualTo(bytes(ANSWER));
+    void aLargeProbeGetsAShortResponse() {
+        nodes.westReceives(Arrays.copyOf(bytes(PROBE), 1450));
+        assertThat(nodes.eastHost.take()).isEqualTo(bytes(RESPONSE));
     }
 
     @Test
-    void whatIsCutOffAnywhereIsDropped() {
-        byte[] question = bytes(QUESTION);
+    void truncatedProbesAreDropped() {
+        byte[] question = bytes(PROBE);
         for (int length = 8; length < question.length; length++) {
-            nodes.westHears(Arrays.copyOf(question, length));
+            nodes.westReceives(Arrays.copyOf(question, length));
         }
         nodes.assertWestDropped(DropReason.UNKNOWN_VNI, question.length - 8);
     }
@@ -145,34 +146,36 @@ class ProbesTest {
                 "45000034/46000034", // IP options
                 "00004000ff/00002000ff" // a fragment
             })
-    void whatIsNoRightProbeIsDropped(String part, String otherwise) {
-        String changed = QUESTION.replace(part, otherwise);
-        assertThat(changed).isNotEqualTo(QUESTION);
-        nodes.westHears(bytes(changed));
+    void invalidProbesAreDropped(String part, String otherwise) {
+        String changed = PROBE.replace(part, otherwise);
+        assertThat(changed).isNotEqualTo(PROBE);
+        nodes.westReceives(bytes(changed));
         nodes.assertWestDropped(DropReason.UNKNOWN_VNI);
     }
 
     @Test
-    void answersHaveALimit() {
+    void responsesAreRateLimited() {
         for (int i = 0; i < 3 * IcmpErrorLimit.BURST; i++) {
-            nodes.westHears(bytes(QUESTION));
+            nodes.westReceives(bytes(PROBE));
         }
-        assertThat(Bench.takeAll(nodes.eastHost)).hasSize(IcmpErrorLimit.BURST);
+        assertThat(PathFixture.takeAll(nodes.eastHost)).hasSize(IcmpErrorLimit.BURST);
         nodes.west.now += 1_000_000_000;
-        nodes.westHears(bytes(QUESTION));
+        nodes.westReceives(bytes(PROBE));
         assertThat(nodes.eastHost.waiting()).isEqualTo(1);
     }
 
     /** VNI 1, which probes use, is also valid for workloads. */
     @Test
-    void aNetworkOfTheSameNumberGoesOn() {
+    void aNetworkWithTheProbeVniKeepsWorking() {
         var underlay = new SimulatedUnderlay(1);
         SimulatedUnderlay.Host host = underlay.host("192.0.2.1");
         IpAddress peer = underlay.host("192.0.2.2").address();
-        try (var node =
-                new Bench(host).network(1, 1450).local(1, "web", "10.0.0.2").remote(1, "192.0.2.2", "10.0.0.3")) {
+        try (var node = new PathFixture(host)
+                .network(1, 1450)
+                .local(1, "web", "10.0.0.2")
+                .remote(1, "192.0.2.2", "10.0.0.3")) {
             host.deliver(peer, TwoNodes.datagram(1));
-            host.deliver(peer, bytes(ANSWER));
+            host.deliver(peer, bytes(RESPONSE));
             node.receive();
             assertThat(node.arrived("web")).hasSize(1);
             assertThat(node.answers).containsExactly(NUMBER);

@@ -43,8 +43,8 @@ class ServicesInPathsTest {
     private static final int PSH_ACK = 0x18;
 
     private final SimulatedUnderlay underlay = new SimulatedUnderlay(1);
-    private final Bench west = new Bench(underlay.host("192.0.2.1"), 9000);
-    private final Bench east = new Bench(underlay.host("192.0.2.2"), 9000);
+    private final PathFixture west = new PathFixture(underlay.host("192.0.2.1"), 9000);
+    private final PathFixture east = new PathFixture(underlay.host("192.0.2.2"), 9000);
 
     @BeforeEach
     void build() {
@@ -117,7 +117,7 @@ class ServicesInPathsTest {
         west.send("web", VNI, packet);
     }
 
-    private static void arrived(Bench node, String device, byte[]... packets) {
+    private static void arrived(PathFixture node, String device, byte[]... packets) {
         assertThat(node.arrived(device)).usingElementComparator(Arrays::compare).containsExactly(packets);
     }
 
@@ -136,7 +136,7 @@ class ServicesInPathsTest {
     }
 
     @Test
-    void whatIsSentToAVipArrivesAtABackendOfAnotherNodeAndTheAnswerComesFromTheVip() {
+    void vipTrafficReachesARemoteBackendAndRepliesComeFromTheVip() {
         web(ipv4("10.0.0.2", "10.0.0.80", syn(1000, 80)));
         web(ipv4("10.0.0.2", "10.0.0.80", udp(1000, 53)));
         web(Ipv6Packet.of("fd00::2", "fd00::80").carrying(udp(1000, 53)).bytes());
@@ -173,7 +173,7 @@ class ServicesInPathsTest {
 
     /** A node prefetches the flows of a batch when its flow table is large. */
     @Test
-    void packetsOfABatchThatIsAnnouncedGoTheSameWay() {
+    void prefetchingDoesNotChangeTheRouting() {
         for (int port = 1024; !west.stage.isLarge(); port++) {
             web(ipv4("10.0.0.2", "10.0.0.81", udp(port, 53)));
             arrived(west, "app", ipv4("10.0.0.2", "10.0.0.4", udp(port, 53)));
@@ -216,7 +216,7 @@ class ServicesInPathsTest {
     }
 
     @Test
-    void segmentsOfAnAnswerAreJoinedAndRewrittenOnce() {
+    void replySegmentsAreCoalescedAndRewrittenOnce() {
         web(ipv4("10.0.0.2", "10.0.0.80", syn(1000, 80)));
         east.receive();
         for (int i = 0; i < 3; i++) {
@@ -260,7 +260,7 @@ class ServicesInPathsTest {
     }
 
     @Test
-    void whereThereIsNoBackendOrNoSuchPortTheClientIsToldAtOnce() {
+    void aMissingBackendOrPortIsRefusedImmediately() {
         web(ipv4("10.0.0.2", "10.0.0.82", syn(1000, 80)));
         web(ipv4("10.0.0.2", "10.0.0.80", syn(1000, 81)));
         web(ipv4("10.0.0.2", "10.0.0.82", udp(1000, 53)));
@@ -273,7 +273,7 @@ class ServicesInPathsTest {
     }
 
     @Test
-    void whatBelongsToNoFlowIsResetAndCounted() {
+    void aSegmentWithoutAFlowIsResetAndCounted() {
         web(ipv4("10.0.0.2", "10.0.0.80", Transport.tcp(1000, 80, PSH_ACK, NOTHING, payload(9))));
         List<byte[]> answers = west.arrived("web");
         assertThat(answers).hasSize(1);
@@ -296,7 +296,7 @@ class ServicesInPathsTest {
     }
 
     @Test
-    void whoIsNotTheEndpointReachesNoService() {
+    void aSpoofedSourceReachesNoService() {
         web(ipv4("10.0.0.9", "10.0.0.80", syn(1000, 80)));
         assertThat(west.counters.drops()).isEqualTo(Map.of(DropReason.SPOOFED_SOURCE, 1L));
         assertThat(west.services.flows().size()).isZero();
@@ -332,7 +332,7 @@ class ServicesInPathsTest {
     void bothSidesOfAConnectionGetAResetWhenItsBackendFails(boolean isNear) {
         String vip = isNear ? "10.0.0.81" : "10.0.0.80";
         String backend = isNear ? "10.0.0.4" : "10.0.0.3";
-        Bench there = isNear ? west : east;
+        PathFixture there = isNear ? west : east;
         String device = isNear ? "app" : "db";
         web(ipv4("10.0.0.2", vip, syn(1000, 80)));
         east.receive();

@@ -33,7 +33,7 @@ class TunnelEcnTest {
     private final SimulatedUnderlay.Host host = underlay.host("192.0.2.1");
     private final SimulatedUnderlay.Host peer = underlay.host("192.0.2.2");
     private final Marking socket = new Marking();
-    private final Bench node = new Bench(socket, 9000)
+    private final PathFixture node = new PathFixture(socket, 9000)
             .network(VNI, 1450)
             .local(VNI, "web", "10.0.0.2", "fd00::2")
             .remote(VNI, "192.0.2.2", "10.0.0.3", "fd00::3");

@@ -32,11 +32,11 @@ final class TwoNodes implements AutoCloseable {
     final SimulatedUnderlay underlay = new SimulatedUnderlay(1);
     final SimulatedUnderlay.Host westHost = underlay.host("192.0.2.1");
     final SimulatedUnderlay.Host eastHost = underlay.host("192.0.2.2");
-    final Bench west;
-    final Bench east;
+    final PathFixture west;
+    final PathFixture east;
 
     private TwoNodes(int mtu, boolean isEncrypted) {
-        west = new Bench(westHost, 9000)
+        west = new PathFixture(westHost, 9000)
                 .network(VNI, mtu, isEncrypted)
                 .network(OTHER, 1450)
                 .local(VNI, "web", "10.0.0.2", "fd00::2")
@@ -44,7 +44,7 @@ final class TwoNodes implements AutoCloseable {
                 .local(OTHER, "red", "10.0.0.2")
                 .remote(VNI, "192.0.2.2", "10.0.0.3", "fd00::3")
                 .remote(OTHER, "192.0.2.2", "10.0.0.3");
-        east = new Bench(eastHost, 9000)
+        east = new PathFixture(eastHost, 9000)
                 .network(VNI, mtu, isEncrypted)
                 .network(OTHER, 1450)
                 .local(VNI, "db", "10.0.0.3", "fd00::3")
@@ -94,7 +94,7 @@ final class TwoNodes implements AutoCloseable {
     }
 
     /** Delivers a datagram from east to west and processes it. */
-    void westHears(byte[] datagram) {
+    void westReceives(byte[] datagram) {
         westHost.deliver(eastHost.address(), datagram);
         west.receive();
     }

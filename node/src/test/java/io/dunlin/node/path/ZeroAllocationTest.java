@@ -59,7 +59,7 @@ class ZeroAllocationTest {
      * A socket that receives the same datagrams repeatedly and discards what it sends. It allocates nothing, so it does
      * not distort the measurement.
      */
-    private static final class Treadmill implements UdpBatchSocket {
+    private static final class RepeatingSocket implements UdpBatchSocket {
         private final Memory memory = Memory.allocate(65_536);
         private final int[] offset = new int[16];
         private final int[] length = new int[16];
@@ -136,7 +136,7 @@ class ZeroAllocationTest {
     }
 
     /** Returns the minimum allocation over several rounds. Later rounds run compiled code. */
-    private static long leastOf(Round round) {
+    private static long minAllocation(Round round) {
         long least = Long.MAX_VALUE;
         for (int i = 0; i < ROUNDS && least > 0; i++) {
             long bytes = 0;
@@ -153,14 +153,14 @@ class ZeroAllocationTest {
     }
 
     private static long inbound(List<byte[]> datagrams, boolean isEncrypted) {
-        var socket = new Treadmill();
+        var socket = new RepeatingSocket();
         datagrams.forEach(socket::add);
         if (isEncrypted) {
             socket.seal = new EspSeal(Associations.outbound(THEIR_SPI), Associations.fastest());
         }
         try (var bench = bench(socket, isEncrypted)) {
             var into = ByteBuffer.allocate(2048);
-            long least = leastOf(() -> {
+            long least = minAllocation(() -> {
                 long before = allocated();
                 try {
                     bench.inbound.run(bench.table, null, bench.now += 1_000_000);
@@ -186,8 +186,8 @@ class ZeroAllocationTest {
     /** The number of DNS queries answered in the latest measurement. */
     private static long lastBenchAnswers;
 
-    private static Bench bench(UdpBatchSocket socket, boolean isEncrypted) {
-        var bench = new Bench(socket, 2048)
+    private static PathFixture bench(UdpBatchSocket socket, boolean isEncrypted) {
+        var bench = new PathFixture(socket, 2048)
                 .network(VNI, 1408, isEncrypted)
                 .local(VNI, "web", "10.0.0.2", "fd00::2")
                 .local(VNI, "app", "10.0.0.4")
@@ -201,10 +201,10 @@ class ZeroAllocationTest {
     }
 
     private static long outbound(List<byte[]> packets, boolean isEncrypted) {
-        try (var bench = bench(new Treadmill(), isEncrypted)) {
+        try (var bench = bench(new RepeatingSocket(), isEncrypted)) {
             var buffers = packets.stream().map(ByteBuffer::wrap).toList();
             var into = ByteBuffer.allocate(2048);
-            long least = leastOf(() -> {
+            long least = minAllocation(() -> {
                 for (int i = 0; i < BATCH; i++) {
                     bench.device("web").write(buffers.get(i % buffers.size()).rewind());
                 }
@@ -239,7 +239,7 @@ class ZeroAllocationTest {
         byte[] refused = Ipv4Packet.of("10.0.0.2", "10.0.0.80")
                 .carrying(Transport.tcp(1, 81, Transport.SYN, Frames.bytes(), Frames.bytes()))
                 .bytes();
-        var socket = new Treadmill();
+        var socket = new RepeatingSocket();
         socket.add(answer);
         try (var bench = bench(socket, false)) {
             bench.services.networks().add(VNI);
@@ -254,7 +254,7 @@ class ZeroAllocationTest {
                                     .backend(Backend.of("db", "east", IpAddress.parse("10.0.0.3"))))));
             var packets = List.of(ByteBuffer.wrap(toVip), ByteBuffer.wrap(refused));
             var into = ByteBuffer.allocate(2048);
-            long least = leastOf(() -> {
+            long least = minAllocation(() -> {
                 for (int i = 0; i < BATCH; i++) {
                     bench.device("web").write(packets.get(i % 2).rewind());
                 }
@@ -295,7 +295,7 @@ class ZeroAllocationTest {
     @Test
     void theMeasureSeesAnAllocation() {
         var kept = new Object[1];
-        assertThat(leastOf(() -> {
+        assertThat(minAllocation(() -> {
                     long before = allocated();
                     kept[0] = new byte[100];
                     return allocated() - before;
@@ -334,7 +334,7 @@ class ZeroAllocationTest {
     }
 
     @Test
-    void openingAllocatesNothing() {
+    void decryptionAllocatesNothing() {
         assumeNativeEngine();
         byte[] arp = Frames.arp(1, macOf("10.0.0.3"), "10.0.0.3", 0, "10.0.0.2");
         assertThat(inbound(
@@ -350,7 +350,7 @@ class ZeroAllocationTest {
     }
 
     @Test
-    void sealingAllocatesNothing() {
+    void encryptionAllocatesNothing() {
         assumeNativeEngine();
         byte[] small = out().carrying(Transport.udp(1, 2, payload(18))).bytes();
         assertThat(outbound(List.of(out().bytes(), small), true)).isZero();
@@ -360,9 +360,9 @@ class ZeroAllocationTest {
     void holdingBackAllocatesNothing() {
         assumeNativeEngine();
         var associations = Associations.with("192.0.2.2", OUR_SPI, THEIR_SPI);
-        try (var bench = bench(new Treadmill(), true)) {
+        try (var bench = bench(new RepeatingSocket(), true)) {
             var packet = ByteBuffer.wrap(out().bytes());
-            long least = leastOf(() -> {
+            long least = minAllocation(() -> {
                 bench.esp.adopt(SecurityAssociations.NONE, Associations.fastest());
                 for (int i = 0; i < BATCH; i++) {
                     bench.device("web").write(packet.rewind());
@@ -411,7 +411,7 @@ class ZeroAllocationTest {
     }
 
     @Test
-    void namesThatTheNetworkKnowsAllocateNothing() {
+    void overlayDnsQueriesAllocateNothing() {
         byte[] udp = Ipv4Packet.of("10.0.0.2", "10.0.0.1")
                 .carrying(Transport.udp(40_000, 53, query("named", Type.A)))
                 .bytes();

@@ -20,7 +20,7 @@ class ClusterMemberTest {
 
     /** A member is also notified of its own rows, starting with the node row. */
     @Test
-    void hearsOnAfterABatchThatWentWrong() throws IOException, InterruptedException {
+    void keepsProcessingAfterAFailedBatch() throws IOException, InterruptedException {
         var wrong = new CountDownLatch(1);
         var heard = new CountDownLatch(1);
         var config = GossipConfig.named("n").listen("127.0.0.1:0").profile(Profile.local());

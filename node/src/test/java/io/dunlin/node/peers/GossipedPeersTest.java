@@ -140,7 +140,7 @@ class GossipedPeersTest {
     }
 
     @Test
-    void whatIsHereGoesBeforeWhatIsGossiped() {
+    void localAddressesTakePrecedenceOverGossip() {
         open();
         IpAddress address = IpAddress.parse("10.0.0.2");
         taken.add(address);
@@ -168,7 +168,7 @@ class GossipedPeersTest {
     }
 
     @Test
-    void whatAFailedNodeHadStaysUntilItIsForgotten() {
+    void routesOfAFailedNodeStayUntilItIsForgotten() {
         open();
         Row node = node("a", PORT, "192.0.2.2");
         Row web = endpoint("a", 1, "web", "10.0.0.2");
@@ -183,7 +183,7 @@ class GossipedPeersTest {
     }
 
     @Test
-    void whoCameAndWentIsSaidOnceForAllThatDidSoTogether() {
+    void membershipChangesAreLoggedInBatches() {
         Row a = node("a", PORT, "192.0.2.2");
         Row b = node("b", PORT, "192.0.2.3");
         added(a, b);
@@ -199,7 +199,7 @@ class GossipedPeersTest {
     }
 
     @Test
-    void aFailedNodeThatReturnsKeepsWhatItTellsAnewAndLosesTheRest() {
+    void aReturningNodeKeepsOnlyTheRowsThatItAnnouncesAgain() {
         open();
         Row node = node("a", PORT, "192.0.2.2");
         added(node, endpoint("a", 1, "web", "10.0.0.2"), endpoint("a", 1, "db", "10.0.0.3"));
@@ -214,7 +214,7 @@ class GossipedPeersTest {
     }
 
     @Test
-    void whoIsThereTakesTheAddressOfOneThatFailedAndThatIsNoConflict() {
+    void aLiveNodeTakesOverAFailedNodesAddressWithoutConflict() {
         open();
         added(node("a", PORT, "192.0.2.2"), node("b", PORT, "192.0.2.3"), endpoint("a", 1, "web", "10.0.0.2"));
         peers.apply(new Removed(endpoint("a", 1, "web", "10.0.0.2"), Cause.OWNER_FAILED));
@@ -226,7 +226,7 @@ class GossipedPeersTest {
     }
 
     @Test
-    void whatOneThatLeftHadIsGone() {
+    void routesOfANodeThatLeftAreRemoved() {
         open();
         added(node("a", PORT, "192.0.2.2"), endpoint("a", 1, "web", "10.0.0.2"));
         peers.apply(new Removed(node("a", PORT, "192.0.2.2"), Cause.OWNER_LEFT));
@@ -288,7 +288,7 @@ class GossipedPeersTest {
     }
 
     @Test
-    void ourOwnRowsAreNoNews() {
+    void ownRowsAreIgnored() {
         open();
         added(node("me", PORT, "192.0.2.9"), endpoint("me", 1, "web", "10.0.0.2"));
         assertThat(route("10.0.0.2")).isNull();

@@ -13,7 +13,7 @@ class OpenGossipTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"192.0.2.1:7946", "0.0.0.0:7946", "[2001:db8::1]:7946", "[::]:7946"})
-    void isWhateverOthersReachWithoutAKey(String listen) {
+    void reachableUnencryptedGossipIsOpen(String listen) {
         assertThat(OpenGossip.risk(HOST1.listen(listen)).orElseThrow())
                 .contains(" has no key", ":7946", "gossip.keyFile")
                 .doesNotContain("\n");
@@ -21,12 +21,12 @@ class OpenGossipTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"127.0.0.1", "127.3.2.1:9", "[::1]:7946", "localhost"})
-    void isNotWhatOnlyThisHostReaches(String listen) {
+    void loopbackGossipIsNotOpen(String listen) {
         assertThat(OpenGossip.risk(HOST1.listen(listen))).isEmpty();
     }
 
     @Test
-    void isNotWhatHasAKey() {
+    void encryptedGossipIsNotOpen() {
         assertThat(OpenGossip.risk(HOST1.listen("192.0.2.1").encrypted(KeyRing.of(new byte[16]))))
                 .isEmpty();
     }

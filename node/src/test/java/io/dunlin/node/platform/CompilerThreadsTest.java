@@ -21,7 +21,7 @@ class CompilerThreadsTest {
 
     @ParameterizedTest
     @CsvSource({"R, true", "S, false", "D, false"})
-    void oneThatRunsIsBusy(char state, boolean isBusy) throws IOException {
+    void aRunningThreadIsBusy(char state, boolean isBusy) throws IOException {
         thread(7, "java", 'R');
         thread(8, "C1 CompilerThre", 'R');
         thread(9, "C2 CompilerThre", 'S');
@@ -30,7 +30,7 @@ class CompilerThreadsTest {
     }
 
     @Test
-    void whatCannotBeReadIsNotBusy() throws IOException {
+    void unreadableThreadsCountAsIdle() throws IOException {
         Files.createDirectory(tasks.resolve("11"));
         assertThat(new CompilerThreads(tasks).areBusy())
                 .as("a thread that ended")

@@ -9,7 +9,7 @@ class LinuxPlatformTest {
 
     @ParameterizedTest
     @CsvSource({"1, 1", "2, 1", "3, 1", "4, 2", "6, 3", "8, 4", "64, 4"})
-    void hasWorkersByItsCores(int cores, int workers) {
+    void derivesTheWorkerCountFromTheCores(int cores, int workers) {
         assertThat(LinuxPlatform.workersFor(cores)).isEqualTo(workers);
     }
 }

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
  * steps.
  */
 class PeerPathsTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(2);
+    private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
     /** The seconds from the first lost probe until the path is reported blocked, including one polling interval. */
     private static final int UNTIL_BLOCKED = 12;
@@ -34,10 +34,10 @@ class PeerPathsTest {
     /** The loopback MTU, which disables path MTU discovery. */
     private static final int NO_SIZES = 65_535;
 
-    private final PeerPaths paths = new PeerPaths(PATIENCE, NO_SIZES, new Random(1));
+    private final PeerPaths paths = new PeerPaths(TIMEOUT, NO_SIZES, new Random(1));
     private final Set<String> cut = new HashSet<>();
     private final Set<String> suspected = new HashSet<>();
-    private final List<String> news = new ArrayList<>();
+    private final List<String> events = new ArrayList<>();
     private List<Peer> peers = List.of();
     private long seconds;
     private int sent;
@@ -69,8 +69,8 @@ class PeerPathsTest {
                     paths.onResponse(asked.vtep(), question.number(), now(), Instant.ofEpochSecond(seconds));
                 }
             }
-            paths.takeBlocked().forEach(peer -> news.add(peer.name() + " blocked"));
-            paths.takeRecovered().forEach(peer -> news.add(peer.name() + " mended"));
+            paths.takeBlocked().forEach(peer -> events.add(peer.name() + " blocked"));
+            paths.takeRecovered().forEach(peer -> events.add(peer.name() + " mended"));
         }
     }
 
@@ -87,22 +87,22 @@ class PeerPathsTest {
         assertThat(paths.all()).containsEntry("b", new PeerPath(B.vtep(), State.OPEN, Instant.ofEpochSecond(1)));
         pass(3600);
         assertThat(sent).as("probes in an hour").isBetween(300, 400);
-        assertThat(news).isEmpty();
+        assertThat(events).isEmpty();
     }
 
     @Test
-    void aPathThatNeverOpensIsBlockedAndSaidOnceAndAgainWhenItIsMended() {
+    void aPathThatNeverOpensIsReportedOnceAndAgainOnRecovery() {
         cut.add("b");
         meet(B, C);
         pass(UNTIL_BLOCKED);
-        assertThat(news).containsExactly("b blocked");
+        assertThat(events).containsExactly("b blocked");
         assertThat(state(B)).isEqualTo(State.BLOCKED);
         assertThat(state(C)).isEqualTo(State.OPEN);
         pass(3600);
-        assertThat(news).hasSize(1);
+        assertThat(events).hasSize(1);
         cut.clear();
         pass(14);
-        assertThat(news).containsExactly("b blocked", "b mended");
+        assertThat(events).containsExactly("b blocked", "b mended");
         assertThat(state(B)).isEqualTo(State.OPEN);
     }
 
@@ -112,7 +112,7 @@ class PeerPathsTest {
         pass(100);
         cut.add("b");
         pass(13 + UNTIL_BLOCKED);
-        assertThat(news).containsExactly("b blocked");
+        assertThat(events).containsExactly("b blocked");
         assertThat(paths.all().get("b"))
                 .satisfies(path -> assertThat(path.lastContact())
                         .isBetween(Instant.ofEpochSecond(87), Instant.ofEpochSecond(100)));
@@ -123,7 +123,7 @@ class PeerPathsTest {
      * as blocked.
      */
     @Test
-    void whatIsLostWhileGossipSuspectsThePeerDoesNotCount() {
+    void lossesAreIgnoredWhileGossipSuspectsThePeer() {
         meet(B);
         pass(100);
         cut.add("b");
@@ -134,23 +134,23 @@ class PeerPathsTest {
         pass(3);
         cut.clear();
         pass(60);
-        assertThat(news).isEmpty();
+        assertThat(events).isEmpty();
         assertThat(state(B)).isEqualTo(State.OPEN);
     }
 
     @Test
-    void aPeerThatStartsAnewTakesBackWhatWasSaidOfIt() {
+    void aPeerRestartClearsItsReportedState() {
         cut.add("b");
         meet(B);
         pass(UNTIL_BLOCKED);
         cut.clear();
         meet(new Peer("b", B.vtep(), 4711));
         pass(1);
-        assertThat(news).containsExactly("b blocked", "b mended");
+        assertThat(events).containsExactly("b blocked", "b mended");
     }
 
     @Test
-    void aPeerThatAnswersNoProbesIsNotAsked() {
+    void aPeerWithoutProbeSupportIsNotProbed() {
         meet(new Peer("old", B.vtep(), 0));
         pass(100);
         assertThat(sent).isZero();
@@ -158,7 +158,7 @@ class PeerPathsTest {
     }
 
     @Test
-    void answersFromElsewhereOrToNoQuestionArePassedOver() {
+    void misdirectedAndUnsolicitedResponsesAreIgnored() {
         meet(B);
         int number = paths.due(now(), _ -> true).getFirst().number();
         paths.onResponse(C.vtep(), number, now(), Instant.EPOCH);
@@ -183,13 +183,13 @@ class PeerPathsTest {
 
     /** With many peers, each is probed less often, and peers with a lost probe take priority. */
     @Test
-    void manyPeersCostNoMoreThanSome() {
+    void theProbeRateIsBoundedWithManyPeers() {
         meet(IntStream.range(0, 5000).mapToObj(n -> peer("n" + n, n)).toArray(Peer[]::new));
         pass(100);
         assertThat(sent).isEqualTo(100 * PeerPaths.MAX_PEERS_PER_TICK);
         assertThat(paths.all().values()).allMatch(path -> path.state() == State.OPEN);
         cut.add("n7");
         pass(100 + UNTIL_BLOCKED);
-        assertThat(news).containsExactly("n7 blocked");
+        assertThat(events).containsExactly("n7 blocked");
     }
 }

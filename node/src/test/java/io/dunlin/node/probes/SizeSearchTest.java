@@ -31,7 +31,7 @@ class SizeSearchTest {
     }
 
     @Test
-    void asksLittleWhereAllGetsThrough() {
+    void sendsFewProbesIfTheFullMtuPasses() {
         int asked = 0;
         for (int i = 0; i < 30; i++) {
             asked += round(1500, true);
@@ -41,7 +41,7 @@ class SizeSearchTest {
     }
 
     @Test
-    void findsWhatGetsThroughAfterThreeLosses() {
+    void findsThePathMtuAfterThreeLosses() {
         rounds(3, 1420);
         assertThat(search.mtu()).isEqualTo(1500);
         rounds(2, 1420);
@@ -59,7 +59,7 @@ class SizeSearchTest {
     }
 
     @Test
-    void goesFurtherDownWhereTheWayBecomesNarrower() {
+    void followsADecreasingPathMtu() {
         rounds(5, 1400);
         rounds(10, 1280);
         assertThat(search.mtu()).isEqualTo(1280);
@@ -75,7 +75,7 @@ class SizeSearchTest {
     }
 
     @Test
-    void hasNothingToFindOutOnTheHostItself() {
+    void doesNotProbeOnLoopback() {
         assertThat(new SizeSearch(65_535).next(true, 0)).isZero();
         assertThat(new SizeSearch(65_535).mtu()).isZero();
     }

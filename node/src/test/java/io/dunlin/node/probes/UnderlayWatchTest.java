@@ -31,7 +31,7 @@ class UnderlayWatchTest {
     }
 
     @Test
-    void saysOnceThatTheAddressIsGoneAndThatItIsBack() {
+    void reportsLossAndReturnOfTheAddressOnce() {
         assertThat(after(1500, 0, 0, 1500, 1500))
                 .hasSize(2)
                 .first()
@@ -41,7 +41,7 @@ class UnderlayWatchTest {
     }
 
     @Test
-    void saysWhenTheInterfaceCarriesLessThanTheNodeSends() {
+    void warnsWhenTheInterfaceMtuDrops() {
         assertThat(after(9000, 1400, 1400)).singleElement().asString().contains("has dropped from 1500 to 1400 bytes");
     }
 }

@@ -88,7 +88,7 @@ class GossipedRecordsTest {
             1_700_000_000_000L);
 
     @Test
-    void bytesAreThoseOfTheLayout() {
+    void matchesTheGoldenBytes() {
         assertThat(BACKEND_RECORD.encode()).isEqualTo(bytes(BACKEND));
         assertThat(EndpointRecord.decode(bytes(BACKEND))).contains(BACKEND_RECORD);
         assertThat(CONTAINER_RECORD.encode()).isEqualTo(bytes(CONTAINER));
@@ -104,7 +104,7 @@ class GossipedRecordsTest {
     }
 
     @Test
-    void refusesWhatEndsTooEarlyAtEachLengthAndWhatEndsTooLate() {
+    void rejectsTruncatedInputAndTrailingBytes() {
         for (int length = 0; length < NODE.length(); length += 2) {
             assertThat(NodeRecord.decode(bytes(NODE.substring(0, length)))).isEmpty();
         }
@@ -137,7 +137,7 @@ class GossipedRecordsTest {
     }
 
     @Test
-    void understandsTheBeginningOfALaterVersion() {
+    void readsTheKnownPrefixOfALaterVersion() {
         assertThat(NodeRecord.decode(bytes("03" + PROBED_NODE.substring(2) + "cafe")))
                 .contains(PROBED_NODE_RECORD);
         assertThat(EndpointRecord.decode(bytes("ff" + CONTAINER.substring(2) + "cafe")))
@@ -152,7 +152,7 @@ class GossipedRecordsTest {
      */
     @ParameterizedTest
     @ValueSource(ints = {125, 2, 9})
-    void aTimeoutIsReadAsItWasAskedFor(int minutes) {
+    void timeoutsRoundTrip(int minutes) {
         var timeouts = FlowTimeouts.DEFAULT.halfClosed(Duration.ofMinutes(minutes));
         var service = ServiceSpec.named("web").vip("10.0.0.5").timeouts(timeouts);
         var record = new ServiceRecord(new Vni(4096), service, "n1", 1);
@@ -160,7 +160,7 @@ class GossipedRecordsTest {
     }
 
     @Test
-    void anEndpointOfALaterVersionMayStandBehindNoService() {
+    void anEndpointOfALaterVersionMayHaveNoService() {
         assertThat(EndpointRecord.decode(bytes("02" + ENDPOINT.substring(2) + "00")))
                 .contains(ENDPOINT_RECORD);
         assertThat(EndpointRecord.decode(bytes("04" + ENDPOINT.substring(2) + "00" + "00" + "00" + "cafe")))
@@ -168,7 +168,7 @@ class GossipedRecordsTest {
     }
 
     @Test
-    void whatALaterVersionHasInPlaceOfWhatIsKnownIsTakenForTheSafest() {
+    void unknownValuesOfALaterVersionMapToSafeDefaults() {
         String paused = "04" + ENDPOINT.substring(2) + "03776562" + "02" + "07" + "00007530" + "00" + "00";
         assertThat(EndpointRecord.decode(bytes(paused)).orElseThrow().role())
                 .isEqualTo(ServiceRole.of("web", 2).state(Backend.State.UNHEALTHY));
@@ -188,7 +188,7 @@ class GossipedRecordsTest {
                 "01" + "12b5" + "01" + "05c0a82701", // unknown address family
                 "01" + "12b5" + "01" + "0600000000000000000000ffffc0a82701" // IPv4-mapped IPv6 address
             })
-    void refusesWhatIsNoNode(String hex) {
+    void rejectsInvalidNodes(String hex) {
         assertThat(NodeRecord.decode(bytes(hex))).isEmpty();
     }
 
@@ -201,7 +201,7 @@ class GossipedRecordsTest {
                 "01" + "001000" + "000000000000" + "00", // no address
                 "01" + "001000" + "000000000000" + "31" + "040a000002" // 49 addresses
             })
-    void refusesWhatIsNoEndpoint(String hex) {
+    void rejectsInvalidEndpoints(String hex) {
         assertThat(EndpointRecord.decode(bytes(hex))).isEmpty();
     }
 
@@ -215,7 +215,7 @@ class GossipedRecordsTest {
                 "03776562" + "01" + "00" + "00000001", // healthy, but with a drain time
                 "03776562" + "01" + "01" + "ffffffff" // a drain of 49 days
             })
-    void refusesWhatIsNoRoleOfAService(String hex) {
+    void rejectsInvalidServiceRoles(String hex) {
         String endpoint = "001000" + "000000000000" + "01" + "040a000002";
         assertThat(EndpointRecord.decode(bytes("02" + endpoint + ROLE))).isPresent();
         assertThat(EndpointRecord.decode(bytes("02" + endpoint + hex))).isEmpty();
@@ -230,7 +230,7 @@ class GossipedRecordsTest {
                 "01" + "022d61" + "00", // invalid service name
                 "00" + "022d61" // invalid reservation name
             })
-    void refusesWhatIsNoFurtherService(String hex) {
+    void rejectsInvalidAdditionalServices(String hex) {
         assertThat(EndpointRecord.decode(bytes("03" + BACKEND.substring(2) + hex)))
                 .isEmpty();
         assertThat(EndpointRecord.decode(bytes("03" + ENDPOINT.substring(2) + "00" + FURTHER)))
@@ -238,7 +238,7 @@ class GossipedRecordsTest {
     }
 
     @Test
-    void refusesWhatIsNoService() {
+    void rejectsInvalidServices() {
         for (String[] change : new String[][] {
             {"^01", "00"}, // version 0
             {"^0102", "0106"}, // unknown flag
@@ -262,7 +262,7 @@ class GossipedRecordsTest {
     }
 
     @Test
-    void refusesToTellMoreThanOthersRead() {
+    void refusesToEncodeBeyondTheDecoderLimits() {
         var many = Collections.nCopies(49, IpAddress.parse("10.0.0.2"));
         assertThatThrownBy(() -> new EndpointRecord(new Vni(1), 0, many))
                 .hasMessage("49 addresses in an endpoint announcement: expected 1 to 48");
@@ -272,7 +272,7 @@ class GossipedRecordsTest {
     }
 
     @Property
-    void whatIsWrittenIsRead(
+    void recordsRoundTrip(
             @ForAll @IntRange(min = 1, max = Vni.MAX) int vni,
             @ForAll @LongRange(min = 0, max = 0xffff_ffff_ffffL) long mac,
             @ForAll @Size(min = 1, max = EndpointRecord.MAX_ADDRESSES) long[] addresses) {

@@ -26,20 +26,20 @@ class HealthChecksTest {
     private static final HealthCheck CHECK =
             HealthCheck.tcp(80).interval(Duration.ofSeconds(5)).retries(3);
 
-    private final ByHand time = new ByHand();
+    private final ManualExecutor time = new ManualExecutor();
     private final ErrorLog errors = new ErrorLog("host1");
-    private final Deque<Runnable> questions = new ArrayDeque<>();
-    private final HealthChecks checks = new HealthChecks(new Object(), time, questions::add, errors);
+    private final Deque<Runnable> probes = new ArrayDeque<>();
+    private final HealthChecks checks = new HealthChecks(new Object(), time, probes::add, errors);
     private final Scripted web = new Scripted();
 
     /** An executor that runs periodic tasks when the test advances the clock. */
-    private static final class ByHand extends ScheduledThreadPoolExecutor {
-        private final Map<ScheduledFuture<?>, Turn> turns = new HashMap<>();
+    private static final class ManualExecutor extends ScheduledThreadPoolExecutor {
+        private final Map<ScheduledFuture<?>, PeriodicTask> turns = new HashMap<>();
         private long nowMillis;
 
-        private record Turn(Runnable task, long from, long every) {}
+        private record PeriodicTask(Runnable task, long from, long every) {}
 
-        ByHand() {
+        ManualExecutor() {
             super(1);
             setRemoveOnCancelPolicy(true);
         }
@@ -47,11 +47,11 @@ class HealthChecksTest {
         @Override
         public ScheduledFuture<?> scheduleAtFixedRate(Runnable task, long first, long every, TimeUnit unit) {
             ScheduledFuture<?> never = super.schedule(task, 1, TimeUnit.DAYS);
-            turns.put(never, new Turn(task, nowMillis + unit.toMillis(first), unit.toMillis(every)));
+            turns.put(never, new PeriodicTask(task, nowMillis + unit.toMillis(first), unit.toMillis(every)));
             return never;
         }
 
-        void goTo(long millis) {
+        void advanceTo(long millis) {
             for (; nowMillis <= millis; nowMillis++) {
                 turns.forEach((future, turn) -> {
                     if (!future.isCancelled() && nowMillis >= turn.from && (nowMillis - turn.from) % turn.every == 0) {
@@ -89,105 +89,105 @@ class HealthChecksTest {
         checks.stop();
     }
 
-    private void goTo(long millis) {
-        time.goTo(millis);
+    private void advanceTo(long millis) {
+        time.advanceTo(millis);
         answerAll();
     }
 
     private void answerAll() {
-        for (Runnable question = questions.poll(); question != null; question = questions.poll()) {
+        for (Runnable question = probes.poll(); question != null; question = probes.poll()) {
             question.run();
         }
     }
 
     @Test
-    void asksAtOnceAndTheFirstSilenceCounts() {
+    void probesImmediatelyAndTheFirstFailureCounts() {
         web.serves = false;
         checks.update(Map.of(web, CHECK));
-        goTo(0);
+        advanceTo(0);
         assertThat(web.found).containsExactly(false);
     }
 
     @Test
-    void oneThatAnsweredIsLostAfterAsManySilencesAsItIsGivenAndBackWithOneAnswer() {
+    void aBackendFailsAfterItsRetriesAndRecoversAfterOneSuccess() {
         checks.update(Map.of(web, CHECK));
-        goTo(0);
+        advanceTo(0);
         assertThat(web.found).containsExactly(true);
         web.serves = false;
-        goTo(5_000);
-        goTo(10_000);
+        advanceTo(5_000);
+        advanceTo(10_000);
         assertThat(web.found).containsExactly(true);
         web.serves = true;
-        goTo(15_000);
+        advanceTo(15_000);
         web.serves = false;
-        goTo(20_000);
-        goTo(25_000);
+        advanceTo(20_000);
+        advanceTo(25_000);
         assertThat(web.found).containsExactly(true, true);
-        goTo(29_999);
+        advanceTo(29_999);
         assertThat(web.found).hasSize(2);
-        goTo(30_000);
+        advanceTo(30_000);
         assertThat(web.found).containsExactly(true, true, false);
         web.serves = true;
-        goTo(35_000);
+        advanceTo(35_000);
         assertThat(web.found).endsWith(false, true);
     }
 
     @Test
-    void aFailureOfOurOwnSaysNothingAndIsNotTheLastQuestion() {
+    void anInternalErrorIsNoResultAndProbingContinues() {
         checks.update(Map.of(web, CHECK));
-        goTo(0);
+        advanceTo(0);
         web.fails = true;
         for (long turn = 1; turn <= 4; turn++) {
-            goTo(5_000 * turn);
+            advanceTo(5_000 * turn);
         }
         assertThat(web.found).containsExactly(true);
         assertThat(errors.snapshot().values()).containsExactly(4L);
         web.fails = false;
-        goTo(25_000);
+        advanceTo(25_000);
         assertThat(web.found).containsExactly(true, true);
     }
 
     @Test
-    void aQuestionThatIsDueWhileAnotherIsUnderWayFollowsItAndNoMoreThanOne() {
+    void atMostOneProbeIsQueuedBehindARunningOne() {
         checks.update(Map.of(web, CHECK));
-        time.goTo(15_000); // four probes are due, and none has completed
-        assertThat(questions).hasSize(1);
+        time.advanceTo(15_000); // four probes are due, and none has completed
+        assertThat(probes).hasSize(1);
         answerAll();
         assertThat(web.asked).isEqualTo(2);
-        goTo(20_000);
+        advanceTo(20_000);
         assertThat(web.asked).isEqualTo(3);
     }
 
     @Test
-    void whatIsAskedOtherwiseOrNoMoreIsNotAnsweredByAnOldQuestion() {
+    void resultsOfChangedOrRemovedChecksAreDiscarded() {
         checks.update(Map.of(web, CHECK));
-        time.goTo(0);
+        time.advanceTo(0);
         checks.update(Map.of(web, CHECK.retries(2)));
         answerAll();
         assertThat(web.found).isEmpty();
-        goTo(1); // the new check has its own schedule
+        advanceTo(1); // the new check has its own schedule
         assertThat(web.found).containsExactly(true);
-        time.goTo(5_001);
+        time.advanceTo(5_001);
         checks.update(Map.of());
         answerAll();
-        goTo(60_000);
+        advanceTo(60_000);
         assertThat(web.found).containsExactly(true);
         assertThat(time.getQueue()).isEmpty();
     }
 
     @Test
-    void whoIsAskedAsBeforeGoesOnAsBefore() {
+    void anUnchangedCheckKeepsItsState() {
         checks.update(Map.of(web, CHECK));
-        goTo(0);
+        advanceTo(0);
         checks.update(Map.of(web, CHECK, new Scripted(), CHECK));
-        goTo(4_999);
+        advanceTo(4_999);
         assertThat(web.asked).isOne();
     }
 
     @Test
-    void nobodyIsAskedAfterTheEnd() {
+    void noProbeRunsAfterClose() {
         checks.update(Map.of(web, CHECK));
-        time.goTo(0);
+        time.advanceTo(0);
         checks.stop();
         answerAll();
         assertThat(web.found).isEmpty();
@@ -196,7 +196,7 @@ class HealthChecksTest {
     }
 
     @Test
-    void aQuestionIsOverBeforeTheNextOne() {
+    void theTimeoutMustNotExceedTheInterval() {
         HealthCheck often = CHECK.interval(Duration.ofSeconds(1));
         assertThat(often.timeout()).isEqualTo(Duration.ofSeconds(1));
         assertThatThrownBy(() -> often.timeout(Duration.ofMillis(1001)))

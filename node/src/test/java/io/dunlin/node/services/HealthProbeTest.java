@@ -37,7 +37,7 @@ class HealthProbeTest {
     }
 
     @Test
-    void whoAcceptsAConnectionServesAndWhoRefusesItDoesNot() throws IOException {
+    void aTcpProbePassesOnlyIfTheConnectionIsAccepted() throws IOException {
         int port;
         try (var server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             port = server.getLocalPort();
@@ -47,7 +47,7 @@ class HealthProbeTest {
     }
 
     @Test
-    void whoSendsADatagramBackServesAndWhoIsSilentOrGoneDoesNot() throws Exception {
+    void aUdpProbePassesOnlyIfItGetsAReply() throws Exception {
         int port;
         try (var server = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
             port = server.getLocalPort();
@@ -70,7 +70,7 @@ class HealthProbeTest {
     }
 
     @Test
-    void aNamespaceThatIsGoneIsNoAnswer() {
+    void aMissingNamespaceFailsTheProbe() {
         assertThat(HealthProbe.passes(HealthCheck.tcp(1), LOOPBACK, new HealthProbe.NamespaceRunner() {
                     @Override
                     public <T> T call(Callable<T> code) throws IOException {

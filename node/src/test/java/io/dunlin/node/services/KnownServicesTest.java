@@ -68,7 +68,7 @@ class KnownServicesTest {
         return new Row(ServiceRecord.TABLE, record.key(), record.encode(), owner, 1, 1);
     }
 
-    private void tells(String owner, ServiceRecord record) {
+    private void announces(String owner, ServiceRecord record) {
         services.apply(new Added(row(owner, record)));
     }
 
@@ -100,7 +100,7 @@ class KnownServicesTest {
     void backendsAreTheEndpointsThatCarryTheNameWhicheverWasFirst() {
         services.entered(backend("a", "web.1", "10.0.0.11"));
         assertThat(service("web")).isNull();
-        tells("a", record("web", "10.0.0.5", "a", 1));
+        announces("a", record("web", "10.0.0.5", "a", 1));
         services.entered(backend("b", "web.2", "10.0.0.12"));
         services.entered(claim("b", "db", "10.0.0.13", null));
         assertThat(namesOfBackends()).containsExactly("web.1", "web.2");
@@ -111,8 +111,8 @@ class KnownServicesTest {
     }
 
     @Test
-    void namesAreOneWhateverTheirCase() {
-        tells("a", record("Web", "10.0.0.5", "a", 1));
+    void namesAreCaseInsensitive() {
+        announces("a", record("Web", "10.0.0.5", "a", 1));
         services.entered(backend("a", "One", "10.0.0.11"));
         services.entered(backend("b", "one", "10.0.0.12"));
         assertThat(namesOfBackends()).containsExactly("One", "one");
@@ -131,8 +131,8 @@ class KnownServicesTest {
 
     /** This happens when every host uses the same configuration file. */
     @Test
-    void endpointsOfOneNameOnSeveralNodesAllServeAndTheirNameLeadsToAll() {
-        tells("a", record("web", "10.0.0.5", "a", 1));
+    void sameNamedEndpointsOnSeveralNodesAllServeAndResolve() {
+        announces("a", record("web", "10.0.0.5", "a", 1));
         services.attached("me", "agent", backend("me", "agent", "10.0.0.11").endpoint());
         services.entered(backend("a", "agent", "10.0.0.12"));
         services.entered(backend("b", "agent", "10.0.0.13"));
@@ -146,8 +146,8 @@ class KnownServicesTest {
     }
 
     @Test
-    void anEndpointThatMovedWithItsAddressIsOneBackendAlsoWhileBothNodesTellOfIt() {
-        tells("c", record("web", "10.0.0.5", "c", 1));
+    void aMovedEndpointIsOneBackendWhileBothNodesAnnounceIt() {
+        announces("c", record("web", "10.0.0.5", "c", 1));
         services.entered(backend("a", "agent", "10.0.0.12").held());
         services.entered(backend("b", "agent", "10.0.0.12"));
         assertThat(Objects.requireNonNull(service("web")).backends())
@@ -171,9 +171,9 @@ class KnownServicesTest {
     }
 
     @Test
-    void whoeverTellsItTheEldestServiceOfANameHolds() {
-        tells("a", record("web", "10.0.0.5", "a", 2));
-        tells("b", record("web", "10.0.0.6", "b", 1));
+    void theOldestServiceOfANameWins() {
+        announces("a", record("web", "10.0.0.5", "a", 2));
+        announces("b", record("web", "10.0.0.6", "b", 1));
         assertThat(Objects.requireNonNull(service("web")).vips()).containsExactly(IpAddress.parse("10.0.0.6"));
         services.apply(new Removed(row("b", record("web", "10.0.0.6", "b", 1)), Cause.OWNER_LEFT));
         assertThat(Objects.requireNonNull(service("web")).vips()).containsExactly(IpAddress.parse("10.0.0.5"));
@@ -182,8 +182,8 @@ class KnownServicesTest {
     }
 
     @Test
-    void aServiceOutlivesTheFailureOfWhoeverToldItUntilThatIsForgotten() {
-        tells("a", record("web", "10.0.0.5", "a", 1));
+    void aServiceOutlivesItsFailedAnnouncerUntilThatIsForgotten() {
+        announces("a", record("web", "10.0.0.5", "a", 1));
         services.apply(new Removed(row("a", record("web", "10.0.0.5", "a", 1)), Cause.OWNER_FAILED));
         assertThat(service("web")).isNotNull();
         services.discardRetained(ServiceRecord.TABLE, "a");
@@ -191,10 +191,10 @@ class KnownServicesTest {
     }
 
     @Test
-    void theElderOfTwoServicesHasTheVipAndTheOtherComesWhenThatIsGone() {
-        tells("a", record("web", "10.0.0.5", "a", 2));
+    void theOlderServiceHoldsAContestedVipUntilItIsRemoved() {
+        announces("a", record("web", "10.0.0.5", "a", 2));
         assertThat(service("web")).isNotNull();
-        tells("b", record("api", "10.0.0.5", "b", 1));
+        announces("b", record("api", "10.0.0.5", "b", 1));
         assertThat(service("web")).isNull();
         assertThat(service("api")).isNotNull();
         services.apply(new Removed(row("b", record("api", "10.0.0.5", "b", 1)), Cause.REMOVED));
@@ -203,20 +203,20 @@ class KnownServicesTest {
     }
 
     @Test
-    void vipsThatChangePlacesDoSoInOneStep() {
-        tells("a", record("web", "10.0.0.5", "a", 1));
-        tells("a", record("api", "10.0.0.6", "a", 1));
+    void vipsAreSwappedAtomically() {
+        announces("a", record("web", "10.0.0.5", "a", 1));
+        announces("a", record("api", "10.0.0.6", "a", 1));
         assertThat(service("api")).isNotNull();
-        tells("a", record("web", "10.0.0.6", "a", 1));
-        tells("a", record("api", "10.0.0.5", "a", 1));
+        announces("a", record("web", "10.0.0.6", "a", 1));
+        announces("a", record("api", "10.0.0.5", "a", 1));
         assertThat(Objects.requireNonNull(service("web")).vips()).containsExactly(IpAddress.parse("10.0.0.6"));
         assertThat(Objects.requireNonNull(service("api")).vips()).containsExactly(IpAddress.parse("10.0.0.5"));
     }
 
     @Test
     void aVipOutsideTheSubnetOrTheGatewaysIsNoServiceAndCounted() {
-        tells("a", record("web", "10.0.1.5", "a", 1));
-        tells("a", record("api", "10.0.0.1", "a", 1));
+        announces("a", record("web", "10.0.1.5", "a", 1));
+        announces("a", record("api", "10.0.0.1", "a", 1));
         assertThat(service("web")).isNull();
         assertThat(service("api")).isNull();
         assertThat(refusals.counts()).isEqualTo(Map.of(ClusterStats.Refusal.ADDRESS, 2L));
@@ -225,19 +225,19 @@ class KnownServicesTest {
     @Test
     void aVipOutsideTheSubnetIsCountedWhenTheNetworkIsOpenedToo() {
         services.closed(VNI);
-        tells("a", record("web", "10.0.1.5", "a", 1));
+        announces("a", record("web", "10.0.1.5", "a", 1));
         assertThat(refusals.counts()).isEmpty();
         open();
         assertThat(refusals.counts()).isEqualTo(Map.of(ClusterStats.Refusal.ADDRESS, 1L));
     }
 
     @Test
-    void aRowThatIsNoneOrStandsUnderAnotherKeyIsNoServiceAndCounted() {
+    void malformedOrMiskeyedRowsAreRejectedAndCounted() {
         ServiceRecord web = record("web", "10.0.0.5", "a", 1);
         services.apply(new Added(new Row(ServiceRecord.TABLE, "7/api", web.encode(), "a", 1, 1)));
         services.apply(new Added(new Row(ServiceRecord.TABLE, "8/web", web.encode(), "a", 1, 1)));
         assertThat(refusals.counts()).isEqualTo(Map.of(ClusterStats.Refusal.KEY, 2L));
-        tells("a", web);
+        announces("a", web);
         assertThat(service("web")).isNotNull();
         services.apply(new Added(new Row(ServiceRecord.TABLE, web.key(), Bytes.wrap(new byte[1]), "a", 1, 2)));
         assertThat(service("web")).as("its teller tells something else").isNull();
@@ -248,7 +248,7 @@ class KnownServicesTest {
 
     @Test
     void aBackendWhoseNodeFailedIsUnhealthyAndHasNoName() {
-        tells("a", record("web", "10.0.0.5", "a", 1));
+        announces("a", record("web", "10.0.0.5", "a", 1));
         Claim there = backend("a", "web.1", "10.0.0.11");
         services.entered(there);
         assertThat(backendOf("web", "web.1").state()).isEqualTo(Backend.State.HEALTHY);
@@ -262,8 +262,8 @@ class KnownServicesTest {
     }
 
     @Test
-    void aDrainEndsItsTimeAfterItIsHeardFirst() {
-        tells("a", record("web", "10.0.0.5", "a", 1));
+    void aDrainDeadlineCountsFromItsFirstAnnouncement() {
+        announces("a", record("web", "10.0.0.5", "a", 1));
         now = 1000;
         ServiceRole role = ServiceRole.of("web", 3).draining(SECOND);
         Claim draining = claim("a", "web.1", "10.0.0.11", role);
@@ -280,8 +280,8 @@ class KnownServicesTest {
     }
 
     @Test
-    void whatIsNotInTheSubnetIsNoBackendsAddress() {
-        tells("a", record("web", "10.0.0.5", "a", 1));
+    void backendAddressesOutsideTheSubnetAreIgnored() {
+        announces("a", record("web", "10.0.0.5", "a", 1));
         services.entered(backend("a", "web.1", "10.9.0.11"));
         services.entered(backend("not a node", "web.2", "10.0.0.12"));
         services.entered(backend("a", "not a name", "10.0.0.13"));
@@ -290,7 +290,7 @@ class KnownServicesTest {
 
     @Test
     void closingANetworkLeavesNothingOfItAndOpeningItAgainHasItAll() {
-        tells("a", record("web", "10.0.0.5", "a", 1));
+        announces("a", record("web", "10.0.0.5", "a", 1));
         services.entered(backend("a", "web.1", "10.0.0.11"));
         assertThat(service("web")).isNotNull();
         services.closed(VNI);
@@ -303,7 +303,7 @@ class KnownServicesTest {
     }
 
     @Test
-    void aServiceOfThisNodeIsWhatItTellsUntilItTellsNoMore() {
+    void aLocalServiceExistsUntilItIsWithdrawn() {
         ServiceRecord web = record("web", "10.0.0.5", "me", 1);
         services.announce(web.key(), web);
         services.attached("me", "web.1", backend("me", "web.1", "10.0.0.11").endpoint());
@@ -318,10 +318,10 @@ class KnownServicesTest {
 
     @Test
     void aVipChangesItsOwnerThroughARivalOfTheSameName() {
-        tells("a", record("web", "10.0.0.5", "a", 10));
-        tells("c", record("api", "10.0.0.5", "c", 20));
+        announces("a", record("web", "10.0.0.5", "a", 10));
+        announces("c", record("api", "10.0.0.5", "c", 20));
         assertThat(service("api")).isNull();
-        tells("d", record("web", "10.0.0.6", "d", 5));
+        announces("d", record("web", "10.0.0.6", "d", 5));
         assertThat(service("api")).isNotNull();
         assertThat(service("web")).isNotNull();
         services.apply(new Removed(row("d", record("web", "10.0.0.6", "d", 5)), Cause.OWNER_LEFT));
@@ -332,8 +332,8 @@ class KnownServicesTest {
     }
 
     @Test
-    void watchersAreToldThatAClosedNetworksServicesAreGoneAndNothingAfterIt() {
-        tells("a", record("web", "10.0.0.5", "a", 1));
+    void closingANetworkSendsWatchersAFinalRemoval() {
+        announces("a", record("web", "10.0.0.5", "a", 1));
         services.publishAndNotify();
         var told = new ArrayList<String>();
         services.watches().add(VNI, (name, now) -> told.add(name + " " + now.isPresent()));
@@ -347,11 +347,11 @@ class KnownServicesTest {
     }
 
     @Test
-    void whoTellsARivalOfThatNameDoesNotTellOfTheService() {
+    void announcersOfAConflictingDefinitionAreNotListed() {
         ServiceRecord elder = record("web", "10.0.0.6", "d", 5);
-        tells("a", record("web", "10.0.0.5", "a", 10));
-        tells("d", elder);
-        tells("e", elder);
+        announces("a", record("web", "10.0.0.5", "a", 10));
+        announces("d", elder);
+        announces("e", elder);
         assertThat(services.definitions().announcersOf(NameInNetwork.of(VNI, "web")))
                 .containsExactly("d", "e");
     }

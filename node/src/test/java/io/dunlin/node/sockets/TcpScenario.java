@@ -90,14 +90,14 @@ final class TcpScenario implements AutoCloseable {
     private final List<Listener> listeners = new ArrayList<>();
 
     /** A bound socket that reserves a port without a listener on the server's host. */
-    private final Socket deaf;
+    private final Socket notListening;
 
     TcpScenario(Hosts hosts, long seed) throws IOException {
         this.hosts = hosts;
         this.random = new Random(seed);
         this.options = new OptionOperations(random, transcript);
-        this.deaf = hosts.serverSide().createSocket();
-        deaf.bind(new InetSocketAddress(hosts.serverAddress(), 0));
+        this.notListening = hosts.serverSide().createSocket();
+        notListening.bind(new InetSocketAddress(hosts.serverAddress(), 0));
     }
 
     List<String> run(int steps) throws IOException {
@@ -174,12 +174,12 @@ final class TcpScenario implements AutoCloseable {
                 .filter(Listener::isListening)
                 .mapToInt(other -> other.socket().getLocalPort())
                 .findFirst()
-                .orElse(deaf.getLocalPort());
+                .orElse(notListening.getLocalPort());
         InetSocketAddress local = switch (choice) {
             case 0 -> null;
             case 1 -> new InetSocketAddress(FOREIGN, 0);
             case 2 -> new InetSocketAddress(taken);
-            case 3 -> new InetSocketAddress(hosts.serverAddress(), deaf.getLocalPort());
+            case 3 -> new InetSocketAddress(hosts.serverAddress(), notListening.getLocalPort());
             default -> new InetSocketAddress(hosts.serverAddress(), 0);
         };
         transcript.run(
@@ -224,7 +224,8 @@ final class TcpScenario implements AutoCloseable {
     private void connect(End end) {
         List<Listener> open = listeners.stream().filter(Listener::isListening).toList();
         Listener target = open.isEmpty() || random.nextInt(8) == 0 ? null : open.get(random.nextInt(open.size()));
-        int port = target == null ? deaf.getLocalPort() : target.socket().getLocalPort();
+        int port =
+                target == null ? notListening.getLocalPort() : target.socket().getLocalPort();
         boolean isConnected =
                 transcript.run(end.name + " connect to " + (target == null ? "nobody" : target.name()), () -> {
                     end.socket().connect(new InetSocketAddress(hosts.serverAddress(), port), LONG_MILLIS);
@@ -396,6 +397,6 @@ final class TcpScenario implements AutoCloseable {
         for (Listener listener : listeners) {
             listener.socket().close();
         }
-        deaf.close();
+        notListening.close();
     }
 }

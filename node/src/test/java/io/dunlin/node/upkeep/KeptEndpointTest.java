@@ -24,7 +24,7 @@ class KeptEndpointTest {
     private @Nullable Object namespace;
     private int attached;
 
-    private final KeptEndpoint endpoint = new KeptEndpoint(
+    private final EndpointReconciler endpoint = new EndpointReconciler(
             "web.1",
             new Workload() {
                 @Override
@@ -33,14 +33,14 @@ class KeptEndpointTest {
                 }
 
                 @Override
-                public String absence() {
+                public String missingReason() {
                     return "there is none";
                 }
             },
             this::attach,
             lines::add);
 
-    private Attachment.Undo attach() throws IOException {
+    private ResourceFactory.Handle attach() throws IOException {
         if (!failures.isEmpty()) {
             switch (failures.removeFirst()) {
                 case IOException e -> throw e;
@@ -49,7 +49,7 @@ class KeptEndpointTest {
             }
         }
         attached++;
-        return new Attachment.Undo() {
+        return new ResourceFactory.Handle() {
             @Override
             public void close() {
                 attached--;
@@ -63,89 +63,89 @@ class KeptEndpointTest {
     }
 
     @Test
-    void waitsForANamespaceThatIsNotThereAndSaysSoOnce() {
-        endpoint.look();
-        endpoint.look();
+    void waitsForAMissingNamespaceAndLogsItOnce() {
+        endpoint.reconcile();
+        endpoint.reconcile();
         assertThat(endpoint.isSettled()).isTrue();
         assertThat(lines).containsExactly("endpoint web.1 waits: there is none");
-        assertThat(endpoint.waitsFor()).contains("there is none");
+        assertThat(endpoint.pendingReason()).contains("there is none");
 
         namespace = "first";
-        endpoint.look();
-        assertThat(endpoint.waitsFor()).isEmpty();
+        endpoint.reconcile();
+        assertThat(endpoint.pendingReason()).isEmpty();
         assertThat(attached).isEqualTo(1);
     }
 
     @Test
-    void goesWithItsNamespaceAndComesBackWithIt() {
+    void isDetachedAndReattachedWithItsNamespace() {
         namespace = "first";
-        endpoint.look();
-        endpoint.look();
+        endpoint.reconcile();
+        endpoint.reconcile();
         assertThat(attached).isEqualTo(1);
 
         namespace = null;
-        endpoint.look();
-        endpoint.look();
+        endpoint.reconcile();
+        endpoint.reconcile();
         assertThat(attached).isZero();
         assertThat(lines).containsExactly("endpoint web.1 is detached: there is none");
 
         namespace = "second";
-        endpoint.look();
+        endpoint.reconcile();
         assertThat(attached).isEqualTo(1);
     }
 
     @Test
-    void isAttachedAnewWhereANamespaceWasReplacedBetweenTwoLooks() {
+    void isReattachedIfTheNamespaceWasReplacedBetweenPolls() {
         namespace = "first";
-        endpoint.look();
+        endpoint.reconcile();
         namespace = "second";
-        endpoint.look();
+        endpoint.reconcile();
         assertThat(attached).isEqualTo(1);
         assertThat(lines).containsExactly("endpoint web.1 is detached: its namespace was recreated");
     }
 
     @Test
-    void isAttachedAnewWhereItsAddressIsAnothers() {
+    void isReattachedIfItsAddressIsAllocatedToAnother() {
         namespace = "first";
-        endpoint.look();
+        endpoint.reconcile();
         refusals.add("10.0.0.2 is granted to db");
-        endpoint.look();
-        endpoint.look();
+        endpoint.reconcile();
+        endpoint.reconcile();
         assertThat(attached).isEqualTo(1);
         assertThat(lines).containsExactly("endpoint web.1 gets another address: 10.0.0.2 is granted to db");
     }
 
     @Test
-    void triesAgainWithAGrowingPauseAndSaysEachReasonOnce() {
+    void retriesWithBackoffAndLogsEachReasonOnce() {
         namespace = "first";
         for (int i = 0; i < 8; i++) {
             failures.add(new IOException("node h2 does not answer"));
         }
         var pauses = new ArrayList<Long>();
         for (int i = 0; i < 8; i++) {
-            pauses.add(endpoint.look().toMillis());
+            pauses.add(endpoint.reconcile().toMillis());
             assertThat(endpoint.isSettled()).isFalse();
         }
         assertThat(pauses).containsExactly(250L, 500L, 1000L, 2000L, 4000L, 8000L, 15_000L, 15_000L);
         assertThat(lines).containsExactly("endpoint web.1 waits: node h2 does not answer");
-        assertThat(endpoint.waitsFor()).contains("node h2 does not answer");
+        assertThat(endpoint.pendingReason()).contains("node h2 does not answer");
 
-        assertThat(endpoint.look()).isEqualTo(KeptEndpoint.LOOK);
+        assertThat(endpoint.reconcile()).isEqualTo(EndpointReconciler.POLL_INTERVAL);
         assertThat(endpoint.isSettled()).isTrue();
         assertThat(attached).isEqualTo(1);
     }
 
     @Test
-    void failsAtOnceForWhatWaitingCannotMendUnlessItHasBeenUp() {
+    void failsImmediatelyOnAPermanentErrorUnlessItHasBeenUp() {
         namespace = "first";
         failures.add(new IllegalArgumentException("no such address"));
-        assertThatThrownBy(endpoint::look).hasMessage("no such address");
+        assertThatThrownBy(endpoint::reconcile).hasMessage("no such address");
 
-        endpoint.look();
+        endpoint.reconcile();
         namespace = "second";
         failures.add(new IllegalArgumentException("no such address"));
-        assertThat(endpoint.look()).isEqualTo(Duration.ofMillis(250));
-        endpoint.look();
+        assertThat(endpoint.reconcile()).isEqualTo(Duration.ofMillis(250));
+        endpoint.reconcile();
         assertThat(attached).isEqualTo(1);
     }
 }

@@ -12,26 +12,26 @@ import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Tests {@link Upkeep} with services, which need no namespace. */
+/** Tests {@link ReconcileLoop} with services, which need no namespace. */
 @Timeout(30)
 class UpkeepTest {
     private final List<String> lines = Collections.synchronizedList(new ArrayList<>());
 
-    private KeptService service(Attachment attachment) {
-        return new KeptService("web", attachment, lines::add);
+    private ServiceReconciler service(ResourceFactory attachment) {
+        return new ServiceReconciler("web", attachment, lines::add);
     }
 
     @Test
-    void oneThingDoesNotHoldUpAnother() throws InterruptedException {
+    void oneResourceDoesNotBlockAnother() throws InterruptedException {
         var isOtherUp = new CountDownLatch(1);
-        try (var upkeep = new Upkeep()) {
-            var _ = upkeep.keep(
+        try (var upkeep = new ReconcileLoop()) {
+            var _ = upkeep.register(
                     service(() -> {
                         await(isOtherUp);
                         return () -> {};
                     }),
                     "first");
-            var _ = upkeep.keep(
+            var _ = upkeep.register(
                     service(() -> {
                         isOtherUp.countDown();
                         return () -> {};
@@ -51,14 +51,14 @@ class UpkeepTest {
     }
 
     @Test
-    void tellsAtOnceWhatCannotBeAndWaitsForNothingElse() {
-        try (var upkeep = new Upkeep()) {
-            var _ = upkeep.keep(
+    void reportsAPermanentErrorImmediately() {
+        try (var upkeep = new ReconcileLoop()) {
+            var _ = upkeep.register(
                     service(() -> {
                         throw new IOException("later, perhaps");
                     }),
                     "waiting");
-            var _ = upkeep.keep(
+            var _ = upkeep.register(
                     service(() -> {
                         throw new IllegalArgumentException("never");
                     }),
@@ -70,11 +70,12 @@ class UpkeepTest {
     }
 
     @Test
-    void tellsWhatIsNotUpAndWhy() throws InterruptedException {
+    void listsPendingResourcesWithTheirReasons() throws InterruptedException {
         var hasBegun = new CountDownLatch(1);
-        try (var upkeep = new Upkeep()) {
-            Upkeep.await(List.of(upkeep.keep(service(() -> () -> {}), "up").settled()));
-            var _ = upkeep.keep(
+        try (var upkeep = new ReconcileLoop()) {
+            ReconcileLoop.await(
+                    List.of(upkeep.register(service(() -> () -> {}), "up").settled()));
+            var _ = upkeep.register(
                     service(() -> {
                         hasBegun.countDown();
                         await(new CountDownLatch(1)); // blocks until interrupted
@@ -82,15 +83,15 @@ class UpkeepTest {
                     }),
                     "slow");
             hasBegun.await();
-            assertThat(upkeep.waiting()).containsExactly(new Upkeep.Waiting("slow", "it is being created"));
+            assertThat(upkeep.waiting()).containsExactly(new ReconcileLoop.Waiting("slow", "it is being created"));
         }
     }
 
     @Test
     void closingEndsAnAttemptThatWaits() {
         var hasBegun = new CountDownLatch(1);
-        var upkeep = new Upkeep();
-        var _ = upkeep.keep(
+        var upkeep = new ReconcileLoop();
+        var _ = upkeep.register(
                 service(() -> {
                     hasBegun.countDown();
                     await(new CountDownLatch(1)); // blocks until interrupted

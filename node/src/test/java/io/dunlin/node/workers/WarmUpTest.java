@@ -48,7 +48,7 @@ class WarmUpTest {
     }
 
     @Test
-    void runsToItsEndAndTheNodeSeesNothingOfIt() throws IOException {
+    void completesWithoutAffectingTheNode() throws IOException {
         try (var node = start(SocketKind.LINUX)) {
             assertThat(node.warmUp()).isTrue();
             assertThat(node.warmUp()).as("second run").isTrue();
@@ -59,7 +59,7 @@ class WarmUpTest {
     }
 
     @Test
-    void encryptsWhereTheNodeDoes() throws IOException {
+    void encryptsIfTheNodeDoes() throws IOException {
         try (var node = start(SocketKind.LINUX)) {
             node.associate(SecurityAssociations.NONE);
             assertThat(node.warmUp()).isTrue();
@@ -68,7 +68,7 @@ class WarmUpTest {
     }
 
     @Test
-    void stopsWhenItIsTold() throws IOException {
+    void stopsOnRequest() throws IOException {
         var rounds = new AtomicInteger();
         var platform = Platform.choose(NodeConfig.named("warm").socket(SocketKind.LINUX));
         try (var warmUp = new WarmUp(requireNonNull(platform.openLoop(IpAddress.parse(ADDRESS), true)))) {
@@ -80,21 +80,21 @@ class WarmUpTest {
     /** Covers a JIT compiler that is idle immediately, after a few polls, and never. */
     @ParameterizedTest
     @CsvSource({"0, 3", "5, 8", "1000000, 78"})
-    void goesOnUntilTheCompilerRests(int busyLooks, int looks) throws IOException {
-        var looked = new AtomicInteger();
+    void runsUntilTheCompilerIsIdle(int busyPolls, int polls) throws IOException {
+        var polled = new AtomicInteger();
         LinuxUdpSocket socket =
                 LinuxUdpSocket.open(IpAddress.parse(ADDRESS), 0, LinuxUdpSocket.DEFAULT_SOURCE_PORTS, true);
         List<TunDevice> cable = TunDevice.cable();
         var loop = new Platform.Loop(
-                socket, cable.getFirst(), cable.getLast(), () -> looked.incrementAndGet() <= busyLooks);
+                socket, cable.getFirst(), cable.getLast(), () -> polled.incrementAndGet() <= busyPolls);
         try (var warmUp = new WarmUp(loop)) {
             assertThat(warmUp.run(() -> false, null)).isTrue();
         }
-        assertThat(looked).hasValue(looks);
+        assertThat(polled).hasValue(polls);
     }
 
     @Test
-    void isNothingToAClosedNodeOrAPortableOne() throws IOException {
+    void isSkippedOnAClosedOrPortableNode() throws IOException {
         try (var portable = start(SocketKind.PORTABLE)) {
             assertThat(portable.warmUp()).isFalse();
         }

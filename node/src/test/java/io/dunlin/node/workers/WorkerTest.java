@@ -60,7 +60,7 @@ class WorkerTest {
     /** The alarm must fire even though nothing else wakes the worker. */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void anAlarmRingsWhenItsTimeHasComeThoughNothingElseHappens(boolean linux) throws Exception {
+    void anAlarmFiresOnAnIdleWorker(boolean linux) throws Exception {
         var rang = new CompletableFuture<Long>();
         long due = System.nanoTime() + 50_000_000;
         var alarm = new Worker.Alarm() {
@@ -88,7 +88,7 @@ class WorkerTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void letsGoOfASourceThatFailedAndThenOfItsOwnerWithoutComplaint(boolean linux) throws Exception {
+    void removesAFailedSourceAndToleratesItsLaterRemoval(boolean linux) throws Exception {
         var errors = new ErrorLog("test");
         var failed = new CountDownLatch(1);
         Poller poller = linux ? EpollPoller.open() : new NioPoller();

@@ -3,8 +3,8 @@ package io.dunlin.runners.containers;
 import io.dunlin.docker.DockerPlugin;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.OverlayNode;
+import io.dunlin.node.reconcile.JoinPolicy;
 import io.dunlin.node.reconcile.NetworkReconciler;
-import io.dunlin.node.reconcile.Participation;
 import io.dunlin.runners.containers.TaskEngine.Container;
 import io.dunlin.runners.programs.NamespaceSockets;
 import io.dunlin.runners.programs.SecretFiles;
@@ -14,7 +14,7 @@ import io.dunlin.swarm.TaskOutput;
 import io.dunlin.swarm.TaskRunner;
 import io.dunlin.swarm.TaskSpec;
 import io.dunlin.swarm.assembly.NodeExtension;
-import io.dunlin.swarm.overlay.Troubles;
+import io.dunlin.swarm.overlay.FailureLog;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -71,17 +71,13 @@ public final class ContainerTasks implements TaskRunner, NodeExtension {
     /** Starts Docker's network driver, through which Docker attaches containers. Podman needs none. */
     @Override
     public Closeable startOn(
-            OverlayNode node,
-            NetworkReconciler reconciler,
-            Participation participation,
-            Path state,
-            Consumer<String> log)
+            OverlayNode node, NetworkReconciler reconciler, JoinPolicy participation, Path state, Consumer<String> log)
             throws IOException {
         if (!sockets.getFirst().endsWith(HostEngine.DOCKER)) {
             return () -> {};
         }
         DockerPlugin driver = DockerDriver.start(reconciler, participation, directory, state, log);
-        node.health().include(() -> Troubles.asProblems(driver.troubles()));
+        node.health().include(() -> FailureLog.asProblems(driver.troubles()));
         return driver::close;
     }
 

@@ -1,8 +1,8 @@
 package io.dunlin.runners.containers;
 
 import io.dunlin.docker.DockerPlugin;
+import io.dunlin.node.reconcile.JoinPolicy;
 import io.dunlin.node.reconcile.NetworkReconciler;
-import io.dunlin.node.reconcile.Participation;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -22,7 +22,7 @@ public final class DockerDriver {
      * @param directory the node's state directory
      */
     public static DockerPlugin start(
-            NetworkReconciler reconciler, Participation participation, Path run, Path directory, Consumer<String> log)
+            NetworkReconciler reconciler, JoinPolicy participation, Path run, Path directory, Consumer<String> log)
             throws IOException {
         Supplier<SecureRandom> entropy = SecureRandom::new;
         return DockerPlugin.start(

@@ -19,12 +19,12 @@ final class DockerNetworks implements Participation {
     private static final String DOCKER = "Docker";
 
     private final NetworkReconciler networks;
-    private final io.dunlin.node.reconcile.Participation participation;
+    private final io.dunlin.node.reconcile.JoinPolicy participation;
 
     /** The networks that the node has joined only for Docker. */
     private final Set<String> joined = ConcurrentHashMap.newKeySet();
 
-    DockerNetworks(NetworkReconciler networks, io.dunlin.node.reconcile.Participation participation) {
+    DockerNetworks(NetworkReconciler networks, io.dunlin.node.reconcile.JoinPolicy participation) {
         this.networks = networks;
         this.participation = participation;
     }
@@ -39,9 +39,9 @@ final class DockerNetworks implements Participation {
         try {
             var _ = networks.change(desired -> joined(desired, network));
         } catch (RejectedStateException e) {
-            networks.letGo(network.name(), DOCKER);
+            networks.release(network.name(), DOCKER);
             joined.remove(network.name()); // if a command creates the network later, it must remain when Docker leaves
-            throw new IllegalStateException(DesiredState.toCommand(e).getMessage(), e);
+            throw new IllegalStateException(DesiredState.withoutCommandPrefix(e).getMessage(), e);
         }
         return networks.network(network.name())
                 .orElseThrow(() -> new IOException("network " + network.name() + " is being removed from this node"));
@@ -58,7 +58,7 @@ final class DockerNetworks implements Participation {
 
     @Override
     public void leave(String network) {
-        networks.letGo(network, DOCKER);
+        networks.release(network, DOCKER);
         if (joined.remove(network)) {
             var _ = networks.change(desired -> desired.release(network));
         }

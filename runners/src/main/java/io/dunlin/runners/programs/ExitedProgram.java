@@ -8,9 +8,9 @@ import java.util.concurrent.CompletableFuture;
 /**
  * A program that exited while the node was not running.
  *
- * @param after removes the task's leftovers from the host
+ * @param cleanup removes the task's leftovers from the host
  */
-record ExitedProgram(int code, ProgramTask.Cleanup after) implements RunningTask {
+record ExitedProgram(int code, ProgramTask.Cleanup cleanup) implements RunningTask {
     @Override
     public String endpoint() {
         return "";
@@ -23,6 +23,6 @@ record ExitedProgram(int code, ProgramTask.Cleanup after) implements RunningTask
 
     @Override
     public void end(Duration grace) throws IOException {
-        after.run();
+        cleanup.run();
     }
 }

@@ -4,7 +4,7 @@ import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.Problem;
 import io.dunlin.node.reconcile.NetworkReconciler;
-import io.dunlin.node.upkeep.Upkeep;
+import io.dunlin.node.upkeep.ReconcileLoop;
 import io.dunlin.swarm.Swarm;
 import io.dunlin.swarm.TaskRunner;
 import java.io.Closeable;
@@ -35,7 +35,7 @@ public final class EmbeddedNode implements Closeable {
      * @param membership the node's connection to its swarm, which is closed last
      */
     public EmbeddedNode(Closeable membership, OverlayNode node, AgentFactory agents, SwarmAgent.Settings settings) {
-        var upkeep = new Upkeep();
+        var upkeep = new ReconcileLoop();
         this.node = node;
         this.settings = settings;
         this.reconciler = NetworkReconciler.shared(node, upkeep, settings.log());

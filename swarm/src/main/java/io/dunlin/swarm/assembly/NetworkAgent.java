@@ -4,9 +4,9 @@ import io.dunlin.cluster.manager.ClusterMember;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.reconcile.DesiredState;
+import io.dunlin.node.reconcile.JoinPolicy;
 import io.dunlin.node.reconcile.NetworkReconciler;
 import io.dunlin.node.reconcile.OfferedService;
-import io.dunlin.node.reconcile.Participation;
 import io.dunlin.node.reconcile.RejectedStateException;
 import io.dunlin.swarm.overlay.SwarmServices;
 import io.dunlin.swarm.tasks.TaskNetworks;
@@ -20,7 +20,7 @@ import java.util.function.Consumer;
  * Feeds the swarm's services and published ports into a node's reconciler. The node is in a swarm network while it has an endpoint, a task or a published
  * port there. Thread-safe.
  */
-public final class NetworkAgent implements Participation, TaskNetworks, AutoCloseable {
+public final class NetworkAgent implements JoinPolicy, TaskNetworks, AutoCloseable {
     private static final String HOLDER = "tasks";
 
     private final NetworkReconciler reconciler;
@@ -41,7 +41,7 @@ public final class NetworkAgent implements Participation, TaskNetworks, AutoClos
         this.reconciler = reconciler;
         this.publishesPorts = publishesPorts;
         this.accepted = new AcceptedServices(all -> {
-            var _ = reconciler.change(state -> state.ofSwarm(all));
+            var _ = reconciler.change(state -> state.withSwarmServices(all));
         });
         this.services = new SwarmServices(part, all -> accepted.offer(applicable(all)), log);
     }
@@ -60,17 +60,17 @@ public final class NetworkAgent implements Participation, TaskNetworks, AutoClos
 
     /** Returns the swarm's current services by network name, including those that this node has rejected. */
     public Map<String, List<OfferedService>> services() {
-        return services.now();
+        return services.current();
     }
 
     /** Returns the state with the swarm's current services, so that a newly added network need not wait for the next update. */
     public DesiredState withServices(DesiredState state) {
-        return state.ofSwarm(accepted.withoutRefused(applicable(services())));
+        return state.withSwarmServices(accepted.withoutRefused(applicable(services())));
     }
 
     /** Returns one line for each current reason why this node does not offer a service. */
-    public List<String> troubles() {
-        return services.troubles();
+    public List<String> failures() {
+        return services.failures();
     }
 
     @Override
@@ -97,7 +97,7 @@ public final class NetworkAgent implements Participation, TaskNetworks, AutoClos
             try {
                 var _ = reconciler.change(state -> joined(state, network));
             } catch (RejectedStateException e) {
-                throw new IOException(DesiredState.toCommand(e).getMessage(), e);
+                throw new IOException(DesiredState.withoutCommandPrefix(e).getMessage(), e);
             }
         }
         return reconciler.find(network).orElseThrow(() -> new IOException("this node is leaving network " + network));
@@ -107,7 +107,7 @@ public final class NetworkAgent implements Participation, TaskNetworks, AutoClos
     public synchronized void leave(String network) {
         if (taskCounts.merge(network, -1, Integer::sum) == 0) {
             taskCounts.remove(network);
-            reconciler.letGo(network, HOLDER);
+            reconciler.release(network, HOLDER);
             var _ = reconciler.change(state -> left(state, network));
         }
     }

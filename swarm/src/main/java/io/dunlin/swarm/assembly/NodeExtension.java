@@ -1,8 +1,8 @@
 package io.dunlin.swarm.assembly;
 
 import io.dunlin.node.OverlayNode;
+import io.dunlin.node.reconcile.JoinPolicy;
 import io.dunlin.node.reconcile.NetworkReconciler;
-import io.dunlin.node.reconcile.Participation;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -19,7 +19,7 @@ public interface NodeExtension {
     Closeable startOn(
             OverlayNode node,
             NetworkReconciler reconciler,
-            Participation participation,
+            JoinPolicy participation,
             Path directory,
             Consumer<String> log)
             throws IOException;

@@ -11,8 +11,8 @@ import io.dunlin.swarm.TaskSpec;
 import io.dunlin.swarm.health.SwarmProblems;
 import io.dunlin.swarm.manage.ManagedSwarm;
 import io.dunlin.swarm.manage.TaskRules;
+import io.dunlin.swarm.overlay.FailureLog;
 import io.dunlin.swarm.overlay.TaskSettings;
-import io.dunlin.swarm.overlay.Troubles;
 import io.dunlin.swarm.tasks.HostResources;
 import io.dunlin.swarm.tasks.Orchestrator;
 import io.dunlin.swarm.tasks.TaskAgent;
@@ -58,9 +58,9 @@ public final class SwarmAgent implements AutoCloseable {
         this.tasks = new TaskAgent(part, host, settings.runners(), HostResources.get(), networks, settings.log());
         this.orchestrator = new Orchestrator(part, host, node, settings.log());
         node.health().include(new SwarmProblems(part, host, node));
-        node.health().include(() -> Troubles.asProblems(networks.troubles()));
-        node.health().include(() -> Troubles.asProblems(tasks.troubles()));
-        node.health().include(() -> Troubles.asProblems(orchestrator.troubles()));
+        node.health().include(() -> FailureLog.asProblems(networks.failures()));
+        node.health().include(() -> FailureLog.asProblems(tasks.troubles()));
+        node.health().include(() -> FailureLog.asProblems(orchestrator.troubles()));
     }
 
     /** Throws what {@link Swarm#updateTasks} would throw for an invalid update, without changing anything. */

@@ -57,7 +57,7 @@ public final class SwarmMembership implements Closeable {
     /** Null until {@link #activate} has succeeded. */
     private volatile @Nullable Active active;
 
-    private record Active(SwarmGossip gossip, SwarmTrouble monitor) {}
+    private record Active(SwarmGossip gossip, ManagerContactMonitor monitor) {}
 
     /**
      * Describes the member.
@@ -85,7 +85,7 @@ public final class SwarmMembership implements Closeable {
 
     private SwarmMembership(Settings settings, Opener opener) throws IOException {
         this.settings = settings;
-        this.host = ThisHost.get();
+        this.host = SystemHost.get();
         var listen = new InetSocketAddress(
                 settings.listen().host(), settings.listen().port());
         this.membership = opener.open(
@@ -137,7 +137,7 @@ public final class SwarmMembership implements Closeable {
      * Registers the networks and endpoint addresses of a node that ran outside the swarm, so that its workloads keep them. Refusals are logged.
      */
     public void importNetworks(OverlayNode node) throws IOException {
-        new Moving(membership, host, settings.log()).bring(node);
+        new NetworkImporter(membership, host, settings.log()).importState(node);
     }
 
     /** Creates the ingress network of a new swarm. Call it after {@link #importNetworks}, so that it does not take an imported network's subnet or VNI. */
@@ -166,7 +166,7 @@ public final class SwarmMembership implements Closeable {
      */
     public void activate() throws IOException {
         var _ = membership.await(_ -> true, TIMEOUT);
-        active = new Active(SwarmGossip.of(membership), new SwarmTrouble(membership, host, settings.log()));
+        active = new Active(SwarmGossip.of(membership), new ManagerContactMonitor(membership, host, settings.log()));
     }
 
     /** Returns the gossip configuration of an overlay node with the given data-path and advertised addresses. */

@@ -6,10 +6,10 @@ import io.dunlin.node.PublishedPort;
 import io.dunlin.node.ServiceSpec;
 import io.dunlin.swarm.Replicas;
 import io.dunlin.swarm.TaskSpec;
+import io.dunlin.swarm.overlay.FailureLog;
 import io.dunlin.swarm.overlay.PublishedPorts;
 import io.dunlin.swarm.overlay.ServiceSettings;
 import io.dunlin.swarm.overlay.TaskSettings;
-import io.dunlin.swarm.overlay.Troubles;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -49,7 +49,7 @@ record StoredService(
         try {
             return part.get();
         } catch (RuntimeException e) {
-            errors.add(Troubles.describe(e));
+            errors.add(FailureLog.describe(e));
             return substitute.get();
         }
     }

@@ -2,7 +2,7 @@ package io.dunlin.swarm.overlay;
 
 import io.dunlin.cluster.state.NodeView;
 import io.dunlin.ipam.Address;
-import io.dunlin.swarm.overlay.AddressWishes.Endpoint;
+import io.dunlin.swarm.overlay.AddressRequestQueue.Endpoint;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

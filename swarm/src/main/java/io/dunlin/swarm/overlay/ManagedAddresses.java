@@ -40,22 +40,22 @@ import java.util.function.Consumer;
  */
 final class ManagedAddresses implements AddressAuthority {
     /** The maximum time to wait for a committed change to appear in this node's assignments. */
-    private static final Duration NEWS = Duration.ofSeconds(10);
+    private static final Duration ASSIGNMENT_TIMEOUT = Duration.ofSeconds(10);
 
     /** The time that workloads have to return after a node restart before their addresses are released. */
-    static final Duration RETURN = Duration.ofHours(1);
+    static final Duration RELEASE_DELAY = Duration.ofHours(1);
 
     private final ClusterMember membership;
     private final boolean isUnderlayIpv4;
     private final BooleanSupplier knowsCluster;
-    private final AddressWishes wishes;
+    private final AddressRequestQueue requests;
     private final HeldAddresses held = new HeldAddresses(this::claim);
-    private final Consumer<Assignments> listener = this::heard;
+    private final Consumer<Assignments> listener = this::onAssignments;
 
     /** The endpoints that are attached to this node or are expected to be. */
-    private final Set<AddressWishes.Endpoint> expected = ConcurrentHashMap.newKeySet();
+    private final Set<AddressRequestQueue.Endpoint> expected = ConcurrentHashMap.newKeySet();
 
-    private final Thread tidier;
+    private final Thread cleaner;
 
     /** The networks that the node has joined, keyed by the name used to open them. */
     private final Map<String, NetworkEntry> open = new ConcurrentHashMap<>();
@@ -65,15 +65,15 @@ final class ManagedAddresses implements AddressAuthority {
         this.membership = membership;
         this.isUnderlayIpv4 = dataPath.isIpv4();
         this.knowsCluster = knowsCluster;
-        this.wishes = new AddressWishes(membership.node(), membership, host, held::refused);
+        this.requests = new AddressRequestQueue(membership.node(), membership, host, held::refused);
         membership.addListener(listener);
-        this.tidier = Thread.ofVirtual()
+        this.cleaner = Thread.ofVirtual()
                 .name("dunlin-tidier-" + membership.node())
                 .start(() -> {
                     try {
                         while (true) {
-                            host.pause().sleep(RETURN);
-                            giveBack();
+                            host.pause().sleep(RELEASE_DELAY);
+                            releaseUnused();
                         }
                     } catch (InterruptedException e) {
                         // Interrupted by stop().
@@ -81,24 +81,24 @@ final class ManagedAddresses implements AddressAuthority {
                 });
     }
 
-    private void heard(Assignments news) {
-        held.reconcile(news.view());
+    private void onAssignments(Assignments assignments) {
+        held.reconcile(assignments.view());
     }
 
-    private void claim(AddressWishes.Endpoint endpoint, List<Address> addresses) {
-        wishes.put(endpoint, addresses);
+    private void claim(AddressRequestQueue.Endpoint endpoint, List<Address> addresses) {
+        requests.put(endpoint, addresses);
     }
 
     /**
      * Releases allocations that no local endpoint uses, such as those left from before a restart or restored from a
      * backup.
      */
-    private void giveBack() {
+    private void releaseUnused() {
         view().stream()
                 .flatMap(view -> view.endpoints().stream())
-                .map(each -> new AddressWishes.Endpoint(each.network(), each.name()))
+                .map(each -> new AddressRequestQueue.Endpoint(each.network(), each.name()))
                 .filter(endpoint -> !expected.contains(endpoint))
-                .forEach(endpoint -> wishes.put(endpoint, List.of()));
+                .forEach(endpoint -> requests.put(endpoint, List.of()));
     }
 
     private Optional<NodeView> view() {
@@ -108,18 +108,18 @@ final class ManagedAddresses implements AddressAuthority {
     // ------------------------------------------------------------------ networks
 
     @Override
-    public List<NetworkSpec> open(List<NetworkSpec> asked) {
+    public List<NetworkSpec> open(List<NetworkSpec> requested) {
         var found = new ArrayList<NetworkEntry>();
-        var whole = new ArrayList<NetworkSpec>();
-        for (NetworkSpec spec : asked) {
+        var completed = new ArrayList<NetworkSpec>();
+        for (NetworkSpec spec : requested) {
             NetworkEntry entry = find(spec.name());
-            whole.add(complete(spec, entry));
+            completed.add(complete(spec, entry));
             found.add(entry);
         }
-        for (int i = 0; i < asked.size(); i++) {
-            open.put(asked.get(i).name(), found.get(i));
+        for (int i = 0; i < requested.size(); i++) {
+            open.put(requested.get(i).name(), found.get(i));
         }
-        return whole;
+        return completed;
     }
 
     private NetworkEntry find(String name) {
@@ -139,28 +139,29 @@ final class ManagedAddresses implements AddressAuthority {
      *
      * @throws IllegalStateException if the two conflict
      */
-    private NetworkSpec complete(NetworkSpec asked, NetworkEntry entry) {
+    private NetworkSpec complete(NetworkSpec requested, NetworkEntry entry) {
         List<Cidr> subnets = entry.subnets().stream()
                 .map(AddressPlan::subnet)
                 .map(IpamAddresses::cidr)
                 .toList();
-        boolean isOther = asked.vni() != null && asked.vni().value() != entry.vni()
-                || !asked.subnets().isEmpty() && !new HashSet<>(asked.subnets()).equals(new HashSet<>(subnets))
-                || asked.isEncrypted() && !entry.isEncrypted();
-        if (isOther) {
-            throw new IllegalStateException("network \"" + asked.name() + "\" of the swarm has VNI " + entry.vni()
+        boolean conflicts = requested.vni() != null && requested.vni().value() != entry.vni()
+                || !requested.subnets().isEmpty() && !new HashSet<>(requested.subnets()).equals(new HashSet<>(subnets))
+                || requested.isEncrypted() && !entry.isEncrypted();
+        if (conflicts) {
+            throw new IllegalStateException("network \"" + requested.name() + "\" of the swarm has VNI " + entry.vni()
                     + " and "
                     + subnets + (entry.isEncrypted() ? ", encrypted" : "") + ", but was requested with "
-                    + (asked.vni() == null ? "" : "VNI " + asked.vni() + " and ") + asked.subnets()
-                    + (asked.isEncrypted() ? ", encrypted" : "") + ": omit these settings, or create another network");
+                    + (requested.vni() == null ? "" : "VNI " + requested.vni() + " and ") + requested.subnets()
+                    + (requested.isEncrypted() ? ", encrypted" : "")
+                    + ": omit these settings, or create another network");
         }
-        int mtu = entry.mtu() == 0 ? asked.mtu() : InnerMtu.of(entry.mtu(), isUnderlayIpv4, entry.isEncrypted());
+        int mtu = entry.mtu() == 0 ? requested.mtu() : InnerMtu.of(entry.mtu(), isUnderlayIpv4, entry.isEncrypted());
         return new NetworkSpec(
-                asked.name(),
+                requested.name(),
                 new Vni(entry.vni()),
                 subnets,
                 entry.isEncrypted(),
-                asked.isInternal() || entry.isInternal(),
+                requested.isInternal() || entry.isInternal(),
                 mtu);
     }
 
@@ -174,15 +175,15 @@ final class ManagedAddresses implements AddressAuthority {
 
     // ------------------------------------------------------------------ addresses
 
-    private AddressWishes.Endpoint endpoint(String network, String name) {
+    private AddressRequestQueue.Endpoint endpoint(String network, String name) {
         NetworkEntry entry = open.get(network);
         if (entry == null) {
             throw new IllegalStateException("network \"" + network + "\" is closed");
         }
-        return new AddressWishes.Endpoint(entry.id(), name);
+        return new AddressRequestQueue.Endpoint(entry.id(), name);
     }
 
-    private static List<Address> granted(NodeView view, AddressWishes.Endpoint endpoint) {
+    private static List<Address> allocated(NodeView view, AddressRequestQueue.Endpoint endpoint) {
         return view.endpoints().stream()
                 .filter(each ->
                         each.network().equals(endpoint.network()) && each.name().equals(endpoint.name()))
@@ -191,8 +192,9 @@ final class ManagedAddresses implements AddressAuthority {
                 .orElse(List.of());
     }
 
-    private static boolean isGranted(NodeView view, AddressWishes.Endpoint endpoint, Collection<Address> wanted) {
-        List<Address> has = granted(view, endpoint);
+    private static boolean isAllocated(
+            NodeView view, AddressRequestQueue.Endpoint endpoint, Collection<Address> wanted) {
+        List<Address> has = allocated(view, endpoint);
         return !has.isEmpty() && (wanted.isEmpty() || new HashSet<>(has).equals(new HashSet<>(wanted)));
     }
 
@@ -201,26 +203,27 @@ final class ManagedAddresses implements AddressAuthority {
         if (HolderNames.isVips(name)) {
             return virtualIps(name, wanted);
         }
-        AddressWishes.Endpoint endpoint = endpoint(network, name);
+        AddressRequestQueue.Endpoint endpoint = endpoint(network, name);
         expected.add(endpoint);
         List<Address> claimed = wanted.stream().map(IpamAddresses::address).toList();
         held.remove(endpoint);
         try {
-            wishes.drop(endpoint);
+            requests.drop(endpoint);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IOException("the node is shutting down", e);
         }
-        if (view().filter(view -> isGranted(view, endpoint, claimed)).isEmpty()) {
-            ask(endpoint, claimed);
+        if (view().filter(view -> isAllocated(view, endpoint, claimed)).isEmpty()) {
+            requestAddresses(endpoint, claimed);
         }
-        Assignments news = membership.await(heard -> isGranted(heard.view(), endpoint, claimed), NEWS);
-        List<Address> addresses = granted(news.view(), endpoint);
+        Assignments assignments = membership.await(
+                onAssignments -> isAllocated(onAssignments.view(), endpoint, claimed), ASSIGNMENT_TIMEOUT);
+        List<Address> addresses = allocated(assignments.view(), endpoint);
         held.put(endpoint, addresses);
         return addresses.stream().map(IpamAddresses::ip).toList();
     }
 
-    private void ask(AddressWishes.Endpoint endpoint, List<Address> claimed) throws IOException {
+    private void requestAddresses(AddressRequestQueue.Endpoint endpoint, List<Address> claimed) throws IOException {
         Outcome outcome;
         try {
             outcome = membership.change(
@@ -245,13 +248,13 @@ final class ManagedAddresses implements AddressAuthority {
     @Override
     public Optional<String> refusal(String network, String name) {
         NetworkEntry entry = open.get(network);
-        return entry == null ? Optional.empty() : held.refusal(new AddressWishes.Endpoint(entry.id(), name));
+        return entry == null ? Optional.empty() : held.refusal(new AddressRequestQueue.Endpoint(entry.id(), name));
     }
 
     @Override
     public void claimStatic(String network, Map<String, List<IpAddress>> endpoints) {
         endpoints.forEach((name, addresses) -> {
-            AddressWishes.Endpoint endpoint = endpoint(network, name);
+            AddressRequestQueue.Endpoint endpoint = endpoint(network, name);
             expected.add(endpoint);
             List<Address> claimed =
                     addresses.stream().map(IpamAddresses::address).toList();
@@ -270,10 +273,10 @@ final class ManagedAddresses implements AddressAuthority {
     @Override
     public void detach(String network, String name) {
         if (open.containsKey(network) && !HolderNames.isVips(name)) {
-            AddressWishes.Endpoint endpoint = endpoint(network, name);
+            AddressRequestQueue.Endpoint endpoint = endpoint(network, name);
             expected.remove(endpoint);
             held.remove(endpoint);
-            wishes.put(endpoint, List.of());
+            requests.put(endpoint, List.of());
         }
     }
 
@@ -325,7 +328,7 @@ final class ManagedAddresses implements AddressAuthority {
 
     void stop() {
         membership.removeListener(listener);
-        tidier.interrupt();
-        wishes.stop();
+        cleaner.interrupt();
+        requests.stop();
     }
 }

@@ -88,13 +88,13 @@ public final class PublishedPorts {
     /**
      * Returns whether the service publishes exactly the requested ports, ignoring automatically assigned port numbers.
      */
-    public static boolean has(ServiceEntry service, List<PublishedPort> asked) {
+    public static boolean has(ServiceEntry service, List<PublishedPort> requested) {
         List<PublishedPort> ports = of(service);
-        return ports.size() == asked.size()
-                && IntStream.range(0, asked.size()).allMatch(i -> isSame(asked.get(i), ports.get(i)));
+        return ports.size() == requested.size()
+                && IntStream.range(0, requested.size()).allMatch(i -> isSame(requested.get(i), ports.get(i)));
     }
 
-    private static boolean isSame(PublishedPort asked, PublishedPort there) {
-        return there.equals(asked.published() == 0 ? asked.at(there.published()) : asked);
+    private static boolean isSame(PublishedPort requested, PublishedPort actual) {
+        return actual.equals(requested.published() == 0 ? requested.at(actual.published()) : requested);
     }
 }

@@ -70,7 +70,7 @@ public record ServiceJson(
         spec = mode == null || Service.Mode.parse(mode) == Service.Mode.VIP ? spec : spec.dnsRoundRobin();
         spec = strategy == null ? spec : spec.strategy(Strategy.parse(strategy));
         spec = prefersLocal ? spec.preferLocal() : spec;
-        return new HealthParts(health, duration(intervalMillis), duration(timeoutMillis), retries).of(spec);
+        return new HealthCheckOptions(health, duration(intervalMillis), duration(timeoutMillis), retries).of(spec);
     }
 
     private static @Nullable Duration duration(@Nullable Long millis) {

@@ -35,25 +35,28 @@ final class SwarmAllocations implements Allocations {
         /** The services by name. A value is empty if this version cannot read the service's settings. */
         final Map<String, Optional<ServiceSpec>> services = new HashMap<>();
 
-        Network(NetworkEntry network, NetworkAllocations allocations, List<ServiceEntry> itsServices) {
+        Network(NetworkEntry network, NetworkAllocations allocations, List<ServiceEntry> networkServices) {
             isAttachable = network.isAttachable();
             for (NetworkAllocations.Entry entry : allocations.entries()) {
                 entry.addresses().forEach(address -> owners.put(IpamAddresses.ip(address), entry.node()));
                 servicesByNode.put(
                         entry.node(),
-                        entry.services().stream().map(SwarmAllocations::folded).collect(Collectors.toSet()));
+                        entry.services().stream()
+                                .map(SwarmAllocations::lowerCase)
+                                .collect(Collectors.toSet()));
             }
-            for (ServiceEntry service : itsServices) {
+            for (ServiceEntry service : networkServices) {
                 service.vips().forEach(vip -> vips.add(IpamAddresses.ip(vip)));
-                services.put(folded(service.name()), spec(service));
+                services.put(lowerCase(service.name()), spec(service));
             }
         }
     }
 
     private SwarmAllocations() {}
 
-    static Allocations of(Optional<Assignments> news) {
-        return news.flatMap(latest -> latest.allocations().map(all -> of(latest.view(), all)))
+    static Allocations of(Optional<Assignments> assignments) {
+        return assignments
+                .flatMap(latest -> latest.allocations().map(all -> of(latest.view(), all)))
                 .orElseGet(SwarmAllocations::new);
     }
 
@@ -82,7 +85,7 @@ final class SwarmAllocations implements Allocations {
         }
     }
 
-    private static String folded(String name) {
+    private static String lowerCase(String name) {
         return name.toLowerCase(Locale.ROOT);
     }
 
@@ -98,8 +101,8 @@ final class SwarmAllocations implements Allocations {
         Network network = byVni.get(vni.value());
         return network == null
                 || network.isAttachable
-                || !network.services.containsKey(folded(service))
-                || network.servicesByNode.getOrDefault(node, Set.of()).contains(folded(service));
+                || !network.services.containsKey(lowerCase(service))
+                || network.servicesByNode.getOrDefault(node, Set.of()).contains(lowerCase(service));
     }
 
     /**
@@ -112,7 +115,7 @@ final class SwarmAllocations implements Allocations {
         if (network == null) {
             return true;
         }
-        Optional<ServiceSpec> managed = network.services.get(folded(service.name()));
+        Optional<ServiceSpec> managed = network.services.get(lowerCase(service.name()));
         if (managed != null) {
             return managed.filter(service::equals).isPresent();
         }

@@ -20,7 +20,7 @@ import java.util.function.Consumer;
 public final class SwarmGossip implements AutoCloseable {
     private final ClusterMember membership;
     private final KeyRing keys;
-    private final Consumer<Assignments> listener = this::heard;
+    private final Consumer<Assignments> listener = this::onAssignments;
 
     private SwarmGossip(ClusterMember membership, KeyRing keys) {
         this.membership = membership;
@@ -37,8 +37,8 @@ public final class SwarmGossip implements AutoCloseable {
         return gossip;
     }
 
-    private void heard(Assignments news) {
-        List<byte[]> now = news.gossipKeys();
+    private void onAssignments(Assignments assignments) {
+        List<byte[]> now = assignments.gossipKeys();
         now.reversed().forEach(keys::install);
         var _ = keys.use(now.getFirst());
         for (KeyRing.Key each : keys.keys()) {
@@ -56,10 +56,10 @@ public final class SwarmGossip implements AutoCloseable {
      * @param advertise the address at which other nodes reach this host
      */
     public GossipConfig config(String dataPath, String advertise) throws IOException {
-        Assignments news = membership.assignments().orElseThrow();
-        boolean isLocal = isOfThisHost(advertise);
-        GossipConfig config = GossipConfig.named(news.view().name())
-                .label(news.view().swarm())
+        Assignments assignments = membership.assignments().orElseThrow();
+        boolean isLocal = isLocalAddress(advertise);
+        GossipConfig config = GossipConfig.named(assignments.view().name())
+                .label(assignments.view().swarm())
                 .listen(new HostPort(isLocal ? advertise : dataPath, GossipConfig.DEFAULT_PORT).toString())
                 .encrypted(keys)
                 .seeds(membership.managers().stream()
@@ -71,7 +71,7 @@ public final class SwarmGossip implements AutoCloseable {
         return isLocal ? config : config.advertise(advertise);
     }
 
-    private static boolean isOfThisHost(String address) throws IOException {
+    private static boolean isLocalAddress(String address) throws IOException {
         InetAddress parsed = InetAddress.getByName(address);
         return parsed.isLoopbackAddress() || NetworkInterface.getByInetAddress(parsed) != null;
     }

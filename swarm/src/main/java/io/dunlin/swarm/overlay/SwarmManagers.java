@@ -21,15 +21,15 @@ import org.jspecify.annotations.Nullable;
 /** Connects an overlay node to the managers of its swarm. */
 public final class SwarmManagers implements Managers {
     /** The time for gossip to reach all nodes. A node that has discovered no peer by then assumes that it has none. */
-    private static final Duration SETTLED = Duration.ofSeconds(2);
+    private static final Duration DISCOVERY_TIME = Duration.ofSeconds(2);
 
     private static final long NEVER = Long.MAX_VALUE;
-    private static final Duration LOOK = Duration.ofSeconds(1);
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
     private final ClusterMember membership;
     private final Host host;
     private volatile @Nullable ManagedAddresses addresses;
-    private volatile @Nullable Thread turner;
+    private volatile @Nullable Thread keyRotator;
 
     public SwarmManagers(ClusterMember membership, Host host) {
         this.membership = membership;
@@ -38,7 +38,7 @@ public final class SwarmManagers implements Managers {
 
     @Override
     public AddressAuthority addresses(IpAddress dataPath, AddressCluster cluster, LongSupplier nanoClock) {
-        long settled = nanoClock.getAsLong() + SETTLED.toNanos();
+        long settled = nanoClock.getAsLong() + DISCOVERY_TIME.toNanos();
         var started = new ManagedAddresses(
                 membership, host, dataPath, () -> cluster.others() > 0 || nanoClock.getAsLong() - settled > 0);
         addresses = started;
@@ -61,36 +61,38 @@ public final class SwarmManagers implements Managers {
     public boolean isRemoved(String node) {
         return membership
                 .assignments()
-                .filter(news -> news.view().removed().contains(node))
+                .filter(assignments -> assignments.view().removed().contains(node))
                 .isPresent();
     }
 
     @Override
-    public void onKeyRotationRequested(Runnable turn) {
-        turner = Thread.ofVirtual().name("dunlin-turner-" + membership.node()).start(() -> {
-            try {
-                while (true) {
-                    turnIfDue(turn);
-                    host.pause().sleep(LOOK);
-                }
-            } catch (InterruptedException e) {
-                // Interrupted by stop().
-            }
-        });
+    public void onKeyRotationRequested(Runnable rotate) {
+        keyRotator = Thread.ofVirtual()
+                .name("dunlin-turner-" + membership.node())
+                .start(() -> {
+                    try {
+                        while (true) {
+                            rotateIfDue(rotate);
+                            host.pause().sleep(POLL_INTERVAL);
+                        }
+                    } catch (InterruptedException e) {
+                        // Interrupted by stop().
+                    }
+                });
     }
 
     /**
      * Rotates the keys if this node is the leader and a rotation is due. The due time is in the Raft state, so it
      * survives a change of leader. If the leader fails midway, the keys are rotated twice, which is harmless.
      */
-    private void turnIfDue(Runnable turn) {
+    private void rotateIfDue(Runnable rotate) {
         Optional<? extends ClusterStore> leader =
                 membership.manager().filter(manager -> manager.leader().equals(Optional.of(membership.node())));
         try {
             if (leader.isPresent()
                     && leader.get().read(ClusterState::keysDueMillis)
                             <= host.clock().millis()) {
-                turn.run();
+                rotate.run();
                 var _ = leader.get().change(new Command.ScheduleKeys(NEVER));
             }
         } catch (IOException e) {
@@ -100,13 +102,13 @@ public final class SwarmManagers implements Managers {
 
     @Override
     public void stop() {
-        ManagedAddresses granting = addresses;
-        if (granting != null) {
-            granting.stop();
+        ManagedAddresses allocator = addresses;
+        if (allocator != null) {
+            allocator.stop();
         }
-        Thread turning = turner;
-        if (turning != null) {
-            turning.interrupt();
+        Thread rotator = keyRotator;
+        if (rotator != null) {
+            rotator.interrupt();
         }
     }
 }

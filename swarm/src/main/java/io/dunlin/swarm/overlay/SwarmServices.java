@@ -24,72 +24,72 @@ import java.util.stream.Stream;
  */
 public final class SwarmServices implements AutoCloseable {
     /** The interval at which a failed update is retried if no new assignments arrive. */
-    private static final Duration RETRY = Duration.ofSeconds(15);
+    private static final Duration RETRY_INTERVAL = Duration.ofSeconds(15);
 
-    private static final String OFFERING = "cannot apply the swarm's services on this node";
+    private static final String APPLY_FAILED = "cannot apply the swarm's services on this node";
 
     private final ClusterMember part;
     private final Consumer<Map<String, List<OfferedService>>> offer;
-    private final Troubles troubles;
-    private final Troubles unreadable;
-    private final BlockingQueue<Assignments> last = new ArrayBlockingQueue<>(1);
-    private final Consumer<Assignments> listener = this::heard;
+    private final FailureLog failures;
+    private final FailureLog unreadable;
+    private final BlockingQueue<Assignments> latest = new ArrayBlockingQueue<>(1);
+    private final Consumer<Assignments> listener = this::onAssignments;
     private final Thread thread;
 
     /**
      * Starts delivering updates.
      *
      * @param offer receives all services, keyed by network name; if it throws, it is called again later
-     * @param lines receives a log line for each failure
+     * @param log receives a log line for each failure
      */
-    public SwarmServices(
-            ClusterMember part, Consumer<Map<String, List<OfferedService>>> offer, Consumer<String> lines) {
+    public SwarmServices(ClusterMember part, Consumer<Map<String, List<OfferedService>>> offer, Consumer<String> log) {
         this.part = part;
         this.offer = offer;
-        this.troubles = new Troubles(lines);
-        this.unreadable = new Troubles(lines);
+        this.failures = new FailureLog(log);
+        this.unreadable = new FailureLog(log);
         this.thread = Thread.ofVirtual().name("dunlin-swarm-services").start(this::run);
         part.addListener(listener);
     }
 
-    private void heard(Assignments news) {
-        last.clear();
-        var _ = last.offer(news);
+    private void onAssignments(Assignments assignments) {
+        latest.clear();
+        var _ = latest.offer(assignments);
     }
 
     private void run() {
         try {
             while (true) {
-                Assignments news =
-                        troubles.all().isEmpty() ? last.take() : last.poll(RETRY.toMillis(), TimeUnit.MILLISECONDS);
-                Optional.ofNullable(news).or(part::assignments).ifPresent(this::apply);
+                Assignments assignments = failures.all().isEmpty()
+                        ? latest.take()
+                        : latest.poll(RETRY_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+                Optional.ofNullable(assignments).or(part::assignments).ifPresent(this::apply);
             }
         } catch (InterruptedException e) {
             // The node is shutting down.
         }
     }
 
-    private void apply(Assignments news) {
+    private void apply(Assignments assignments) {
         try {
             var skipped = new HashMap<String, String>();
-            Map<String, List<OfferedService>> services = services(news.view(), skipped);
+            Map<String, List<OfferedService>> services = services(assignments.view(), skipped);
             unreadable.replace(skipped);
             offer.accept(services);
-            troubles.clear(OFFERING);
+            failures.clear(APPLY_FAILED);
         } catch (RuntimeException | VirtualMachineError e) {
             if (!Thread.currentThread().isInterrupted()) {
-                troubles.raise(OFFERING, e);
+                failures.raise(APPLY_FAILED, e);
             }
         }
     }
 
     /** Returns one line for each current reason why this node does not offer a service. Thread-safe. */
-    public List<String> troubles() {
-        return Stream.concat(troubles.all().stream(), unreadable.all().stream()).toList();
+    public List<String> failures() {
+        return Stream.concat(failures.all().stream(), unreadable.all().stream()).toList();
     }
 
     /** Returns the current services, keyed by network name. */
-    public Map<String, List<OfferedService>> now() {
+    public Map<String, List<OfferedService>> current() {
         return services(part.assignments().orElseThrow().view(), new HashMap<>());
     }
 
@@ -113,7 +113,7 @@ public final class SwarmServices implements AutoCloseable {
         } catch (RuntimeException e) {
             skipped.put(
                     "service " + service.name() + " is not offered on this node",
-                    ServiceTasks.unreadable(Troubles.describe(e)));
+                    ServiceTasks.unreadable(FailureLog.describe(e)));
             return Optional.empty();
         }
     }

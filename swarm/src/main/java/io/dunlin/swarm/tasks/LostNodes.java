@@ -5,7 +5,7 @@ import io.dunlin.cluster.manager.ClusterStore;
 import io.dunlin.cluster.manager.Host;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.NodeEntry;
-import io.dunlin.swarm.overlay.Troubles;
+import io.dunlin.swarm.overlay.FailureLog;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
@@ -48,7 +48,7 @@ final class LostNodes implements AutoCloseable {
     private final ClusterMember member;
     private final Host host;
     private final Supplier<Set<String>> gossipMembers;
-    private final Troubles troubles;
+    private final FailureLog troubles;
     private final Thread thread;
     private volatile Set<String> lost = Set.of();
 
@@ -64,7 +64,7 @@ final class LostNodes implements AutoCloseable {
      *
      * @param gossipMembers supplies the names of the nodes that gossip reports up
      */
-    LostNodes(ClusterMember member, Host host, Supplier<Set<String>> gossipMembers, Troubles troubles) {
+    LostNodes(ClusterMember member, Host host, Supplier<Set<String>> gossipMembers, FailureLog troubles) {
         this.troubles = troubles;
         this.member = member;
         this.host = host;

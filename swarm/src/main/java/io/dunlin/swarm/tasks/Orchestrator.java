@@ -14,7 +14,7 @@ import io.dunlin.cluster.state.Outcome;
 import io.dunlin.cluster.state.ServiceEntry;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.PeerStatus;
-import io.dunlin.swarm.overlay.Troubles;
+import io.dunlin.swarm.overlay.FailureLog;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
@@ -83,8 +83,8 @@ public final class Orchestrator implements AutoCloseable {
     private final Host host;
     private final Consumer<String> log;
     private final LostNodes lost;
-    private final Troubles schedulerErrors;
-    private final Troubles serviceErrors;
+    private final FailureLog schedulerErrors;
+    private final FailureLog serviceErrors;
     private final Thread thread;
 
     // The following fields are confined to the orchestrator's thread.
@@ -120,8 +120,8 @@ public final class Orchestrator implements AutoCloseable {
         this.member = member;
         this.host = host;
         this.log = log;
-        this.schedulerErrors = new Troubles(log);
-        this.serviceErrors = new Troubles(log);
+        this.schedulerErrors = new FailureLog(log);
+        this.serviceErrors = new FailureLog(log);
         this.lost = new LostNodes(member, host, gossipMembers, schedulerErrors);
         this.lastSuccess = host.nanoClock().getAsLong();
         this.watch = new TaskTimers(host.nanoClock());
@@ -221,7 +221,7 @@ public final class Orchestrator implements AutoCloseable {
             try {
                 rollBack(manager, failing.getKey(), failing.getValue());
             } catch (RuntimeException e) {
-                errors.put(failing.getKey(), "the rollback failed: " + Troubles.describe(e));
+                errors.put(failing.getKey(), "the rollback failed: " + FailureLog.describe(e));
             }
         }
         if (!errors.isEmpty() && step.nextStepIn().compareTo(ERROR_RETRY) > 0) {

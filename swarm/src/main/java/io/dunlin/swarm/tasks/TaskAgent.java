@@ -16,10 +16,10 @@ import io.dunlin.node.ServiceSpec;
 import io.dunlin.swarm.TaskOutput;
 import io.dunlin.swarm.TaskRunner;
 import io.dunlin.swarm.TaskSpec;
+import io.dunlin.swarm.overlay.FailureLog;
 import io.dunlin.swarm.overlay.PublishedPorts;
 import io.dunlin.swarm.overlay.ServiceSettings;
 import io.dunlin.swarm.overlay.TaskSettings;
-import io.dunlin.swarm.overlay.Troubles;
 import io.dunlin.vxlan.wire.IpProtocol;
 import java.io.IOException;
 import java.time.Duration;
@@ -63,7 +63,7 @@ public final class TaskAgent implements AutoCloseable {
     private final Resources capacity;
     private final TaskNetworks networks;
     private final Consumer<String> log;
-    private final Troubles troubles;
+    private final FailureLog troubles;
     private final TaskReports reports;
 
     /**
@@ -105,7 +105,7 @@ public final class TaskAgent implements AutoCloseable {
         this.capacity = capacity;
         this.networks = networks;
         this.log = log;
-        this.troubles = new Troubles(log);
+        this.troubles = new FailureLog(log);
         this.reports = new TaskReports(member, host, troubles);
         this.thread = Thread.ofVirtual().name("dunlin-task-keeper").start(this::run);
         member.setQueryHandler(this::answer);
@@ -275,7 +275,7 @@ public final class TaskAgent implements AutoCloseable {
             supervisors.put(task.id(), added);
             added.start();
         } catch (RuntimeException e) {
-            String reason = Troubles.describe(e);
+            String reason = FailureLog.describe(e);
             if (!reason.equals(refused.put(task.id(), reason))) {
                 reports.report(task.id(), TaskPhase.FAILED, reason);
             }

@@ -7,7 +7,7 @@ import io.dunlin.cluster.state.NodeCapacity;
 import io.dunlin.cluster.state.Outcome;
 import io.dunlin.cluster.state.TaskPhase;
 import io.dunlin.cluster.state.TaskReport;
-import io.dunlin.swarm.overlay.Troubles;
+import io.dunlin.swarm.overlay.FailureLog;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -32,7 +32,7 @@ final class TaskReports implements AutoCloseable {
 
     private final ClusterMember member;
     private final Host host;
-    private final Troubles troubles;
+    private final FailureLog troubles;
     private final Thread thread;
 
     // The following fields are guarded by this.
@@ -40,7 +40,7 @@ final class TaskReports implements AutoCloseable {
     private @Nullable NodeCapacity capacity;
     private boolean isSending;
 
-    TaskReports(ClusterMember member, Host host, Troubles troubles) {
+    TaskReports(ClusterMember member, Host host, FailureLog troubles) {
         this.troubles = troubles;
         this.member = member;
         this.host = host;

@@ -8,7 +8,7 @@ import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.ServiceStatus.BackendStatus;
 import io.dunlin.swarm.RunningTask;
 import io.dunlin.swarm.TaskSpec;
-import io.dunlin.swarm.overlay.Troubles;
+import io.dunlin.swarm.overlay.FailureLog;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collections;
@@ -160,7 +160,7 @@ record TaskRun(
             }
             return "";
         } catch (IOException | RuntimeException e) {
-            return "cannot reattach the task to its network: " + Troubles.describe(e); // The next poll retries.
+            return "cannot reattach the task to its network: " + FailureLog.describe(e); // The next poll retries.
         }
     }
 

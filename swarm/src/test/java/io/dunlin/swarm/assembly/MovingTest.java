@@ -39,7 +39,7 @@ class MovingTest {
             OverlayNetwork network = node.network(NetworkSpec.named("backend"));
             Endpoint web = network.attach(EndpointSpec.named("web").inMemory());
 
-            new Moving(part, host, lines::add).bring(node);
+            new NetworkImporter(part, host, lines::add).importState(node);
 
             NetworkEntry moved = part.network("backend");
             assertThat(moved.vni()).isEqualTo(network.vni().value());

@@ -37,7 +37,7 @@ class ManagedAddressesTest {
             real.clock(),
             real.nanoClock(),
             time -> {
-                if (time.equals(ManagedAddresses.RETURN)) {
+                if (time.equals(ManagedAddresses.RELEASE_DELAY)) {
                     anHour.acquire();
                 } else {
                     real.pause().sleep(time);
@@ -102,7 +102,7 @@ class ManagedAddressesTest {
     }
 
     @Test
-    void givesBackWhatNobodyWantsAnHourAfterItsStart() throws IOException {
+    void releasesUnusedAddressesAnHourAfterStartup() throws IOException {
         List<IpAddress> had = addresses.attach(NETWORK, "attached", List.of());
         addresses.expect(NETWORK, "late");
         assertThat(granted()).containsExactly("attached", "forgotten", "late");

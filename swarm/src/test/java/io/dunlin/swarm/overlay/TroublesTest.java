@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 class TroublesTest {
     private final List<String> log = new ArrayList<>();
-    private final Troubles troubles = new Troubles(log::add);
+    private final FailureLog troubles = new FailureLog(log::add);
 
     @Test
     void aRepeatedFailureIsLoggedOnceAndListedUntilItsActivitySucceeds() {

@@ -15,8 +15,8 @@ import io.dunlin.cluster.state.TaskReport;
 import io.dunlin.node.Problem;
 import io.dunlin.swarm.Replicas;
 import io.dunlin.swarm.TaskSpec;
+import io.dunlin.swarm.overlay.FailureLog;
 import io.dunlin.swarm.overlay.TaskSettings;
-import io.dunlin.swarm.overlay.Troubles;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -266,11 +266,13 @@ class OrchestratorTest {
     private void assertReportedOnce(String subject, String cause) {
         assertThat(tasks()).isEmpty();
         assertThat(log).singleElement().asString().startsWith(subject).contains(cause);
-        assertThat(Troubles.asProblems(orchestrator.troubles())).singleElement().satisfies(problem -> {
-            assertThat(problem.kind()).isEqualTo(Problem.ERROR);
-            assertThat(problem.subject()).isEqualTo(subject);
-            assertThat(problem.detail()).contains(cause);
-        });
+        assertThat(FailureLog.asProblems(orchestrator.troubles()))
+                .singleElement()
+                .satisfies(problem -> {
+                    assertThat(problem.kind()).isEqualTo(Problem.ERROR);
+                    assertThat(problem.subject()).isEqualTo(subject);
+                    assertThat(problem.detail()).contains(cause);
+                });
     }
 
     private void assertRecovers() {

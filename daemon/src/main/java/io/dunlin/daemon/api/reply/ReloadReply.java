@@ -2,7 +2,7 @@ package io.dunlin.daemon.api.reply;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.dunlin.daemon.desired.FileReload;
-import io.dunlin.node.reconcile.Difference;
+import io.dunlin.node.reconcile.StateDiff;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -40,7 +40,7 @@ public record ReloadReply(
 
             @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
             String why) {
-        static Item of(Difference.Item item, @Nullable String why) {
+        static Item of(StateDiff.Item item, @Nullable String why) {
             return new Item(item.kind().name().toLowerCase(Locale.ROOT), item.network(), item.name(), why);
         }
 
@@ -61,7 +61,7 @@ public record ReloadReply(
                         .toList());
     }
 
-    private static List<Item> items(List<Difference.Item> items) {
+    private static List<Item> items(List<StateDiff.Item> items) {
         return items.stream().map(item -> Item.of(item, null)).toList();
     }
 

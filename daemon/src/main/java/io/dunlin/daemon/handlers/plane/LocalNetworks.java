@@ -6,9 +6,9 @@ import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.node.Endpoint;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.reconcile.DesiredNetwork;
-import io.dunlin.node.reconcile.Difference;
+import io.dunlin.node.reconcile.JoinPolicy;
 import io.dunlin.node.reconcile.NetworkReconciler;
-import io.dunlin.node.reconcile.Participation;
+import io.dunlin.node.reconcile.StateDiff;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param participation decides which networks the node joins and leaves as endpoints are attached and detached
  */
-public record LocalNetworks(NetworkReconciler reconciler, Participation participation) {
+public record LocalNetworks(NetworkReconciler reconciler, JoinPolicy participation) {
     /**
      * Returns the given network name, or the name of the node's only network if it is null.
      *
@@ -51,7 +51,7 @@ public record LocalNetworks(NetworkReconciler reconciler, Participation particip
      * @param gateway whether the endpoint reaches external addresses through the node, or null for the network's setting
      */
     public void attach(String network, EndpointSpec spec, @Nullable Boolean gateway) throws IOException {
-        reconciler.ask(
+        reconciler.applyCommand(
                 desired -> participation.joined(desired, network).attach(network, spec, gateway),
                 desired -> participation.left(desired.detach(network, spec.name()), network));
     }
@@ -90,11 +90,11 @@ public record LocalNetworks(NetworkReconciler reconciler, Participation particip
     }
 
     private EndpointsReply.Endpoint describeEndpoint(String network, DesiredNetwork.Endpoint desired) {
-        var item = new Difference.Item(Difference.Kind.ENDPOINT, network, desired.name());
+        var item = new StateDiff.Item(StateDiff.Kind.ENDPOINT, network, desired.name());
         EndpointSpec spec =
                 findAttached(network, desired.name()).map(Endpoint::spec).orElse(desired.spec());
         return EndpointsReply.Endpoint.of(
-                network, desired, spec, reconciler.waitsFor(item).orElse(null));
+                network, desired, spec, reconciler.pendingReason(item).orElse(null));
     }
 
     /** Describes the endpoints that are not in the desired state, such as those of containers. The node's internal ones have no namespace and are omitted. */

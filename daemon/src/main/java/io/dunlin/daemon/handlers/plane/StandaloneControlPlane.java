@@ -28,7 +28,8 @@ public record StandaloneControlPlane(
     @Override
     public NetworksReply createNetwork(NetworkJson network) throws IOException {
         NetworkSpec spec = network.toSpec();
-        reconciler.ask(desired -> desired.create(spec, network.gateway()), desired -> desired.remove(spec.name()));
+        reconciler.applyCommand(
+                desired -> desired.create(spec, network.gateway()), desired -> desired.remove(spec.name()));
         return localNetworks.describe(spec.name());
     }
 
@@ -70,7 +71,7 @@ public record StandaloneControlPlane(
         PublishedPort.check(spec, published);
         OverlayService created = overlay.service(spec);
         if (isReconciled) {
-            reconciler.ask(
+            reconciler.applyCommand(
                     desired -> desired.offer(networkName, spec, published),
                     desired -> desired.withdraw(networkName, spec.name()));
         }
@@ -89,7 +90,7 @@ public record StandaloneControlPlane(
         List<PublishedPort> after = ports.applyTo(spec.name(), before);
         PublishedPort.check(spec, after);
         if (!after.equals(before)) {
-            reconciler.ask(
+            reconciler.applyCommand(
                     desired -> desired.publish(networkName, spec.name(), after),
                     desired -> desired.publish(networkName, spec.name(), before));
         }

@@ -32,7 +32,7 @@ class ControlClientTest {
     Path directory;
 
     @Test
-    void aServiceIsWaitedForAsLongAsTheNodeTakesAndThatIsSaid() throws Exception {
+    void serviceCreationWaitsWithoutATimeoutAndReportsTheWait() throws Exception {
         Path path = directory.resolve("n.sock");
         var isWaited = new CountDownLatch(1);
         try (var listener = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {

@@ -1,0 +1,127 @@
+package io.dunlin.daemon.lifecycle;
+
+import java.io.IOException;
+import java.nio.file.ClosedWatchServiceException;
+import java.nio.file.FileSystems;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardWatchEventKinds;
+import java.nio.file.WatchKey;
+import java.nio.file.WatchService;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Runs a callback whenever a file changes. It watches the file's directory, because many editors save by renaming a new
+ * file, and also the directory of a symbolic link's target. Writes in quick succession count as one change.
+ */
+public final class FileWatcher implements AutoCloseable {
+    /** The debounce time: a change is complete after this long without a write. */
+    private static final Duration DEBOUNCE = Duration.ofMillis(200);
+
+    /**
+     * The fallback poll interval, for changes that produce no event, such as those made by other hosts on a network
+     * file system.
+     */
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(5);
+
+    private final Path file;
+    private final WatchService events = FileSystems.getDefault().newWatchService();
+    private final Thread thread = Thread.ofVirtual().name("file-watch").unstarted(this::run);
+    private Runnable onChange = () -> {};
+    private Optional<State> seen;
+
+    /** The attributes that distinguish one version of a file from the next. */
+    private record State(Path real, Object key, long size, long modified) {}
+
+    /** Records the file's current state. Read the file after this call, so that no change is missed. */
+    public FileWatcher(Path file) throws IOException {
+        this.file = file.toAbsolutePath();
+        this.seen = state();
+        followLink();
+    }
+
+    /** Starts watching. The callback runs on the watcher's own thread, so calls never overlap. */
+    public void start(Runnable onChange) {
+        this.onChange = onChange;
+        thread.start();
+    }
+
+    private void run() {
+        try {
+            while (true) {
+                await(POLL_INTERVAL);
+                Optional<State> now = state();
+                if (now.isEmpty() || now.equals(seen)) {
+                    continue; // the file is briefly missing, or another file in the directory changed
+                }
+                while (await(DEBOUNCE)) {
+                    // Wait until the writes stop.
+                }
+                seen = state();
+                onChange.run();
+                followLink();
+            }
+        } catch (InterruptedException | ClosedWatchServiceException e) {
+            // Stopped by close().
+        }
+    }
+
+    /** Waits for an event, and returns whether one arrived in time. */
+    private boolean await(Duration timeout) throws InterruptedException {
+        WatchKey key = events.poll(timeout.toMillis(), TimeUnit.MILLISECONDS);
+        if (key == null) {
+            return false;
+        }
+        key.pollEvents();
+        key.reset();
+        return true;
+    }
+
+    /** Watches the link's current target. If that fails, polling every {@link #POLL_INTERVAL} still detects changes. */
+    private void followLink() {
+        try {
+            register();
+        } catch (IOException e) {
+            // The file or its directory is missing, possibly only briefly.
+        }
+    }
+
+    /** Registers the directories to watch. Idempotent. */
+    private void register() throws IOException {
+        for (Path each : List.of(file, Files.exists(file) ? file.toRealPath() : file)) {
+            Path directory = each.getParent();
+            if (directory != null) {
+                directory.register(
+                        events,
+                        StandardWatchEventKinds.ENTRY_CREATE,
+                        StandardWatchEventKinds.ENTRY_MODIFY,
+                        StandardWatchEventKinds.ENTRY_DELETE);
+            }
+        }
+    }
+
+    /** Returns the file's current state, or empty if it does not exist. */
+    private Optional<State> state() {
+        try {
+            Path real = file.toRealPath();
+            var now = Files.readAttributes(real, BasicFileAttributes.class);
+            return Optional.of(new State(
+                    real,
+                    String.valueOf(now.fileKey()),
+                    now.size(),
+                    now.lastModifiedTime().to(TimeUnit.NANOSECONDS)));
+        } catch (IOException e) {
+            return Optional.empty();
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        thread.interrupt();
+        events.close();
+    }
+}

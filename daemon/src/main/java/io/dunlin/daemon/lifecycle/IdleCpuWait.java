@@ -1,0 +1,82 @@
+package io.dunlin.daemon.lifecycle;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.LongStream;
+
+/**
+ * Waits for idle CPU time before low-priority work. At boot everything on a host starts at once, and a node's warm-up
+ * would delay other processes, including other nodes.
+ *
+ * @param statistics reads {@code /proc/stat}, or returns empty if it is not available
+ */
+record IdleCpuWait(Statistics statistics, Readiness.Sleeper pause) {
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
+
+    /** Limits the wait, so that the work still runs on a machine that is always busy. */
+    private static final int MAX_POLLS = 60;
+
+    /** The minimum fraction of CPU time that must be idle. */
+    private static final double MIN_IDLE_FRACTION = 0.4;
+
+    /** The indexes of the idle and iowait fields in a "cpu" line; see proc_stat(5). */
+    private static final int IDLE = 3;
+
+    private static final int IOWAIT = 4;
+
+    /** A source of Linux's CPU statistics. */
+    @FunctionalInterface
+    interface Statistics {
+        Optional<String> read();
+    }
+
+    /** The total and the idle time of all CPUs since boot, in clock ticks. */
+    private record Ticks(long all, long idle) {}
+
+    static IdleCpuWait ofThisMachine() {
+        return new IdleCpuWait(IdleCpuWait::readProcStat, Thread::sleep);
+    }
+
+    private static Optional<String> readProcStat() {
+        try {
+            return Optional.of(Files.readString(Path.of("/proc/stat")));
+        } catch (IOException e) {
+            return Optional.empty(); // not Linux
+        }
+    }
+
+    /** Waits up to 15 seconds for idle CPU time. Returns immediately if no CPU statistics are available. */
+    void await() throws InterruptedException {
+        Optional<Ticks> before = ticks();
+        for (int i = 0; i < MAX_POLLS && before.isPresent(); i++) {
+            pause.sleep(POLL_INTERVAL);
+            Optional<Ticks> now = ticks();
+            if (now.isEmpty() || isIdle(before.get(), now.get())) {
+                return;
+            }
+            before = now;
+        }
+    }
+
+    private static boolean isIdle(Ticks before, Ticks now) {
+        return now.idle() - before.idle() >= MIN_IDLE_FRACTION * (now.all() - before.all());
+    }
+
+    private Optional<Ticks> ticks() {
+        return statistics
+                .read()
+                .flatMap(text -> text.lines().findFirst())
+                .filter(line -> line.matches("cpu( +\\d+){5,}"))
+                .map(line -> {
+                    long[] fields = Pattern.compile(" +")
+                            .splitAsStream(line.substring("cpu".length()).strip())
+                            .mapToLong(Long::parseLong)
+                            .toArray();
+                    return new Ticks(LongStream.of(fields).sum(), fields[IDLE] + fields[IOWAIT]);
+                });
+    }
+}

@@ -1,0 +1,83 @@
+package io.dunlin.daemon.lifecycle;
+
+import io.dunlin.daemon.api.ControlSocket;
+import io.dunlin.daemon.config.NodePlan;
+import io.dunlin.daemon.web.MetricsSite;
+import io.dunlin.daemon.web.PageSite;
+import io.dunlin.daemon.web.WebServer;
+import io.dunlin.gossip.transport.HostPort;
+import io.dunlin.node.GatewayRules;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** The read-only HTTP ports of {@code overlay-node run}: metrics and the web page. */
+public final class MonitoringPorts implements AutoCloseable {
+    private final Optional<HostPort> metrics;
+    private final Optional<HostPort> ui;
+    private final Deque<WebServer> open = new ArrayDeque<>(); // guarded by this
+    private final List<InetSocketAddress> addresses = new ArrayList<>(); // guarded by this
+
+    /**
+     * Stores the addresses. No port is bound until {@link #open} is called.
+     *
+     * @param metrics the address of the metrics endpoint, or empty to disable it
+     * @param ui the address of the web page, or empty to disable it
+     */
+    public MonitoringPorts(Optional<HostPort> metrics, Optional<HostPort> ui) {
+        this.metrics = metrics;
+        this.ui = ui;
+    }
+
+    /**
+     * Opens the configured ports.
+     *
+     * @throws io.dunlin.daemon.errors.BadInput if the host does not have an address, or a port is in use
+     */
+    public synchronized void open(ControlSocket desk, Consumer<String> log) throws IOException {
+        if (metrics.isPresent()) {
+            open.push(MetricsSite.serve(metrics.get(), desk));
+            addresses.add(open.element().address());
+            log.accept("metrics at http://" + HostPort.text(open.element().address()) + MetricsSite.PATH);
+        }
+        if (ui.isPresent()) {
+            open.push(PageSite.serve(ui.get(), desk));
+            InetSocketAddress at = open.element().address();
+            addresses.add(at);
+            log.accept("page at http://" + HostPort.text(at) + "/"
+                    + (at.getAddress().isLoopbackAddress() ? "" : ", readable by anyone who can reach the port"));
+        }
+    }
+
+    /** Returns the plan with these ports blocked for workloads, which could otherwise read details of every network. */
+    synchronized NodePlan closedToWorkloads(NodePlan plan) {
+        GatewayRules rules = plan.options().gateway();
+        for (InetSocketAddress address : addresses) {
+            if (!address.getAddress().isLoopbackAddress()) {
+                rules = rules.closeHostPort(address.getPort());
+            }
+        }
+        return new NodePlan(
+                plan.place(),
+                plan.settings(),
+                plan.node(),
+                plan.options().gateway(rules),
+                plan.control(),
+                plan.associations(),
+                plan.networks(),
+                plan.notes(),
+                plan.docker());
+    }
+
+    @Override
+    public synchronized void close() throws IOException {
+        while (!open.isEmpty()) {
+            open.pop().close();
+        }
+    }
+}

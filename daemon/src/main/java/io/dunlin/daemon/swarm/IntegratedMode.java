@@ -1,0 +1,72 @@
+package io.dunlin.daemon.swarm;
+
+import io.dunlin.daemon.api.Route;
+import io.dunlin.daemon.config.NodePlan;
+import io.dunlin.gossip.GossipConfig;
+import io.dunlin.node.OverlayNode;
+import io.dunlin.node.reconcile.JoinPolicy;
+import io.dunlin.node.reconcile.NetworkReconciler;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/** A cluster mode combined with an integration, such as Docker's network driver. */
+record IntegratedMode(ClusterMode belonging, Integration companion) implements ClusterMode {
+    @Override
+    public OverlayNode start(NodePlan plan) throws IOException {
+        return belonging.start(companion.configure(plan));
+    }
+
+    @Override
+    public Optional<GossipConfig> gossip(NodePlan plan) {
+        return belonging.gossip(plan);
+    }
+
+    @Override
+    public NodePlan initialPlan(NodePlan plan) {
+        return belonging.initialPlan(plan);
+    }
+
+    @Override
+    public Session startSession(OverlayNode node, NetworkReconciler networks, NodePlan plan, Consumer<String> log) {
+        Session first = belonging.startSession(node, networks, plan, log);
+        try {
+            return new CombinedSession(first, companion.startSession(first.joinPolicy(), networks, plan, log));
+        } catch (RuntimeException e) {
+            first.close();
+            throw e;
+        }
+    }
+
+    private record CombinedSession(Session first, Session second) implements Session {
+        @Override
+        public List<Route> routes() {
+            return Stream.concat(first.routes().stream(), second.routes().stream())
+                    .toList();
+        }
+
+        @Override
+        public Optional<SwarmControl> swarm() {
+            return first.swarm();
+        }
+
+        @Override
+        public JoinPolicy joinPolicy() {
+            return first.joinPolicy();
+        }
+
+        @Override
+        public List<String> failures() {
+            return Stream.concat(first.failures().stream(), second.failures().stream())
+                    .toList();
+        }
+
+        @Override
+        public void close() {
+            second.close();
+            first.close();
+        }
+    }
+}

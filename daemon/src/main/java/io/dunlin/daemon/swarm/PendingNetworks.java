@@ -1,0 +1,69 @@
+package io.dunlin.daemon.swarm;
+
+import io.dunlin.node.reconcile.DesiredNetwork;
+import io.dunlin.node.reconcile.NetworkReconciler;
+import io.dunlin.node.reconcile.RejectedStateException;
+import io.dunlin.swarm.assembly.NetworkAgent;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/** Waits for configured networks that the swarm does not have yet, and joins each one when it is created. */
+final class PendingNetworks implements AutoCloseable {
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
+
+    private final Thread thread;
+
+    /**
+     * Starts polling.
+     *
+     * @param exists tests whether the swarm has a network of the given name
+     * @param log receives a log line for each pending network and each error
+     */
+    PendingNetworks(
+            List<DesiredNetwork> missing,
+            NetworkReconciler networks,
+            NetworkAgent services,
+            Predicate<String> exists,
+            Consumer<String> log) {
+        missing.forEach(each -> log.accept("network " + each.name()
+                + " waits: the swarm does not have it (run \"overlay-node network create --attachable " + each.name()
+                + "\" on a manager)"));
+        var pending = new ArrayList<>(missing);
+        var logged = new HashSet<String>(); // log each distinct error only once
+        Consumer<String> logOnce = line -> {
+            if (logged.add(line)) {
+                log.accept(line);
+            }
+        };
+        this.thread = Thread.ofVirtual().name("late-networks").start(() -> {
+            try {
+                while (!pending.isEmpty()) {
+                    Thread.sleep(POLL_INTERVAL);
+                    pending.removeIf(each -> exists.test(each.name()) && tryJoin(each, networks, services, logOnce));
+                }
+            } catch (InterruptedException e) {
+                // The node is shutting down.
+            }
+        });
+    }
+
+    private static boolean tryJoin(
+            DesiredNetwork network, NetworkReconciler networks, NetworkAgent services, Consumer<String> log) {
+        try {
+            var _ = networks.change(desired -> services.withServices(desired.with(network)));
+            return true;
+        } catch (RejectedStateException e) {
+            log.accept("network " + network.name() + " waits: " + e.getMessage());
+            return false;
+        }
+    }
+
+    @Override
+    public void close() {
+        thread.interrupt();
+    }
+}

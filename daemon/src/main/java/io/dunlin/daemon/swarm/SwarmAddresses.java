@@ -1,0 +1,209 @@
+package io.dunlin.daemon.swarm;
+
+import com.fasterxml.jackson.core.JacksonException;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.dunlin.daemon.config.InterfaceAddress;
+import io.dunlin.daemon.config.TypedAddress;
+import io.dunlin.daemon.errors.BadInput;
+import io.dunlin.gossip.transport.HostPort;
+import io.dunlin.swarm.assembly.MemberFile;
+import io.dunlin.vxlan.wire.IpAddress;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
+import java.net.SocketException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The addresses with which a host joined its swarm. They are stored as {@value #FILE} in the swarm's state directory.
+ *
+ * @param version the version of the file format
+ * @param advertise the address at which other nodes reach this host
+ * @param device the interface that had the advertised address, or null if the address is not local, as with NAT
+ * @param listen the address to listen on while the node is a manager
+ * @param dataPath the local underlay address or interface, or null to use the advertised address
+ * @param dataPathPort the UDP port of the data path, or 0 to use the swarm's port
+ */
+public record SwarmAddresses(
+        int version,
+        String advertise,
+        @Nullable String device,
+        String listen,
+        @Nullable String dataPath,
+        int dataPathPort) {
+    static final String FILE = "place.json";
+    public static final int PORT = 2377;
+
+    private static final int VERSION = 1;
+    private static final int MAX_PORT = 65_535;
+    private static final JsonMapper JSON = JsonMapper.builder().build();
+
+    /**
+     * Validates the user's options and fills in the defaults. {@code advertise} is an address or an interface, and
+     * defaults to the listen address or the host's only address.
+     *
+     * @throws BadInput if an option is invalid or ambiguous
+     */
+    public static SwarmAddresses choose(
+            @Nullable String advertise, @Nullable String listen, @Nullable String dataPath, @Nullable Integer port) {
+        HostPort listening = listen == null ? new HostPort("0.0.0.0", PORT) : parse("--listen-addr", listen);
+        String address = advertise == null ? defaultAddress(listening.host()) : address(advertise);
+        String device = deviceOf(address).orElse(null);
+        if (device == null && dataPath == null) {
+            throw new BadInput("no interface of this host has the address " + address
+                    + " to advertise: also specify a local address with --data-path-addr, or advertise another one ("
+                    + String.join(", ", addresses()) + ")");
+        }
+        if (dataPath != null) {
+            var _ = address(dataPath);
+        }
+        return new SwarmAddresses(VERSION, address, device, listening.toString(), dataPath, port == null ? 0 : port);
+    }
+
+    private static HostPort parse(String option, String text) {
+        try {
+            return InterfaceAddress.isName(text) ? new HostPort(address(text), PORT) : TypedAddress.parse(text, PORT);
+        } catch (IllegalArgumentException e) {
+            throw new BadInput(option + " " + e.getMessage(), e);
+        }
+    }
+
+    private static String address(String text) {
+        if (InterfaceAddress.isName(text)) {
+            return InterfaceAddress.find(text)
+                    .map(IpAddress::toString)
+                    .orElseThrow(() -> new BadInput(
+                            "interface " + text + " has no address on this host: the available addresses are "
+                                    + String.join(", ", addresses())));
+        }
+        try {
+            return IpAddress.parse(text).toString();
+        } catch (IllegalArgumentException e) {
+            throw new BadInput(e.getMessage() + ": expected an IP address or an interface name", e);
+        }
+    }
+
+    private static String defaultAddress(String listening) {
+        if (!listening.equals("0.0.0.0") && !listening.equals("::")) {
+            return listening;
+        }
+        List<String> all = addresses();
+        if (all.size() != 1) {
+            throw new BadInput(
+                    all.isEmpty()
+                            ? "this host has no address that other nodes could reach: specify one with --advertise-addr"
+                            : "this host has several addresses, so choose the one that other nodes can reach with --advertise-addr: "
+                                    + String.join(", ", all));
+        }
+        return all.getFirst().split(" ", 2)[0];
+    }
+
+    /** Returns this host's addresses that other nodes may be able to reach, each with its interface. */
+    private static List<String> addresses() {
+        try {
+            return NetworkInterface.networkInterfaces()
+                    .flatMap(each -> each.inetAddresses()
+                            .filter(address -> !address.isLoopbackAddress() && !address.isLinkLocalAddress())
+                            .map(address -> IpAddress.of(address) + " (" + each.getName() + ")"))
+                    .sorted()
+                    .toList();
+        } catch (SocketException e) {
+            return List.of();
+        }
+    }
+
+    private static Optional<String> deviceOf(String address) {
+        InetAddress parsed = IpAddress.parse(address).toInetAddress();
+        try {
+            if (parsed.isLoopbackAddress()) { // all of 127.0.0.0/8 is local, but the interface lists only 127.0.0.1
+                return Optional.of("lo");
+            }
+            return Optional.ofNullable(NetworkInterface.getByInetAddress(parsed))
+                    .map(NetworkInterface::getName);
+        } catch (SocketException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** Returns the address to advertise, which follows the interface if its address has changed. */
+    String currentAdvertiseAddress() {
+        if (device == null || deviceOf(advertise).isPresent()) {
+            return advertise; // a NAT address, or still assigned to this host
+        }
+        return InterfaceAddress.find(device).map(IpAddress::toString).orElse(advertise);
+    }
+
+    /** Returns the manager's listen address. If it was the advertised address, it follows changes of that address. */
+    HostPort currentListenAddress() {
+        HostPort given = HostPort.parse(listen, PORT);
+        return given.host().equals(advertise) ? new HostPort(currentAdvertiseAddress(), given.port()) : given;
+    }
+
+    /**
+     * Returns the data path's address or interface. An interface is preferred, so that the node follows address
+     * changes.
+     */
+    String dataPathSetting() {
+        if (dataPath != null && !dataPath.equals(advertise)) {
+            return dataPath;
+        }
+        return device == null || device.equals("lo") ? advertise : device;
+    }
+
+    static SwarmAddresses read(Path directory) throws IOException {
+        try {
+            byte[] stored = new MemberFile(directory, FILE)
+                    .read()
+                    .orElseThrow(() -> new IllegalArgumentException("it is missing"));
+            SwarmAddresses place = JSON.readValue(new String(stored, StandardCharsets.UTF_8), SwarmAddresses.class);
+            if (place == null) {
+                throw new IllegalArgumentException("it is empty");
+            }
+            place.check();
+            return place;
+        } catch (JacksonException e) {
+            throw damaged(directory, e.getOriginalMessage(), e);
+        } catch (IllegalArgumentException e) {
+            throw damaged(directory, String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    private static IOException damaged(Path directory, String why, Exception cause) {
+        return new IOException(
+                directory.resolve(FILE) + " is damaged (" + why
+                        + "): it holds this host's swarm addresses. Restore it, or recreate it"
+                        + " with this host's address and interface: {\"version\":1,\"advertise\":\"192.168.99.101\","
+                        + "\"device\":\"eth0\",\"listen\":\"0.0.0.0:2377\"}",
+                cause);
+    }
+
+    /** Validates values read from the file, which a user may have edited. */
+    private void check() {
+        if (version != VERSION) {
+            throw new IllegalArgumentException("unsupported version " + version + ": expected " + VERSION);
+        }
+        if (advertise == null || listen == null) {
+            throw new IllegalArgumentException("\"advertise\" and \"listen\" are required");
+        }
+        var _ = IpAddress.parse(advertise);
+        var _ = HostPort.parse(listen, PORT);
+        if (dataPath != null && !InterfaceAddress.isName(dataPath)) {
+            var _ = IpAddress.parse(dataPath);
+        }
+        if (dataPathPort < 0 || dataPathPort > MAX_PORT) {
+            throw new IllegalArgumentException("\"dataPathPort\" " + dataPathPort + ": expected 0 to " + MAX_PORT);
+        }
+    }
+
+    void write(Path directory) throws IOException {
+        new MemberFile(directory, FILE).write(JSON.writeValueAsBytes(this));
+    }
+
+    static void remove(Path directory) throws IOException {
+        new MemberFile(directory, FILE).delete();
+    }
+}

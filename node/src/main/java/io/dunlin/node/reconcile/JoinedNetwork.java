@@ -1,0 +1,248 @@
+package io.dunlin.node.reconcile;
+
+import io.dunlin.node.Endpoint;
+import io.dunlin.node.EndpointOptions;
+import io.dunlin.node.EndpointSpec;
+import io.dunlin.node.OverlayNetwork;
+import io.dunlin.node.RemoteEndpoint;
+import io.dunlin.node.upkeep.AttachedEndpoint;
+import io.dunlin.node.upkeep.EndpointReconciler;
+import io.dunlin.node.upkeep.PortReconciler;
+import io.dunlin.node.upkeep.ReconcileLoop;
+import io.dunlin.node.upkeep.ResourceFactory;
+import io.dunlin.node.upkeep.ResourceReconciler;
+import io.dunlin.node.upkeep.ServiceReconciler;
+import io.dunlin.vxlan.io.linux.LinuxException;
+import java.io.IOException;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/**
+ * A network that the node has joined, with the reconcilers of its resources. Only one thread at a time may change it.
+ */
+final class JoinedNetwork {
+    // Permission errors, which retrying cannot fix. The errno(3) values are the same on all architectures.
+    private static final int EPERM = 1;
+    private static final int EACCES = 13;
+
+    /** The maximum number of remotes to log individually. */
+    private static final int MAX_LOGGED_REMOTES = 100;
+
+    private final OverlayNetwork network;
+    private final ReconcileLoop loop;
+    private final Consumer<String> log;
+    private final Map<StateDiff.Item, ResourceReconciler> reconcilers = new ConcurrentHashMap<>();
+    private final Map<StateDiff.Item, RemoteEndpoint> remotes = new ConcurrentHashMap<>();
+
+    JoinedNetwork(OverlayNetwork network, ReconcileLoop loop, Consumer<String> log) {
+        this.network = network;
+        this.loop = loop;
+        this.log = log;
+    }
+
+    /**
+     * Adds the missing remotes, and starts reconciling the missing endpoints, services and ports.
+     *
+     * @param isNew selects the desired items to consider
+     * @return the progress of each started item
+     * @throws RejectedStateException if a remote is invalid, in which case nothing is started
+     */
+    Map<StateDiff.Item, ReconcileLoop.Progress> create(DesiredNetwork desired, Predicate<StateDiff.Item> isNew) {
+        Predicate<DesiredNetwork.Part> isMissing = part ->
+                isNew.test(item(part)) && !reconcilers.containsKey(item(part)) && !remotes.containsKey(item(part));
+        // first, so that a workload's first packet can be forwarded
+        addRemotes(desired.remotes().stream().filter(isMissing).toList());
+        var progress = new LinkedHashMap<StateDiff.Item, ReconcileLoop.Progress>();
+        List<DesiredNetwork.Endpoint> endpoints =
+                desired.endpoints().stream().filter(isMissing).toList();
+        endpoints.forEach(
+                // before a service can take the address; the workload may start much later
+                each -> network.reserve(each.spec()));
+        for (var endpoint : endpoints) {
+            var one = new EndpointReconciler(endpoint.spec(), () -> attach(endpoint, desired.options(endpoint)), log);
+            progress.put(item(endpoint), register(endpoint, one, "endpoint "));
+        }
+        for (var service : desired.services()) {
+            if (isMissing.test(service)) {
+                var one = new ServiceReconciler(service.name(), () -> offer(service, desired.origin()), log);
+                progress.put(item(service), register(service, one, "service "));
+            }
+        }
+        for (var port : desired.ports()) {
+            if (isMissing.test(port)) {
+                var one = new PortReconciler(port.name(), () -> open(port), log);
+                progress.put(item(port), register(port, one, "port "));
+            }
+        }
+        return progress;
+    }
+
+    private StateDiff.Item item(DesiredNetwork.Part part) {
+        return StateDiff.Item.of(network.spec().name(), part);
+    }
+
+    private ReconcileLoop.Progress register(DesiredNetwork.Part part, ResourceReconciler one, String kind) {
+        reconcilers.put(item(part), one);
+        return loop.register(one, kind + part.name());
+    }
+
+    private void addRemotes(List<DesiredNetwork.Remote> some) {
+        if (some.isEmpty()) {
+            return;
+        }
+        try {
+            network.remotes(some.stream().map(DesiredNetwork.Remote::spec).toList())
+                    .forEach(known -> remotes.put(
+                            new StateDiff.Item(
+                                    StateDiff.Kind.REMOTE,
+                                    network.spec().name(),
+                                    known.spec().name()),
+                            known));
+        } catch (IllegalArgumentException | IllegalStateException e) {
+            String message = String.valueOf(e.getMessage());
+            String place = some.stream()
+                    .filter(each -> message.contains("endpoint \"" + each.name() + "\""))
+                    .findFirst()
+                    .map(DesiredNetwork.Remote::place)
+                    .orElse("");
+            throw new RejectedStateException(place + message, e);
+        }
+        if (some.size() > MAX_LOGGED_REMOTES) {
+            long vteps =
+                    some.stream().map(each -> each.spec().vtep()).distinct().count();
+            log.accept(some.size() + " remotes behind " + vteps + " nodes");
+            return;
+        }
+        for (var remote : some) {
+            log.accept("remote " + remote.name() + ": " + remote.spec().addresses() + " behind "
+                    + remote.spec().vtep());
+        }
+    }
+
+    private ResourceFactory.Handle attach(DesiredNetwork.Endpoint desired, EndpointOptions options) throws IOException {
+        try {
+            Endpoint attached = network.attach(desired.spec(), options);
+            log.accept("endpoint " + desired.name() + ": " + attached.spec().addresses() + " on "
+                    + desired.spec().device() + where(desired.spec().place()));
+            return new AttachedEndpoint(attached::suspend, attached::close, attached::refusal);
+        } catch (IllegalArgumentException e) {
+            throw new RejectedStateException(desired.place() + e.getMessage(), e);
+        } catch (LinuxException e) {
+            if (e.errno() == EPERM || e.errno() == EACCES) {
+                throw new RejectedStateException(desired.place() + e.getMessage(), e);
+            }
+            network.reserve(desired.spec());
+            throw e;
+            // the address is in use or the pool is exhausted, which may be temporary
+        } catch (IllegalStateException | IOException e) {
+            network.reserve(desired.spec());
+            throw new IOException(e.getMessage(), e);
+        }
+    }
+
+    private static String where(EndpointSpec.Place place) {
+        return switch (place) {
+            case EndpointSpec.Place.NamespacePath(var path) -> " in " + path;
+            case EndpointSpec.Place.NamespacePid(long pid) -> " in the namespace of process " + pid;
+            case EndpointSpec.Place.OwnNamespace() -> "";
+            case EndpointSpec.Place.InMemory() -> " in memory";
+        };
+    }
+
+    private ResourceFactory.Handle offer(DesiredNetwork.Service desired, Origin networkOrigin) throws IOException {
+        try {
+            // A command may have just created the service. A service that the application created must not be closed
+            // here.
+            var own = network.services().own(desired.name()).filter(_ -> !networkOrigin.equals(Origin.APPLICATION));
+            var service = own.isPresent() ? own.get() : network.service(desired.spec());
+            log.accept("service " + service.name() + ": "
+                    + (service.vips().isEmpty()
+                            ? "without virtual IP"
+                            : service.vips().toString()));
+            return service::close;
+        } catch (IllegalArgumentException | IllegalStateException e) {
+            throw new RejectedStateException(desired.place() + e.getMessage(), e);
+        }
+    }
+
+    private ResourceFactory.Handle open(DesiredNetwork.Port desired) throws IOException {
+        DesiredNetwork.Publication spec = desired.spec();
+        try {
+            var opened = new OpenedPort(network.ports().open(spec.service(), spec.port()));
+            log.accept("port " + desired.name() + " forwards to service " + spec.service() + " of network "
+                    + network.spec().name());
+            return opened;
+        } catch (IllegalStateException e) { // the address pool is exhausted, which may be temporary
+            throw new IOException(e.getMessage(), e);
+        }
+    }
+
+    OverlayNetwork network() {
+        return network;
+    }
+
+    /** Returns why an item is not up, or empty if it is up or unknown. Thread-safe. */
+    Optional<String> pendingReason(StateDiff.Item item) {
+        ResourceReconciler one = reconcilers.get(item);
+        return one == null ? Optional.empty() : one.pendingReason();
+    }
+
+    /** Removes the given items that belong to this network, and blocks until they are removed. */
+    void remove(Collection<StateDiff.Item> items) {
+        loop.unregister(
+                items.stream().map(reconcilers::remove).filter(Objects::nonNull).toList());
+        for (StateDiff.Item item : items) {
+            if (item.kind() == StateDiff.Kind.ENDPOINT
+                    && item.network().equals(network.spec().name())) {
+                network.unreserve(item.name());
+            }
+            RemoteEndpoint remote = remotes.remove(item);
+            if (remote != null) {
+                remote.close();
+                log.accept("remote " + item.name() + " is removed");
+            }
+        }
+    }
+
+    /** Returns whether the network has endpoints other than the desired ones and the ingress endpoint of the desired ports. */
+    boolean hasUnknownEndpoints(DesiredNetwork desired) {
+        Set<String> known =
+                desired.endpoints().stream().map(DesiredNetwork.Endpoint::name).collect(Collectors.toSet());
+        long others = network.endpoints().stream()
+                .filter(each -> !known.contains(each.spec().name()))
+                .count();
+        boolean hasIngress =
+                !desired.ports().isEmpty() && !network.ports().all().isEmpty();
+        return others > (hasIngress ? 1 : 0);
+    }
+
+    /** Stops maintaining the endpoints, services and ports, and removes them. */
+    void removeAll() {
+        loop.unregister(reconcilers.values());
+    }
+
+    /** Removes all resources and leaves the network. */
+    void close() {
+        removeAll();
+        reconcilers.keySet().stream()
+                .filter(item -> item.kind() == StateDiff.Kind.ENDPOINT)
+                // otherwise the managers would keep the addresses allocated
+                .forEach(endpoint -> network.unreserve(endpoint.name()));
+        reconcilers.clear();
+        try {
+            network.close();
+            log.accept("left network " + network.spec().name());
+        } catch (IOException e) {
+            log.accept("network " + network.spec().name() + " was not fully cleaned up: " + e.getMessage());
+        }
+    }
+}

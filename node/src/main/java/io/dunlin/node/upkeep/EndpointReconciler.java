@@ -1,0 +1,111 @@
+package io.dunlin.node.upkeep;
+
+import io.dunlin.node.EndpointSpec;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps an endpoint attached while its workload exists. It waits for a missing namespace, detaches the endpoint when
+ * the namespace is deleted, and reattaches it with the same addresses when the namespace is recreated. If an address
+ * was allocated twice during a network partition, one of the two endpoints gets a new address.
+ */
+public final class EndpointReconciler implements ResourceReconciler {
+    /**
+     * The interval between namespace checks. Each costs two system calls, and a restarted workload is reachable within
+     * a second.
+     */
+    static final Duration POLL_INTERVAL = Duration.ofMillis(200);
+
+    private final String name;
+    private final Workload workload;
+    private final Retries retries;
+    private final Consumer<String> log;
+
+    /** The identity of the namespace that the endpoint is attached in, or empty while it is detached. */
+    private Optional<Object> namespace = Optional.empty();
+
+    private volatile ResourceFactory.@Nullable Handle attached;
+    private volatile boolean isAbsent;
+
+    /** @param log receives a log line for each change */
+    public EndpointReconciler(EndpointSpec spec, ResourceFactory attachment, Consumer<String> log) {
+        this(spec.name(), Workload.at(spec.place()), attachment, log);
+    }
+
+    EndpointReconciler(String name, Workload workload, ResourceFactory attachment, Consumer<String> log) {
+        this.name = "endpoint " + name;
+        this.workload = workload;
+        this.retries = new Retries(this.name, attachment, log);
+        this.log = log;
+    }
+
+    @Override
+    public Duration reconcile() {
+        Optional<Object> now = workload.identity();
+        if (attached != null && !now.equals(namespace)) {
+            log.accept(name + " is detached: "
+                    + (now.isEmpty() ? workload.missingReason() : "its namespace was recreated"));
+            detach();
+            isAbsent = now.isEmpty(); // the absence has just been logged
+        }
+        if (now.isEmpty()) {
+            if (!isAbsent) {
+                log.accept(name + " waits: " + workload.missingReason());
+            }
+            isAbsent = true;
+            return POLL_INTERVAL;
+        }
+        isAbsent = false;
+        ResourceFactory.Handle handle = attached;
+        Optional<String> outdated = handle == null ? Optional.empty() : handle.outdated();
+        if (handle != null && outdated.isEmpty()) {
+            return POLL_INTERVAL;
+        }
+        outdated.ifPresent(why -> {
+            log.accept(name + " gets another address: " + why);
+            detach();
+        });
+        attached = retries.attempt();
+        namespace = attached == null ? Optional.empty() : now;
+        return attached == null ? retries.backoff() : POLL_INTERVAL;
+    }
+
+    @Override
+    public void remove() {
+        if (attached != null) {
+            detach();
+            log.accept(name + " is detached: it was removed");
+        }
+    }
+
+    /** Detaches the endpoint. This can fail if the device was deleted with its namespace. */
+    private void detach() {
+        ResourceFactory.Handle handle = attached;
+        attached = null;
+        namespace = Optional.empty();
+        if (handle != null) {
+            try {
+                handle.close();
+            } catch (IOException e) {
+                log.accept(name + " was not fully cleaned up: " + e.getMessage());
+            }
+        }
+    }
+
+    @Override
+    public boolean isSettled() {
+        return attached != null || isAbsent;
+    }
+
+    @Override
+    public Optional<String> pendingReason() {
+        if (attached != null) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                isAbsent ? workload.missingReason() : retries.reason().orElse("it is being attached"));
+    }
+}

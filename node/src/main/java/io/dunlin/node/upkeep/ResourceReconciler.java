@@ -1,0 +1,27 @@
+package io.dunlin.node.upkeep;
+
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * Reconciles one resource with its desired state until the resource is removed or the node stops. {@link ReconcileLoop} calls
+ * it from one thread at a time.
+ */
+public interface ResourceReconciler {
+    /**
+     * Compares the actual state with the desired state and corrects any difference. May block.
+     *
+     * @return the delay until the next pass
+     * @throws RuntimeException if the failure is permanent
+     */
+    Duration reconcile();
+
+    /** Returns whether nothing more can be done for now, because the resource is up or its workload is absent. */
+    boolean isSettled();
+
+    /** Returns a human-readable reason why the resource is not up, or empty if it is. Thread-safe. */
+    Optional<String> pendingReason();
+
+    /** Removes the resource if it is up. No further passes follow. */
+    void remove();
+}

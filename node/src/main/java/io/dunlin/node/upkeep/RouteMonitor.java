@@ -1,0 +1,62 @@
+package io.dunlin.node.upkeep;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Restores an endpoint's routes, which the kernel deletes when the workload sets its interface down. Runs on a virtual
+ * thread until closed.
+ */
+public final class RouteMonitor implements AutoCloseable {
+    /** The interval between checks. Each costs a thread and a few system calls in the workload's namespace. */
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
+
+    private final RouteRestorer restorer;
+    private final CountDownLatch closed = new CountDownLatch(1);
+
+    /** Adds the routes that are missing. */
+    @FunctionalInterface
+    public interface RouteRestorer {
+        void restore() throws IOException;
+    }
+
+    private RouteMonitor(RouteRestorer restorer) {
+        this.restorer = restorer;
+    }
+
+    /**
+     * Starts monitoring an endpoint's routes.
+     *
+     * @param endpoint the name of the endpoint
+     */
+    public static RouteMonitor start(String endpoint, RouteRestorer restorer) {
+        var monitor = new RouteMonitor(restorer);
+        Thread.ofVirtual().name("routes of " + endpoint).start(monitor::run);
+        return monitor;
+    }
+
+    private void run() {
+        try {
+            while (!closed.await(POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)) {
+                restoreRoutes();
+            }
+        } catch (InterruptedException e) {
+            // Nothing interrupts this thread; if it happens, just stop.
+        }
+    }
+
+    private void restoreRoutes() {
+        try {
+            restorer.restore();
+        } catch (IOException e) {
+            // The interface or its namespace was deleted, so the endpoint is about to be detached.
+        }
+    }
+
+    @Override
+    public void close() {
+        closed.countDown();
+    }
+}

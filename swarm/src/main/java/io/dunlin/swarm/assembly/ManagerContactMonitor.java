@@ -1,0 +1,55 @@
+package io.dunlin.swarm.assembly;
+
+import io.dunlin.cluster.manager.Host;
+import io.dunlin.cluster.manager.Membership;
+import java.time.Duration;
+import java.util.function.Consumer;
+
+/**
+ * Logs when a node loses contact with the swarm's managers, and when contact is restored. Running workloads are not
+ * affected in between.
+ */
+final class ManagerContactMonitor implements AutoCloseable {
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
+
+    /** The number of failed polls to tolerate before logging, enough for a manager restart or a leader election. */
+    private static final int TOLERATED_POLLS = 5;
+
+    private final Thread thread;
+
+    ManagerContactMonitor(Membership membership, Host host, Consumer<String> log) {
+        this.thread = Thread.ofVirtual().name("swarm-trouble").start(() -> {
+            try {
+                int failedPolls = 0;
+                boolean isOwnManager = false;
+                while (true) {
+                    String error = membership.trouble();
+                    if (!error.isEmpty() && failedPolls++ == TOLERATED_POLLS) {
+                        isOwnManager = error.equals(membership.managerTrouble());
+                        log.accept((isOwnManager ? "" : "this node keeps running without its swarm's managers: ")
+                                + error
+                                + (membership.isRemoved()
+                                        ? ". Run \"overlay-node swarm leave\" to leave the swarm"
+                                        : ""));
+                    } else if (error.isEmpty()) {
+                        if (failedPolls > TOLERATED_POLLS) {
+                            log.accept(
+                                    isOwnManager
+                                            ? "this node's manager has recovered"
+                                            : "contact with the swarm's managers is restored");
+                        }
+                        failedPolls = 0;
+                    }
+                    host.pause().sleep(POLL_INTERVAL);
+                }
+            } catch (InterruptedException e) {
+                // The node is shutting down.
+            }
+        });
+    }
+
+    @Override
+    public void close() {
+        thread.interrupt();
+    }
+}

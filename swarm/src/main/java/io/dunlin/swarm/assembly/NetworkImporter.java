@@ -1,0 +1,88 @@
+package io.dunlin.swarm.assembly;
+
+import io.dunlin.cluster.identity.Identifiers;
+import io.dunlin.cluster.manager.ClusterMember;
+import io.dunlin.cluster.manager.Host;
+import io.dunlin.cluster.rpc.Refused;
+import io.dunlin.cluster.state.Command;
+import io.dunlin.cluster.state.NetworkEntry;
+import io.dunlin.cluster.state.Outcome;
+import io.dunlin.ipam.AddressPlan;
+import io.dunlin.ipam.Subnet;
+import io.dunlin.node.Endpoint;
+import io.dunlin.node.NetworkSpec;
+import io.dunlin.node.OverlayNetwork;
+import io.dunlin.node.OverlayNode;
+import io.dunlin.node.addresses.IpamAddresses;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/**
+ * Imports a standalone node's state into the swarm that it has joined: its endpoint addresses and, on a manager, its
+ * networks.
+ */
+record NetworkImporter(ClusterMember membership, Host host, Consumer<String> log) {
+    void importState(OverlayNode node) throws IOException {
+        for (OverlayNetwork network : node.networks()) {
+            importState(network.spec());
+            Optional<String> networkId = idOf(network.spec().name());
+            if (networkId.isPresent()) {
+                for (Endpoint endpoint : network.endpoints()) {
+                    importState(networkId.get(), endpoint);
+                }
+            }
+        }
+    }
+
+    /**
+     * Returns the network's ID, or empty if the swarm does not have the network yet. Its endpoints then wait for it.
+     */
+    private Optional<String> idOf(String network) throws IOException {
+        try {
+            return Optional.of(membership.network(network).id());
+        } catch (Refused e) {
+            return Optional.empty();
+        }
+    }
+
+    private void importState(NetworkSpec spec) throws IOException {
+        List<AddressPlan> subnets = spec.subnets().stream()
+                .map(subnet -> AddressPlan.of(Subnet.parse(subnet.toString())))
+                .toList();
+        var entry = new NetworkEntry(
+                Identifiers.next(host.random()),
+                spec.name(),
+                spec.vni() == null ? 0 : spec.vni().value(),
+                subnets,
+                spec.isEncrypted(),
+                spec.isInternal(),
+                true,
+                false,
+                0,
+                new TreeMap<>());
+        logRejection("network " + spec.name(), membership.change(new Command.CreateNetwork(entry)));
+    }
+
+    /** @param network the network's ID in the swarm */
+    private void importState(String network, Endpoint endpoint) throws IOException {
+        logRejection(
+                "the addresses of endpoint " + endpoint.spec().name(),
+                membership.change(new Command.Attach(
+                        network,
+                        membership.node(),
+                        endpoint.spec().name(),
+                        endpoint.spec().addresses().stream()
+                                .map(IpamAddresses::address)
+                                .toList())));
+    }
+
+    /** Logs a rejection and continues. The node waits for a missing network, and an endpoint gets new addresses. */
+    private void logRejection(String what, Outcome outcome) {
+        if (outcome instanceof Outcome.Refused(var reason, var text) && reason != Outcome.Reason.EXISTS) {
+            log.accept(what + " could not be imported into the swarm: " + text);
+        }
+    }
+}

@@ -1,0 +1,118 @@
+package io.dunlin.swarm.overlay;
+
+import io.dunlin.cluster.manager.ClusterMember;
+import io.dunlin.cluster.manager.Host;
+import io.dunlin.cluster.rpc.Refused;
+import io.dunlin.cluster.state.Command;
+import io.dunlin.cluster.state.Outcome;
+import io.dunlin.ipam.Address;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Queues address claims and releases, and sends them to the managers as soon as they are reachable. Only the latest
+ * request for each endpoint is kept. Thread-safe; a dedicated thread sends the requests.
+ */
+final class AddressRequestQueue {
+    private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
+
+    private final ClusterMember membership;
+    private final Host host;
+    private final RejectionListener refusals;
+    private final Thread thread;
+    private final Map<Endpoint, List<Address>> pending = new LinkedHashMap<>(); // guarded by this
+    private @Nullable Endpoint inFlight; // guarded by this
+
+    /** Identifies an endpoint by the ID of its network and its name. */
+    record Endpoint(String network, String name) {}
+
+    /** Notified when the managers reject an endpoint's address claim. */
+    @FunctionalInterface
+    interface RejectionListener {
+        void refused(Endpoint endpoint, List<Address> addresses, String reason);
+    }
+
+    AddressRequestQueue(String node, ClusterMember membership, Host host, RejectionListener refusals) {
+        this.refusals = refusals;
+        this.membership = membership;
+        this.host = host;
+        this.thread = Thread.ofVirtual().name("dunlin-wishes-" + node).start(this::run);
+    }
+
+    /** Queues a claim for the addresses, or a release if the list is empty. */
+    synchronized void put(Endpoint endpoint, List<Address> addresses) {
+        pending.remove(endpoint);
+        pending.put(endpoint, addresses);
+        notifyAll();
+    }
+
+    /** Cancels the endpoint's queued request, and waits for a request in flight to finish. */
+    synchronized void drop(Endpoint endpoint) throws InterruptedException {
+        pending.remove(endpoint);
+        while (endpoint.equals(inFlight)) {
+            wait();
+        }
+    }
+
+    private void run() {
+        try {
+            while (true) {
+                Map.Entry<Endpoint, List<Address>> next = next();
+                boolean isDone = send(next.getKey(), next.getValue());
+                finish(next, isDone);
+                if (!isDone) {
+                    host.pause().sleep(RETRY_DELAY);
+                }
+            }
+        } catch (InterruptedException e) {
+            // Interrupted by stop().
+        }
+    }
+
+    private synchronized Map.Entry<Endpoint, List<Address>> next() throws InterruptedException {
+        while (pending.isEmpty()) {
+            wait();
+        }
+        Endpoint first = pending.keySet().iterator().next();
+        inFlight = first;
+        return Map.entry(first, pending.getOrDefault(first, List.of()));
+    }
+
+    /** Sends one request. Returns false if it must be retried because the managers did not commit it. */
+    private boolean send(Endpoint endpoint, List<Address> addresses) throws InterruptedException {
+        String node = membership.node();
+        try {
+            Outcome outcome = membership.change(
+                    addresses.isEmpty()
+                            ? new Command.Detach(endpoint.network(), node, endpoint.name())
+                            : new Command.Attach(endpoint.network(), node, endpoint.name(), addresses));
+            if (outcome instanceof Outcome.Refused refused) {
+                refusals.refused(endpoint, addresses, refused.text());
+            }
+            return true; // do not retry: a rejected claim fails again when the endpoint is attached
+        } catch (Refused e) {
+            return false; // the managers cannot commit changes at the moment
+        } catch (IOException e) {
+            if (Thread.interrupted()) {
+                throw new InterruptedException();
+            }
+            return false;
+        }
+    }
+
+    private synchronized void finish(Map.Entry<Endpoint, List<Address>> request, boolean isDone) {
+        if (isDone) {
+            pending.remove(request.getKey(), request.getValue()); // keeps a newer request for the same endpoint
+        }
+        inFlight = null;
+        notifyAll();
+    }
+
+    void stop() {
+        thread.interrupt();
+    }
+}

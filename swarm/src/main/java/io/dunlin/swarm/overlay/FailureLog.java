@@ -1,0 +1,99 @@
+package io.dunlin.swarm.overlay;
+
+import io.dunlin.node.Problem;
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.SequencedSet;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/**
+ * The current failures of a background loop. A failure is logged when it first occurs, however often the loop retries, and is listed until the same
+ * activity succeeds. Thread-safe.
+ */
+public final class FailureLog {
+    /** The maximum number of listed failures, and of lines remembered as already logged. */
+    private static final int MAX_ENTRIES = 1000;
+
+    private final Consumer<String> log;
+    private final Map<String, String> byActivity = new LinkedHashMap<>(); // guarded by this
+    private final SequencedSet<String> logged = new LinkedHashSet<>(); // guarded by this
+
+    public FailureLog(Consumer<String> log) {
+        this.log = log;
+    }
+
+    /**
+     * Describes a failure. An expected exception is described by its message; any other also by its type and origin,
+     * for bug reports.
+     */
+    public static String describe(Throwable failure) {
+        boolean isExpected = failure instanceof IOException
+                || failure instanceof IllegalArgumentException
+                || failure instanceof IllegalStateException;
+        if (isExpected && failure.getMessage() != null) {
+            return failure.getMessage();
+        }
+        StackTraceElement[] trace = failure.getStackTrace();
+        return failure + (trace.length == 0 ? "" : " at " + trace[0]);
+    }
+
+    /** Converts lines of the form "activity: reason" to entries of a node's health report. */
+    public static List<Problem> asProblems(List<String> lines) {
+        return lines.stream()
+                .map(line -> line.split(": ", 2))
+                .map(parts -> new Problem(Problem.ERROR, parts[0], parts.length == 2 ? parts[1] : "see the log"))
+                .toList();
+    }
+
+    /**
+     * Records that an activity has failed.
+     *
+     * @param activity the start of the log line, such as "cannot schedule tasks", and the key for {@link #clear}
+     */
+    public void raise(String activity, Throwable failure) {
+        raise(activity, describe(failure));
+    }
+
+    /** Records that an activity has failed without an exception. */
+    public void raise(String activity, String reason) {
+        String line = activity + ": " + reason;
+        if (remember(activity, line)) {
+            log.accept(line);
+        }
+    }
+
+    private synchronized boolean remember(String activity, String line) {
+        if (byActivity.size() == MAX_ENTRIES && !byActivity.containsKey(activity)) {
+            return false; // the list is full; this failure is recorded after another one is cleared
+        }
+        boolean isNew = !line.equals(byActivity.put(activity, line)) && logged.add(line);
+        if (logged.size() > MAX_ENTRIES) {
+            logged.removeFirst();
+        }
+        return isNew;
+    }
+
+    /** Records that an activity has succeeded, or is no longer attempted. */
+    public synchronized void clear(String activity) {
+        byActivity.remove(activity);
+    }
+
+    /** Replaces all failures with the given reasons, keyed by activity. */
+    public void replace(Map<String, String> reasons) {
+        retain(reasons.keySet());
+        reasons.forEach(this::raise);
+    }
+
+    private synchronized void retain(Set<String> activities) {
+        byActivity.keySet().retainAll(activities);
+    }
+
+    /** Returns one line for each activity that is failing now. */
+    public synchronized List<String> all() {
+        return List.copyOf(byActivity.values());
+    }
+}
