@@ -185,14 +185,14 @@ final class Containers {
     }
 
     /** Returns the current problems of the attached containers. */
-    List<String> troubles() {
-        var troubles = new ArrayList<>(dns.troubles());
+    List<String> failures() {
+        var failures = new ArrayList<>(dns.failures());
         incomplete.forEach((reservation, setup) -> {
             if (attached.containsKey(reservation)) {
-                troubles.add(setup.message());
+                failures.add(setup.message());
             }
         });
-        return List.copyOf(troubles);
+        return List.copyOf(failures);
     }
 
     /**

@@ -93,7 +93,7 @@ public final class DockerPlugin implements AutoCloseable {
      * its problem does. Thread-safe; does not block.
      */
     public List<String> troubles() {
-        return Stream.concat(containers.troubles().stream(), cleaner.lastError().stream())
+        return Stream.concat(containers.failures().stream(), cleaner.lastError().stream())
                 .toList();
     }
 

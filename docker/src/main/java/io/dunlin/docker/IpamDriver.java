@@ -77,21 +77,21 @@ final class IpamDriver {
     private ObjectNode requestAddress(JsonNode request) throws IOException {
         var pool = new AddressPool(request.path("PoolID").asText());
         String address = request.path("Address").asText();
-        Optional<IpAddress> wanted = address.isEmpty() ? Optional.empty() : Optional.of(IpAddress.parse(address));
+        Optional<IpAddress> desired = address.isEmpty() ? Optional.empty() : Optional.of(IpAddress.parse(address));
         Optional<DockerNetwork> network = networks.byPool(pool.id());
         if (network.isEmpty()) { // the network is being created, with a user-specified gateway or auxiliary address
-            if (wanted.isEmpty()) { // a request for a container, so the network should exist
+            if (desired.isEmpty()) { // a request for a container, so the network should exist
                 throw DockerNetworks.unknown("with address pool " + pool.id());
             }
-            if (!pool.isGateway(wanted.get())) {
-                throw new IllegalArgumentException(wanted.get()
+            if (!pool.isGateway(desired.get())) {
+                throw new IllegalArgumentException(desired.get()
                         + " cannot be reserved: only the gateway "
                         + pool.gateway().split("/", 2)[0] + " can be specified, and it is optional");
             }
             return object().put("Address", pool.gateway());
         }
         Attachment reserved =
-                attachments.reserve(network.get().id(), wanted.map(List::of).orElse(List.of()));
+                attachments.reserve(network.get().id(), desired.map(List::of).orElse(List.of()));
         IpAddress ipv4 = reserved.addresses().stream()
                 .filter(IpAddress::isIpv4)
                 .findFirst()

@@ -31,22 +31,22 @@ final class MeshPorts {
     private static final long RETRY_SECONDS = 5;
 
     private final OverlayNetwork network;
-    private final BooleanSupplier isWanted;
+    private final BooleanSupplier isDesired;
     private final Consumer<String> log;
     private final Semaphore changes = new Semaphore(1);
     private final Map<String, OpenPort> open = new HashMap<>(); // confined to the reconciler thread
     // last error per service; confined to the reconciler thread
     private final Map<String, String> lastErrors = new HashMap<>();
 
-    private MeshPorts(OverlayNetwork network, BooleanSupplier isWanted, Consumer<String> log) {
+    private MeshPorts(OverlayNetwork network, BooleanSupplier isDesired, Consumer<String> log) {
         this.network = network;
-        this.isWanted = isWanted;
+        this.isDesired = isDesired;
         this.log = log;
     }
 
     /** Starts a thread that keeps a network's published ports open while {@code isWanted} returns true. */
-    static void start(OverlayNetwork network, BooleanSupplier isWanted, Consumer<String> log) {
-        var ports = new MeshPorts(network, isWanted, log);
+    static void start(OverlayNetwork network, BooleanSupplier isDesired, Consumer<String> log) {
+        var ports = new MeshPorts(network, isDesired, log);
         AutoCloseable watch = network.services().watch((name, _) -> {
             if (NAME.matcher(name).matches()) {
                 ports.changes.release();
@@ -77,7 +77,7 @@ final class MeshPorts {
 
     private void run(AutoCloseable watch) {
         try (watch) {
-            while (isWanted.getAsBoolean()) {
+            while (isDesired.getAsBoolean()) {
                 reconcile();
                 boolean hasChanges = changes.tryAcquire(RETRY_SECONDS, TimeUnit.SECONDS);
                 if (hasChanges) {

@@ -11,7 +11,7 @@ import java.util.SplittableRandom;
  */
 final class PauseExperiment {
     static final String HEADER = """
-            | members | of these ill | what stands still | detector | healthy declared dead, times seen | by healthy ones | false positives / node-hour |
+            | members | of which unhealthy | what is paused | detector | healthy declared dead, times seen | by healthy ones | false positives / node-hour |
             |---|---|---|---|---|---|---|
             """;
 

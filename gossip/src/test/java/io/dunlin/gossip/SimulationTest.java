@@ -34,7 +34,7 @@ class SimulationTest {
         crashes(128, Conditions.GOOD, 1, 12);
         crashes(128, Conditions.LOSS_5, 1, 5);
         crashes(1_000, Conditions.GOOD, 1, 10);
-        section("Members that stand still", PauseExperiment.HEADER);
+        section("Paused members", PauseExperiment.HEADER);
         pauses(64, 4, Illness.PACKETS, Duration.ofMinutes(4));
         section("Turmoil", TurmoilExperiment.HEADER);
         turmoil(8, Kind.PARTITION, 0);
@@ -64,7 +64,7 @@ class SimulationTest {
         crashes(1_000, Conditions.LOSS_5, 1, 5);
         crashes(1_000, Conditions.LOSS_25, 1, 1);
         crashes(10_000, Conditions.GOOD, 1, 11);
-        section("Members that stand still", PauseExperiment.HEADER);
+        section("Paused members", PauseExperiment.HEADER);
         pauses(128, 4, Illness.PACKETS, Duration.ofMinutes(10));
         pauses(128, 16, Illness.PACKETS, Duration.ofMinutes(10));
         pauses(128, 16, Illness.PROCESS, Duration.ofMinutes(10));

@@ -144,7 +144,7 @@ public final class IpamState {
 
     private Result<SubnetPair> apply(RequestSubnetPair request) {
         for (SubnetPools pools : subnets.values()) {
-            if (!pools.canGrant(request.requester(), request.nowMillis())) {
+            if (!pools.canAllocate(request.requester(), request.nowMillis())) {
                 return new Refused<>(pools.pool().exhausted());
             }
         }

@@ -253,7 +253,7 @@ final class NumberPool {
     }
 
     /** Returns whether a request by {@code requester} would succeed. */
-    boolean canGrant(Requester requester, long nowMillis) {
+    boolean canAllocate(Requester requester, long nowMillis) {
         tick(nowMillis);
         byte[] name = requester.utf8();
         if (!requester.isAnonymous()) {

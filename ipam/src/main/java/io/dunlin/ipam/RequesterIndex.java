@@ -247,11 +247,11 @@ final class RequesterIndex {
             return entry;
         }
         if ((long) end + length > entries.length) {
-            long wanted = Math.min((long) (end - dead) * 5 / 4 + length, MAX_ENTRY_BYTES);
+            long desired = Math.min((long) (end - dead) * 5 / 4 + length, MAX_ENTRY_BYTES);
             if (dead > 0) {
-                compact((int) wanted);
+                compact((int) desired);
             } else {
-                entries = Arrays.copyOf(entries, (int) wanted);
+                entries = Arrays.copyOf(entries, (int) desired);
             }
         }
         int entry = end;

@@ -115,8 +115,8 @@ final class SubnetPools implements ValuePool.Mapping<Subnet> {
         return poolOf(segment.first()).pool().toString();
     }
 
-    boolean canGrant(Requester requester, long nowMillis) {
-        return otherOf.containsKey(requester) || subnets.numbers().canGrant(requester, nowMillis);
+    boolean canAllocate(Requester requester, long nowMillis) {
+        return otherOf.containsKey(requester) || subnets.numbers().canAllocate(requester, nowMillis);
     }
 
     Result<Subnet> request(Requester requester, long nowMillis) {

@@ -27,7 +27,7 @@ import java.util.stream.Collectors;
 public final class NetworkUpkeep implements AutoCloseable {
     private final OverlayNetwork network;
     private final Consumer<String> news;
-    private final ReconcileLoop upkeep = new ReconcileLoop();
+    private final ReconcileLoop reconcileLoop = new ReconcileLoop();
     private final Map<String, ResourceReconciler> reconcilers = new ConcurrentHashMap<>();
 
     /**
@@ -78,7 +78,7 @@ public final class NetworkUpkeep implements AutoCloseable {
             throw new IllegalStateException(name + " is already registered");
         }
         first.run();
-        var _ = upkeep.register(one, name);
+        var _ = reconcileLoop.register(one, name);
     }
 
     private ResourceFactory.Handle attach(EndpointSpec endpoint, EndpointOptions options) throws IOException {
@@ -107,19 +107,19 @@ public final class NetworkUpkeep implements AutoCloseable {
     private void drop(String name) {
         ResourceReconciler one = reconcilers.remove(name);
         if (one != null) {
-            upkeep.unregister(List.of(one));
+            reconcileLoop.unregister(List.of(one));
         }
     }
 
     /** Returns why each pending resource is not up, keyed by {@code endpoint NAME} or {@code service NAME}. */
     public Map<String, String> waiting() {
-        return upkeep.waiting().stream()
+        return reconcileLoop.waiting().stream()
                 .collect(Collectors.toMap(ReconcileLoop.Waiting::what, ReconcileLoop.Waiting::why));
     }
 
     /** Stops reconciling. Endpoints and services stay up until they or their network are closed. */
     @Override
     public void close() {
-        upkeep.close();
+        reconcileLoop.close();
     }
 }

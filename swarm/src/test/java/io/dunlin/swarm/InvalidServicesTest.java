@@ -259,7 +259,7 @@ class InvalidServicesTest {
         assertThat(bad.tasks()).contains(PROGRAM);
         assertThat(bad.replicas().count()).isEqualTo(2);
         assertThat(swarm.service(null, "good").error()).isEmpty();
-        assertThat(orchestrator.troubles()).singleElement().asString().startsWith("service spread is not scheduled");
+        assertThat(orchestrator.failures()).singleElement().asString().startsWith("service spread is not scheduled");
         await(() -> services.failures().toString().contains("service garbled is not offered"));
         assertThat(log).filteredOn(line -> line.contains("rack")).hasSize(1);
         assertThatThrownBy(() -> swarm.updateTasks(null, "spread", PROGRAM, Replicas.of(1)))
@@ -268,7 +268,7 @@ class InvalidServicesTest {
         swarm.removeService(null, "spread");
         swarm.removeService(null, "garbled");
         assertThat(swarm.services()).hasSize(1);
-        await(() -> orchestrator.troubles().isEmpty() && services.failures().isEmpty());
+        await(() -> orchestrator.failures().isEmpty() && services.failures().isEmpty());
     }
 
     @Test
@@ -285,7 +285,7 @@ class InvalidServicesTest {
 
         create("good", PROGRAM, Replicas.of(1));
         awaitRunning("good", 1);
-        assertThat(orchestrator.troubles()).isEmpty();
+        assertThat(orchestrator.failures()).isEmpty();
     }
 
     @Test
@@ -300,13 +300,13 @@ class InvalidServicesTest {
     void theTaskAgentSurvivesAndReportsAnException() throws IOException {
         isRunnerBroken = true;
         create("first", PROGRAM, Replicas.of(1));
-        await(() -> agent.troubles().toString().contains("a bug in the runner"));
+        await(() -> agent.failures().toString().contains("a bug in the runner"));
 
         isRunnerBroken = false;
         // A published port sends an update to every node, which avoids waiting for the next poll.
         swarm.createService(null, ServiceSpec.named("second"), PublishedPort.parse("8080:80"));
         awaitRunning("first", 1);
-        await(() -> agent.troubles().isEmpty());
+        await(() -> agent.failures().isEmpty());
         assertThat(log).filteredOn(line -> line.contains("a bug in the runner")).hasSize(1);
     }
 }

@@ -43,9 +43,9 @@ public final class KernelSendBuffer {
             return 0;
         }
         long deserved = Math.max(SHARED / Math.max(1, budget.stalledConnections()), written / EARNING_RATIO);
-        int wanted = Integer.highestOneBit(Math.clamp(deserved, MIN_SIZE, MAX_SIZE));
-        int changed = wanted == size ? 0 : wanted;
-        size = wanted;
+        int desired = Integer.highestOneBit(Math.clamp(deserved, MIN_SIZE, MAX_SIZE));
+        int changed = desired == size ? 0 : desired;
+        size = desired;
         return changed;
     }
 }

@@ -211,8 +211,8 @@ final class Receiver {
      */
     private int affordable(int needed) {
         int held = buffer.capacity();
-        int wanted = Rings.capacityFor(needed);
-        if (wanted > minLimit && budget.hasBulk(wanted - held)) {
+        int desired = Rings.capacityFor(needed);
+        if (desired > minLimit && budget.hasBulk(desired - held)) {
             return needed;
         }
         int granted = held >= minLimit || budget.hasBasic(minLimit - held) ? Math.max(held, minLimit) : held;
@@ -355,8 +355,8 @@ final class Receiver {
             readSinceRaise = 0;
         }
         if (isRaised || buffer.capacity() > minLimit && budget.isUnderPressure()) {
-            int wanted = Math.min(isRaised ? 2 * limit : limit, TcpStack.MAX_WINDOW);
-            limit = Math.clamp(budget.share(buffer.capacity()), minLimit, wanted);
+            int desired = Math.min(isRaised ? 2 * limit : limit, TcpStack.MAX_WINDOW);
+            limit = Math.clamp(budget.share(buffer.capacity()), minLimit, desired);
             if (edge - position() <= limit) {
                 buffer.shrinkTo(limit);
             }
@@ -388,10 +388,10 @@ final class Receiver {
             return 0;
         }
         int unit = isSyn ? 0 : shift;
-        int wanted = committed + Math.min(position() + limit - committed, 0xffff << unit);
+        int desired = committed + Math.min(position() + limit - committed, 0xffff << unit);
         // Avoid the silly window syndrome (RFC 9293 section 3.8.6.2.2).
-        if (wanted - edge >= Math.min(limit / 2, segment)) {
-            edge = wanted;
+        if (desired - edge >= Math.min(limit / 2, segment)) {
+            edge = desired;
             promised = Sequence.later(promised, edge);
         }
         return Math.min(0xffff, edge - committed >>> unit);

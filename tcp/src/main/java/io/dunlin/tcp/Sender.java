@@ -130,8 +130,8 @@ final class Sender {
         if (scoreboard.count() > MIN_AVERAGE_SEGMENT + buffer.size() / MIN_AVERAGE_SEGMENT) {
             return 0;
         }
-        int wanted = Math.clamp(window.bytes(), Rings.MIN_CAPACITY, share);
-        return wanted <= held || budget.hasBasic(Rings.capacityFor(wanted) - held) ? wanted : held;
+        int desired = Math.clamp(window.bytes(), Rings.MIN_CAPACITY, share);
+        return desired <= held || budget.hasBasic(Rings.capacityFor(desired) - held) ? desired : held;
     }
 
     SendBuffer buffer() {

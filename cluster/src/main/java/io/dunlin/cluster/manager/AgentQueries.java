@@ -50,7 +50,7 @@ record AgentQueries(
      *
      * @throws IOException if the node does not answer in time
      */
-    byte[] ask(String self, String node, byte[] request, Duration timeout) throws IOException {
+    byte[] query(String self, String node, byte[] request, Duration timeout) throws IOException {
         long number = host.random().nextLong();
         var answer = new CompletableFuture<byte[]>();
         pending.put(number, new PendingQuery(node, answer));

@@ -54,7 +54,7 @@ public interface ClusterMember {
         } catch (ExecutionException | TimeoutException e) {
             throw new IOException(
                     "timed out waiting for an update from the managers"
-                            + (trouble().isEmpty() ? "" : ": " + trouble()),
+                            + (problem().isEmpty() ? "" : ": " + problem()),
                     e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -80,7 +80,7 @@ public interface ClusterMember {
     boolean isRemoved();
 
     /** Returns why this node has no contact with the managers or cannot run its own manager; empty if it is healthy. */
-    String trouble();
+    String problem();
 
     /** Returns this node's manager; empty if the node is a worker or its manager has not started yet. */
     Optional<? extends ClusterStore> manager();

@@ -290,7 +290,7 @@ public final class Manager implements ClusterStore, Closeable {
 
     @Override
     public byte[] queryNode(String node, byte[] query, Duration timeout) throws IOException {
-        return queries.ask(node(), node, query, timeout);
+        return queries.query(node(), node, query, timeout);
     }
 
     @Override
@@ -306,10 +306,10 @@ public final class Manager implements ClusterStore, Closeable {
     /**
      * Returns why this manager is stopped, or its most recent internal error; empty if it is healthy. Does not block.
      */
-    public String trouble() {
+    public String problem() {
         return proposer.stopped()
                 .or(consensus::internalError)
-                .orElseGet(() -> server.trouble().isEmpty() ? rotation.trouble() : server.trouble());
+                .orElseGet(() -> server.problem().isEmpty() ? rotation.problem() : server.problem());
     }
 
     @Override

@@ -19,7 +19,7 @@ final class ManagerContact {
     private final Host host;
     private boolean isEstablished;
     private long graceEnd;
-    private volatile String trouble = "";
+    private volatile String problem = "";
     private volatile boolean isRemoved;
 
     ManagerContact(Host host) {
@@ -34,13 +34,13 @@ final class ManagerContact {
 
     void established() {
         isEstablished = true;
-        trouble = "";
+        problem = "";
     }
 
     void refused(Refused refusal) {
         isEstablished = false;
         isRemoved |= refusal.isRemoval();
-        trouble = explain(refusal);
+        problem = explain(refusal);
     }
 
     /** Returns the managers' reason for a refusal, with the remedy if they do not know the node. */
@@ -58,7 +58,7 @@ final class ManagerContact {
             graceEnd = host.deadline(GRACE);
         }
         if (!isRemoved && host.isExpired(graceEnd)) {
-            trouble = failure.getMessage() == null ? failure.toString() : failure.getMessage();
+            problem = failure.getMessage() == null ? failure.toString() : failure.getMessage();
         }
     }
 
@@ -68,7 +68,7 @@ final class ManagerContact {
     }
 
     /** Returns why the node has no contact with its managers; empty if it has. */
-    String trouble() {
-        return trouble;
+    String problem() {
+        return problem;
     }
 }

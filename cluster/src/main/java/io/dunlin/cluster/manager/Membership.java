@@ -40,7 +40,7 @@ public final class Membership implements ClusterMember, Closeable {
     private final RoleReconciler roles;
     private final Thread reconciler;
     private volatile String advertise;
-    private volatile String trouble = "";
+    private volatile String problem = "";
 
     /**
      * The configuration of a membership.
@@ -139,9 +139,9 @@ public final class Membership implements ClusterMember, Closeable {
     }
 
     @Override
-    public String trouble() {
+    public String problem() {
         String managerSetup = managerTrouble();
-        return managerSetup.isEmpty() ? worker.trouble() : managerSetup;
+        return managerSetup.isEmpty() ? worker.problem() : managerSetup;
     }
 
     /**
@@ -149,7 +149,7 @@ public final class Membership implements ClusterMember, Closeable {
      * healthy. Does not block.
      */
     public String managerTrouble() {
-        return Stream.of(manager().map(Manager::trouble).orElse(""), roles.trouble(), trouble)
+        return Stream.of(manager().map(Manager::problem).orElse(""), roles.problem(), problem)
                 .filter(each -> !each.isEmpty())
                 .findFirst()
                 .orElse("");
@@ -242,11 +242,11 @@ public final class Membership implements ClusterMember, Closeable {
             if (view.isPresent()) {
                 roles.reconcile(view.get());
             }
-            trouble = "";
+            problem = "";
         } catch (IOException e) {
-            trouble = String.valueOf(e.getMessage());
+            problem = String.valueOf(e.getMessage());
         } catch (RuntimeException | OutOfMemoryError e) { // The next round retries.
-            trouble = "this node cannot change its role because of an internal error: " + e;
+            problem = "this node cannot change its role because of an internal error: " + e;
         }
     }
 

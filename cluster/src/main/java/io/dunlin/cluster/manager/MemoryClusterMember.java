@@ -26,7 +26,7 @@ public final class MemoryClusterMember implements ClusterMember {
     private final InetSocketAddress address;
     private final RequestSequence requests;
     private final Listeners listeners = new Listeners();
-    private volatile @Nullable Assignments news;
+    private volatile @Nullable Assignments assignments;
     private volatile boolean isCutOff;
     private volatile UnaryOperator<byte[]> queryHandler = _ -> new byte[0];
 
@@ -58,7 +58,7 @@ public final class MemoryClusterMember implements ClusterMember {
 
     void receive(Assignments latest) {
         if (!isCutOff) {
-            news = latest;
+            assignments = latest;
             listeners.accept(latest);
         }
     }
@@ -70,7 +70,7 @@ public final class MemoryClusterMember implements ClusterMember {
 
     @Override
     public Optional<Assignments> assignments() {
-        return Optional.ofNullable(news);
+        return Optional.ofNullable(assignments);
     }
 
     @Override
@@ -89,7 +89,7 @@ public final class MemoryClusterMember implements ClusterMember {
         queryHandler = other;
     }
 
-    byte[] ask(byte[] query) throws IOException {
+    byte[] query(byte[] query) throws IOException {
         requireConnected();
         return queryHandler.apply(query);
     }
@@ -110,7 +110,7 @@ public final class MemoryClusterMember implements ClusterMember {
     }
 
     @Override
-    public String trouble() {
+    public String problem() {
         return isCutOff ? "no manager is reachable" : "";
     }
 
@@ -134,7 +134,7 @@ public final class MemoryClusterMember implements ClusterMember {
 
     private void requireConnected() throws IOException {
         if (isCutOff) {
-            throw new IOException(trouble());
+            throw new IOException(problem());
         }
     }
 
@@ -190,7 +190,7 @@ public final class MemoryClusterMember implements ClusterMember {
 
         @Override
         public byte[] queryNode(String other, byte[] query, Duration timeout) throws IOException {
-            return managers.member(other).ask(query);
+            return managers.member(other).query(query);
         }
 
         @Override

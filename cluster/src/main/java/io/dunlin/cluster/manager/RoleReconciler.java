@@ -65,7 +65,7 @@ final class RoleReconciler implements Closeable {
     }
 
     /** Describes a damaged file with the remedy, or a recently repaired one; empty if there is neither. */
-    String trouble() {
+    String problem() {
         Optional<DamagedLog> finding = damage();
         Optional<NodeView> view = worker.view();
         if (finding.isPresent() && view.isPresent()) {

@@ -59,7 +59,7 @@ final class RootRotation implements Closeable {
     /** The root CA that this manager has created and not stored yet. */
     private volatile Optional<RootCa> created = Optional.empty();
 
-    private volatile String trouble = "";
+    private volatile String problem = "";
 
     RootRotation(RpcHandler.Components components, RpcClient rpc, Host host) {
         this.self = components.consensus().identity().self().node();
@@ -119,8 +119,8 @@ final class RootRotation implements Closeable {
     }
 
     /** Returns why this manager cannot make progress with a rotation; empty if it can. */
-    String trouble() {
-        return trouble;
+    String problem() {
+        return problem;
     }
 
     private void run() {
@@ -129,7 +129,7 @@ final class RootRotation implements Closeable {
                 host.pause(step() ? POLL_INTERVAL : RETRY_INTERVAL);
             }
         } catch (InterruptedIOException e) {
-            trouble = ""; // The manager was closed.
+            problem = ""; // The manager was closed.
         }
     }
 
@@ -144,10 +144,10 @@ final class RootRotation implements Closeable {
                 dropAbandonedKey();
                 followRotation();
             }
-            trouble = "";
+            problem = "";
             return true;
         } catch (IOException | GeneralSecurityException | RuntimeException e) {
-            trouble = "this manager cannot update its root CA or its certificate: " + e.getMessage();
+            problem = "this manager cannot update its root CA or its certificate: " + e.getMessage();
             return false;
         }
     }
@@ -185,9 +185,8 @@ final class RootRotation implements Closeable {
                 throw new IOException("no manager that has the key of the new root CA is reachable");
             }
             if (next.isEmpty()) {
-                host.pause(
-                        RETRY_INTERVAL); // A proposal whose author has failed is harmless, and the next one replaces
-                                         // it.
+                host.pause(RETRY_INTERVAL); // A proposal whose author has failed is harmless, and the next one replaces
+                // it.
                 return;
             }
             // While the log is replayed, an abandoned proposal must not displace the key of a later one.

@@ -225,9 +225,9 @@ public final class Worker implements Closeable {
      * Returns the worker's current errors: no manager is reachable, the managers have removed the node or do not know
      * it, its certificate cannot be renewed, or its files cannot be written. Empty if it is healthy.
      */
-    public String trouble() {
-        String lost = contact.trouble();
-        return Stream.of(lost.isEmpty() ? renewalTrouble : lost, files.trouble())
+    public String problem() {
+        String lost = contact.problem();
+        return Stream.of(lost.isEmpty() ? renewalTrouble : lost, files.problem())
                 .filter(each -> !each.isEmpty())
                 .collect(Collectors.joining("; "));
     }

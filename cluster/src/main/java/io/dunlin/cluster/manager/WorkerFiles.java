@@ -31,7 +31,7 @@ final class WorkerFiles implements Closeable {
     private @Nullable Thread retrier;
     private boolean isClosed;
 
-    private volatile String trouble = "";
+    private volatile String problem = "";
 
     WorkerFiles(Path directory, Host host) throws IOException {
         this.directory = directory;
@@ -85,7 +85,7 @@ final class WorkerFiles implements Closeable {
                 failure = e.getMessage() + ". The node keeps running and retries; a restart loses the latest changes";
             }
         }
-        trouble = failure;
+        problem = failure;
         if (pending.isEmpty()) {
             retrier = null;
         }
@@ -103,8 +103,8 @@ final class WorkerFiles implements Closeable {
     }
 
     /** Returns which file cannot be written, and why; empty if all files are up to date. */
-    String trouble() {
-        return trouble;
+    String problem() {
+        return problem;
     }
 
     @Override

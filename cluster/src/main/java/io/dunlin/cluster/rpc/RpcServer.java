@@ -43,7 +43,7 @@ public final class RpcServer implements Closeable {
     private final Set<Socket> open = ConcurrentHashMap.newKeySet();
     private final Quotas quotas = new Quotas(FRAME_TIMEOUT);
     private final CountDownLatch closed = new CountDownLatch(1);
-    private volatile String trouble = "";
+    private volatile String problem = "";
 
     /** The node whose quota a connection counts against. */
     public record Client(String node, boolean isManager) {}
@@ -104,15 +104,15 @@ public final class RpcServer implements Closeable {
     }
 
     /** Returns why connections cannot be accepted; empty if they can. */
-    public String trouble() {
-        return trouble;
+    public String problem() {
+        return problem;
     }
 
     private void run() {
         while (!server.isClosed()) {
             try {
                 Socket plain = server.accept();
-                trouble = "";
+                problem = "";
                 open.add(plain);
                 admit(plain);
                 Thread.ofVirtual().name("dunlin-link").start(() -> serve(plain));
@@ -120,7 +120,7 @@ public final class RpcServer implements Closeable {
                 if (server.isClosed()) {
                     return;
                 }
-                trouble = "this manager cannot accept connections: " + e.getMessage();
+                problem = "this manager cannot accept connections: " + e.getMessage();
                 if (isClosedAfterBackoff()) {
                     return;
                 }

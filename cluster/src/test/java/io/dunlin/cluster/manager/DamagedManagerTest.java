@@ -57,7 +57,7 @@ class DamagedManagerTest {
     }
 
     private static void assertManages(Membership node, String newNetwork) throws IOException {
-        await(node::trouble, () -> node.manager().isPresent());
+        await(node::problem, () -> node.manager().isPresent());
         create(node, newNetwork);
         assertThat(node.requireManager().find(state -> state.network("stored")).id())
                 .isEqualTo("stored");
@@ -93,8 +93,8 @@ class DamagedManagerTest {
         Membership again = resumeWithEmpty(first, "host", 1, name);
         assertThat(again.assignments()).isPresent();
         assertThat(again.manager()).isEmpty();
-        assertThat(again.trouble()).contains(file("host", name) + " is damaged", "swarm restore FILE");
-        assertThatThrownBy(again::requireManagerLog).hasMessage(again.trouble());
+        assertThat(again.problem()).contains(file("host", name) + " is damaged", "swarm restore FILE");
+        assertThatThrownBy(again::requireManagerLog).hasMessage(again.problem());
 
         again.leave(true);
         assertManages(hosts.put(Memberships.restore(hosts.setup("host", 1), hosts.at(1), backup)));
@@ -103,7 +103,7 @@ class DamagedManagerTest {
     @Test
     void theOnlyManagerReplacesADamagedVoteByForcingANewCluster() throws IOException {
         Membership again = resumeWithEmpty(first, "host", 1, "vote");
-        assertThat(again.trouble()).contains(file("host", "vote") + " is damaged", "--force-new-cluster");
+        assertThat(again.problem()).contains(file("host", "vote") + " is damaged", "--force-new-cluster");
         again.requireManagerLog();
         again.close();
         assertManages(hosts.put(Memberships.forceNewCluster(hosts.setup("host", 1), hosts.at(1))));
@@ -113,7 +113,7 @@ class DamagedManagerTest {
     void aManagerReplacesItsDamagedCertificateAndReportsIt() throws IOException {
         Membership again = resumeWithEmpty(first, "host", 1, "credentials.pem");
         assertManages(again);
-        assertThat(again.trouble()).contains(file("host", "credentials.pem") + " was damaged");
+        assertThat(again.problem()).contains(file("host", "credentials.pem") + " was damaged");
         assertThat(again.network("stored").id()).isEqualTo("stored"); // over TLS
     }
 
@@ -125,14 +125,14 @@ class DamagedManagerTest {
         third.close();
         ManagerDirectory.remove(file("third", ""));
         Membership again = hosts.resume("third", 3);
-        assertThat(again.trouble()).contains("has lost its files", "node demote third");
+        assertThat(again.problem()).contains("has lost its files", "node demote third");
 
         assertThat(first.change(new Command.SetRole(again.node(), Role.WORKER))).isEqualTo(Outcome.DONE);
         assertThat(first.change(new Command.SetRole(again.node(), Role.MANAGER)))
                 .isEqualTo(Outcome.DONE);
         await(() -> voting(again) == 3);
         assertManages(again);
-        await(again::trouble, () -> again.managerTrouble().isEmpty());
+        await(again::problem, () -> again.managerTrouble().isEmpty());
 
         // A damaged root CA needs no new Raft identity, because the other managers have a copy.
         assertManages(resumeWithEmpty(again, "third", 3, "root.pem"), "last");
@@ -141,13 +141,13 @@ class DamagedManagerTest {
     @Test
     void oneOfTwoManagersComesBackAfterTheOtherForcesANewCluster() throws IOException {
         Membership again = resumeWithEmpty(joinManager("second", 2), "second", 2, "vote");
-        assertThat(again.trouble()).contains("--force-new-cluster\" there", "node promote second");
+        assertThat(again.problem()).contains("--force-new-cluster\" there", "node promote second");
 
         first.close();
         Membership alone = hosts.put(Memberships.forceNewCluster(hosts.setup("host", 1), hosts.at(1)));
         assertThat(alone.change(new Command.SetRole(again.node(), Role.MANAGER)))
                 .isEqualTo(Outcome.DONE);
-        await(again::trouble, () -> voting(again) == 2);
+        await(again::problem, () -> voting(again) == 2);
         assertManages(again);
     }
 
@@ -178,9 +178,9 @@ class DamagedManagerTest {
                 Memberships.join(setup, hosts.at(2), first.requireManager().token(Role.WORKER), first.managers()));
         assertThat(first.change(new Command.SetRole(second.node(), Role.MANAGER)))
                 .isEqualTo(Outcome.DONE);
-        await(second::trouble, () -> second.trouble().contains("no time"));
+        await(second::problem, () -> second.problem().contains("no time"));
         isBroken.set(false);
-        await(second::trouble, () -> voting(second) == 2 && second.trouble().isEmpty());
+        await(second::problem, () -> voting(second) == 2 && second.problem().isEmpty());
     }
 
     @Test

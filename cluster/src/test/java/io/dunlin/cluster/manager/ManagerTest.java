@@ -248,6 +248,6 @@ class ManagerTest {
         assertThatThrownBy(() -> session.change(new Command.SetLevel(node, 1)))
                 .isInstanceOf(Refused.class)
                 .hasMessage("node " + node + " was removed from this swarm");
-        await(() -> session.trouble().contains("was removed"));
+        await(() -> session.problem().contains("was removed"));
     }
 }

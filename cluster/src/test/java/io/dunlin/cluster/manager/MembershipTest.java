@@ -185,7 +185,7 @@ class MembershipTest {
         Files.write(log, entries);
 
         Membership again = resume("second", 2);
-        await(() -> again.trouble().contains("Demote it and promote it again"));
+        await(() -> again.problem().contains("Demote it and promote it again"));
         change(new Command.SetRole(again.node(), Role.WORKER));
         await(() ->
                 again.assignments().filter(news -> news.view().raftId() == 0).isPresent());
@@ -206,8 +206,8 @@ class MembershipTest {
             }
         }
         Membership second = resume("copy", 3);
-        await(() -> second.trouble().contains("is running twice"));
-        await(() -> worker.trouble().isEmpty());
+        await(() -> second.problem().contains("is running twice"));
+        await(() -> worker.problem().isEmpty());
     }
 
     @Test

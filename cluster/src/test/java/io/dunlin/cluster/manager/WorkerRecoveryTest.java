@@ -65,7 +65,7 @@ class WorkerRecoveryTest {
         int before = endpoints(node);
         assertThat(node.change(new Command.Attach("n", node.node(), endpoint, List.of())))
                 .isEqualTo(Outcome.DONE);
-        await(node::trouble, () -> endpoints(node) > before);
+        await(node::problem, () -> endpoints(node) > before);
     }
 
     /**
@@ -98,10 +98,10 @@ class WorkerRecoveryTest {
         Membership worker = hosts.resume("w", 2);
         assertThat(endpoints(worker)).isEqualTo(1);
         attach(worker, "in-memory");
-        assertThat(worker.trouble()).contains("cannot write " + directory.resolve("w/node/news"));
+        assertThat(worker.problem()).contains("cannot write " + directory.resolve("w/node/news"));
 
         freeDisk();
-        await(worker::trouble, () -> worker.trouble().isEmpty());
+        await(worker::problem, () -> worker.problem().isEmpty());
         hosts.close();
         assertThat(endpoints(hosts.resume("w", 2))).isEqualTo(2);
     }
@@ -112,13 +112,13 @@ class WorkerRecoveryTest {
         fillDisk();
         first.requireManager().rotateRootCa();
 
-        await(worker::trouble, () -> worker.trouble().contains("cannot renew this node's certificate"));
+        await(worker::problem, () -> worker.problem().contains("cannot renew this node's certificate"));
         attach(worker, "meanwhile");
         assertThat(first.requireManager().uncertified()).contains("w");
 
         freeDisk();
         await(
-                worker::trouble,
+                worker::problem,
                 () -> worker.assignments().orElseThrow().view().roots().size() == 1);
     }
 
@@ -128,9 +128,9 @@ class WorkerRecoveryTest {
         Files.writeString(directory.resolve("w/node/managers"), "");
 
         Membership worker = hosts.resume("w", 2);
-        await(worker::trouble, () -> worker.trouble().contains("swarm join MANAGER"));
+        await(worker::problem, () -> worker.problem().contains("swarm join MANAGER"));
         worker.findManagers(at(1));
-        await(worker::trouble, () -> worker.trouble().isEmpty());
+        await(worker::problem, () -> worker.problem().isEmpty());
     }
 
     @Test

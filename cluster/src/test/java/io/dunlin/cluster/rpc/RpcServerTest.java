@@ -23,7 +23,7 @@ class RpcServerTest {
         try (RpcServer gate = RpcServer.serve(server, Assertions::fail, Assertions::fail)) {
             long first = attempts.take();
             assertThat(attempts.take() - first).isGreaterThanOrEqualTo(RpcServer.ACCEPT_BACKOFF.toNanos());
-            assertThat(gate.trouble()).contains("Too many open files");
+            assertThat(gate.problem()).contains("Too many open files");
         }
     }
 }

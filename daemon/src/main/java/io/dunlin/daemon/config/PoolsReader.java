@@ -29,12 +29,12 @@ final class PoolsReader {
                 "patience",
                 "reclaimAfter");
         var file = from.optional("stateFile", "/var/lib/dunlin/pools", files::stateFile);
-        var patience = from.optional("patience", "5s", NodeFile::duration);
+        var timeout = from.optional("patience", "5s", NodeFile::duration);
         var reclaimAfter = from.optional("reclaimAfter", "24h", NodeFile::duration);
         try {
             PoolsConfig pools = PoolsConfig.DEFAULT.ranges(ranges(from));
             pools = file.map(pools::stateFile).orElse(pools);
-            pools = patience.map(pools::patience).orElse(pools);
+            pools = timeout.map(pools::patience).orElse(pools);
             return reclaimAfter.map(pools::reclaimAfter).orElse(pools);
         } catch (IllegalArgumentException | BadInput e) {
             throw new BadInput(from.location() + e.getMessage(), e);

@@ -141,12 +141,12 @@ public final class TemporaryNode implements ForwardingNode {
             BiConsumer<String, String> onStart,
             Consumer<String> errors)
             throws IOException {
-        var wanted = ForwardingSpec.parse(listen, target, isUdp);
+        var desired = ForwardingSpec.parse(listen, target, isUdp);
         synchronized (this) {
             if (endpoint == null) {
                 return; // already closed
             }
-            forwarding = wanted.open(endpoint, errors);
+            forwarding = desired.open(endpoint, errors);
             onStart.accept(forwarding.text(), node.networks().getFirst().spec().name());
         }
         try {

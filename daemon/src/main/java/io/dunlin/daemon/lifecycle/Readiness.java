@@ -10,10 +10,10 @@ import java.util.function.Supplier;
  * Waits until a node has discovered its peers and has keys for them, so that "is ready" means that traffic flows.
  * Longer waits are logged.
  *
- * @param waitsFor returns the conditions that the node is still waiting for
+ * @param pending returns the conditions that the node is still waiting for
  * @param nanoClock a monotonic clock in nanoseconds
  */
-public record Readiness(Supplier<List<String>> waitsFor, LongSupplier nanoClock, Sleeper pause) {
+public record Readiness(Supplier<List<String>> pending, LongSupplier nanoClock, Sleeper pause) {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
     /** The time before a wait is logged. Most waits are shorter. */
@@ -30,7 +30,7 @@ public record Readiness(Supplier<List<String>> waitsFor, LongSupplier nanoClock,
     public void await(String node, Consumer<String> log) throws InterruptedException {
         long begin = nanoClock.getAsLong();
         List<String> logged = List.of();
-        List<String> awaited = waitsFor.get();
+        List<String> awaited = pending.get();
         while (!awaited.isEmpty()) {
             long waited = nanoClock.getAsLong() - begin;
             if (waited >= TIMEOUT.toNanos()) {
@@ -42,7 +42,7 @@ public record Readiness(Supplier<List<String>> waitsFor, LongSupplier nanoClock,
                 logged = awaited;
             }
             pause.sleep(POLL_INTERVAL);
-            awaited = waitsFor.get();
+            awaited = pending.get();
         }
     }
 }

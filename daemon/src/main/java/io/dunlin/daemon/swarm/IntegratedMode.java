@@ -13,27 +13,27 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** A cluster mode combined with an integration, such as Docker's network driver. */
-record IntegratedMode(ClusterMode belonging, Integration companion) implements ClusterMode {
+record IntegratedMode(ClusterMode mode, Integration integration) implements ClusterMode {
     @Override
     public OverlayNode start(NodePlan plan) throws IOException {
-        return belonging.start(companion.configure(plan));
+        return mode.start(integration.configure(plan));
     }
 
     @Override
     public Optional<GossipConfig> gossip(NodePlan plan) {
-        return belonging.gossip(plan);
+        return mode.gossip(plan);
     }
 
     @Override
     public NodePlan initialPlan(NodePlan plan) {
-        return belonging.initialPlan(plan);
+        return mode.initialPlan(plan);
     }
 
     @Override
     public Session startSession(OverlayNode node, NetworkReconciler networks, NodePlan plan, Consumer<String> log) {
-        Session first = belonging.startSession(node, networks, plan, log);
+        Session first = mode.startSession(node, networks, plan, log);
         try {
-            return new CombinedSession(first, companion.startSession(first.joinPolicy(), networks, plan, log));
+            return new CombinedSession(first, integration.startSession(first.joinPolicy(), networks, plan, log));
         } catch (RuntimeException e) {
             first.close();
             throw e;

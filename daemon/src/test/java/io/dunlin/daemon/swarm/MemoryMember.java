@@ -69,7 +69,7 @@ final class MemoryMember implements Closeable {
     }
 
     List<String> troubles() {
-        return Stream.of(unrunnable, services.failures(), keeper.troubles(), leader.troubles())
+        return Stream.of(unrunnable, services.failures(), keeper.failures(), leader.failures())
                 .flatMap(List::stream)
                 .toList();
     }

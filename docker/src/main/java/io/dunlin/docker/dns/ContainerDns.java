@@ -53,7 +53,7 @@ public final class ContainerDns {
 
     // keyed by sandbox path
     private final Map<String, Sandbox> sandboxes = new ConcurrentHashMap<>();
-    private final Map<String, String> troubles = new ConcurrentHashMap<>();
+    private final Map<String, String> failures = new ConcurrentHashMap<>();
 
     private final Set<String> loggedErrors = ConcurrentHashMap.newKeySet();
     private boolean isClosed; // guarded by this
@@ -127,7 +127,7 @@ public final class ContainerDns {
     private void report(Member member, Sandbox sandbox) {
         Optional<String> failure = sandbox.failure().filter(_ -> needsProxy.test(member.container()));
         if (failure.isEmpty()) {
-            troubles.remove(member.sandbox());
+            failures.remove(member.sandbox());
             return;
         }
         String gateway = member.overlay().spec().subnets().stream()
@@ -135,21 +135,21 @@ public final class ContainerDns {
                 .map(subnet -> subnet.address(1).toString())
                 .findFirst()
                 .orElse("GATEWAY");
-        String trouble = "container " + member.container()
+        String problem = "container " + member.container()
                 + " cannot resolve names on other hosts: its DNS proxy at "
                 + DnsProxy.ADDRESS.getHostString() + ":" + DnsProxy.ADDRESS.getPort() + " did not start ("
                 + failure.get() + "). Recreate the container with \"--dns " + gateway + "\", or with \"dns: " + gateway
                 + "\" in its Compose file";
         synchronized (this) {
-            if (sandboxes.containsKey(member.sandbox()) && !trouble.equals(troubles.put(member.sandbox(), trouble))) {
-                log.accept(trouble);
+            if (sandboxes.containsKey(member.sandbox()) && !problem.equals(failures.put(member.sandbox(), problem))) {
+                log.accept(problem);
             }
         }
     }
 
     /** Lists the containers that cannot resolve the overlay's names, each with the remedy. */
-    public List<String> troubles() {
-        return troubles.values().stream().sorted().toList();
+    public List<String> failures() {
+        return failures.values().stream().sorted().toList();
     }
 
     /** Removes a container from a network. Does nothing if it is not a member. */
@@ -161,7 +161,7 @@ public final class ContainerDns {
             if (member == null || !membersOf(member.sandbox()).isEmpty()) {
                 return;
             }
-            troubles.remove(member.sandbox());
+            failures.remove(member.sandbox());
             sandbox = sandboxes.remove(member.sandbox());
         }
         try {

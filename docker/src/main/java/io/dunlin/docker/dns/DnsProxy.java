@@ -133,7 +133,7 @@ final class DnsProxy implements Closeable {
             return;
         }
         if (!lookup.needsDocker()
-                || !spawn(1, () -> datagrams.send(ByteBuffer.wrap(askDocker(lookup, query, false)), client))) {
+                || !spawn(1, () -> datagrams.send(ByteBuffer.wrap(queryDocker(lookup, query, false)), client))) {
             datagrams.send(ByteBuffer.wrap(lookup.withoutDocker()), client);
         }
     }
@@ -154,7 +154,7 @@ final class DnsProxy implements Closeable {
                 if (query == null || lookup == null) {
                     return;
                 }
-                byte[] response = lookup.needsDocker() ? askDocker(lookup, query, true) : lookup.withoutDocker();
+                byte[] response = lookup.needsDocker() ? queryDocker(lookup, query, true) : lookup.withoutDocker();
                 connection.socket().getOutputStream().write(StreamMessages.framed(response, response.length));
             }
         } finally {
@@ -162,7 +162,7 @@ final class DnsProxy implements Closeable {
         }
     }
 
-    private byte[] askDocker(Lookup lookup, byte[] query, boolean isStream) {
+    private byte[] queryDocker(Lookup lookup, byte[] query, boolean isStream) {
         try {
             return lookup.with(isStream ? docker.overTcp(query) : docker.overUdp(query), isStream);
         } catch (IOException e) {

@@ -206,9 +206,9 @@ public final class Rotation implements AutoCloseable {
         promote();
         retire(nowNanos);
         associations.wipe(nowNanos, config.grace().toNanos());
-        boolean wanted = isRotationRequested || isNearlyExhausted();
-        areAdvertisementsStale |= wanted != wantsRotation;
-        wantsRotation = wanted;
+        boolean desired = isRotationRequested || isNearlyExhausted();
+        areAdvertisementsStale |= desired != wantsRotation;
+        wantsRotation = desired;
         pollRandomPeer(nowNanos);
         if (areAdvertisementsStale) { // refreshing a thousand peers on every tick would dominate a node's CPU time
             refreshAll();
@@ -276,8 +276,8 @@ public final class Rotation implements AutoCloseable {
         if (!peers.areInSyncWith(ring)) {
             return false;
         }
-        boolean isWanted = wantsRotation || peers.wantRotation(ring);
-        return ring.isEmpty() || isWanted || wallMillis >= ring.dueMillis();
+        boolean isDesired = wantsRotation || peers.wantRotation(ring);
+        return ring.isEmpty() || isDesired || wallMillis >= ring.dueMillis();
     }
 
     private void propose(long wallMillis, long nowNanos) {

@@ -208,12 +208,12 @@ public final class NameStreams {
 
     /** Answers the connection's next query, and returns the result of {@link DnsResponder#answerStream}. */
     private int answerNextQuery(StreamConnection connection, DnsResponder responder, Zone zone) {
-        byte[] asked = connection.takeQuery();
-        message.put(0, asked);
-        int answer = responder.answerStream(message, 0, asked.length, message.size(), zone);
+        byte[] requested = connection.takeQuery();
+        message.put(0, requested);
+        int answer = responder.answerStream(message, 0, requested.length, message.size(), zone);
         if (answer == DnsResponder.ASK_UPSTREAM) {
             connection.isAwaitingUpstream = true;
-            query = new Query(connection, asked, connection.peer);
+            query = new Query(connection, requested, connection.peer);
         }
         return answer;
     }

@@ -24,15 +24,15 @@ public final class Question {
     }
 
     private static boolean isSame(Memory query, int queryLength, Memory answer, int answerLength) {
-        var asked = new DnsName();
+        var requested = new DnsName();
         var answered = new DnsName();
-        int end = asked.read(query, DnsHeader.LENGTH, queryLength);
+        int end = requested.read(query, DnsHeader.LENGTH, queryLength);
         return end > 0
                 && answered.read(answer, DnsHeader.LENGTH, answerLength) == end
                 && queryLength - end >= TYPE_AND_CLASS
                 && answerLength - end >= TYPE_AND_CLASS
                 && query.i32(end) == answer.i32(end)
-                && asked.isEqual(answered);
+                && requested.isEqual(answered);
     }
 
     /**

@@ -260,8 +260,8 @@ final class AddressAllocator {
         long since = now - unannouncedSince.computeIfAbsent(unannounced, _ -> now);
         if (!isGone(holder)) {
             if (since >= ANNOUNCEMENT_GRACE.toNanos()) {
-                var asked = new Attempt(unannounced.network(), holder.name(), holding.attempt());
-                sender.send(holder.node(), asked, new Content.Granted(holding.addresses()));
+                var requested = new Attempt(unannounced.network(), holder.name(), holding.attempt());
+                sender.send(holder.node(), requested, new Content.Granted(holding.addresses()));
             }
             return;
         }

@@ -2,11 +2,11 @@
  * Reconciles a node's networks, endpoints, services and published ports with their desired state. The daemon and the embedded swarm node both use it.
  *
  * <ol>
- *   <li>A source (the node's file, a command, the swarm or a task) derives a new {@link io.dunlin.node.reconcile.DesiredState} from the current one.
+ *   <li>A source (the configuration file, a command, the swarm or a task) derives a new {@link io.dunlin.node.reconcile.DesiredState} from the current one.
  *       Every item records its {@link io.dunlin.node.reconcile.Origin}, so that one source does not remove what another has added.
  *   <li>{@link io.dunlin.node.reconcile.NetworkReconciler} computes the {@link io.dunlin.node.reconcile.StateDiff}, removes what is obsolete and joins
  *       the missing networks. If that fails, it restores the previous state.
- *   <li>{@link io.dunlin.node.upkeep.Upkeep} creates each new endpoint, service and port in the background, and retries until it succeeds.
+ *   <li>{@link io.dunlin.node.upkeep.ReconcileLoop} creates each new endpoint, service and port in the background, and retries until it succeeds.
  * </ol>
  *
  * <p>This package is internal and may change in any version.

@@ -98,9 +98,9 @@ record OutputFile(Path path) {
             return position.isEmpty() ? TaskOutput.NOTHING : new TaskOutput("", position);
         }
         long end = segments.lastKey() + size(segments.lastEntry().getValue());
-        long wanted = position.isEmpty() ? end - max : Long.parseLong(position);
+        long desired = position.isEmpty() ? end - max : Long.parseLong(position);
         // the position is past the end if the file has been trimmed
-        long from = Math.max(segments.firstKey(), wanted > end ? 0 : wanted);
+        long from = Math.max(segments.firstKey(), desired > end ? 0 : desired);
         var bytes = ByteBuffer.allocate(Math.clamp(end - from, 0, max));
         for (Map.Entry<Long, Path> segment :
                 segments.tailMap(segments.floorKey(from), true).entrySet()) {

@@ -40,18 +40,18 @@ final class AcceptedServices {
      * @throws IllegalStateException if any service is rejected; the message names them
      */
     void offer(Map<String, List<OfferedService>> all) {
-        Map<Key, OfferedService> wanted = byKey(all);
+        Map<Key, OfferedService> desired = byKey(all);
         var reasons = new LinkedHashMap<Key, String>();
         try {
-            apply(wanted);
+            apply(desired);
         } catch (RejectedStateException _) { // bisection hits the same error and identifies the service that causes it
             var remaining = new LinkedHashMap<>(applied);
-            remaining.keySet().retainAll(wanted.keySet());
+            remaining.keySet().retainAll(desired.keySet());
             apply(remaining);
-            List<Key> changed = wanted.keySet().stream()
-                    .filter(key -> !Objects.equals(wanted.get(key), remaining.get(key)))
+            List<Key> changed = desired.keySet().stream()
+                    .filter(key -> !Objects.equals(desired.get(key), remaining.get(key)))
                     .toList();
-            bisect(changed, wanted, reasons);
+            bisect(changed, desired, reasons);
         }
         refused = Set.copyOf(reasons.keySet());
         if (!reasons.isEmpty()) {
@@ -63,15 +63,15 @@ final class AcceptedServices {
         }
     }
 
-    private void bisect(List<Key> keys, Map<Key, OfferedService> wanted, Map<Key, String> reasons) {
+    private void bisect(List<Key> keys, Map<Key, OfferedService> desired, Map<Key, String> reasons) {
         var next = new LinkedHashMap<>(applied);
-        keys.forEach(key -> next.put(key, wanted.get(key)));
+        keys.forEach(key -> next.put(key, desired.get(key)));
         try {
             apply(next);
         } catch (RejectedStateException e) {
             if (keys.size() > 1) {
-                bisect(keys.subList(0, keys.size() / 2), wanted, reasons);
-                bisect(keys.subList(keys.size() / 2, keys.size()), wanted, reasons);
+                bisect(keys.subList(0, keys.size() / 2), desired, reasons);
+                bisect(keys.subList(keys.size() / 2, keys.size()), desired, reasons);
             } else {
                 keys.forEach(key -> reasons.put(key, String.valueOf(e.getMessage())));
             }

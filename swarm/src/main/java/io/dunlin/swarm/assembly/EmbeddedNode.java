@@ -35,18 +35,18 @@ public final class EmbeddedNode implements Closeable {
      * @param membership the node's connection to its swarm, which is closed last
      */
     public EmbeddedNode(Closeable membership, OverlayNode node, AgentFactory agents, SwarmAgent.Settings settings) {
-        var upkeep = new ReconcileLoop();
+        var reconcileLoop = new ReconcileLoop();
         this.node = node;
         this.settings = settings;
-        this.reconciler = NetworkReconciler.shared(node, upkeep, settings.log());
+        this.reconciler = NetworkReconciler.shared(node, reconcileLoop, settings.log());
         this.agent = agents.start(node, reconciler, settings);
         resources.push(membership);
         resources.push(node::close);
-        resources.push(upkeep::close);
+        resources.push(reconcileLoop::close);
         resources.push(agent::close);
         if (settings.publishesPorts()) {
             node.health()
-                    .include(() -> upkeep.waiting().stream()
+                    .include(() -> reconcileLoop.waiting().stream()
                             .map(each -> new Problem(Problem.WAITING, each.what(), each.why()))
                             .toList());
         }

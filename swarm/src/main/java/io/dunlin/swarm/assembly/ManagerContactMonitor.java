@@ -23,7 +23,7 @@ final class ManagerContactMonitor implements AutoCloseable {
                 int failedPolls = 0;
                 boolean isOwnManager = false;
                 while (true) {
-                    String error = membership.trouble();
+                    String error = membership.problem();
                     if (!error.isEmpty() && failedPolls++ == TOLERATED_POLLS) {
                         isOwnManager = error.equals(membership.managerTrouble());
                         log.accept((isOwnManager ? "" : "this node keeps running without its swarm's managers: ")

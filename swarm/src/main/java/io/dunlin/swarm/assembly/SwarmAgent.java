@@ -59,8 +59,8 @@ public final class SwarmAgent implements AutoCloseable {
         this.orchestrator = new Orchestrator(part, host, node, settings.log());
         node.health().include(new SwarmProblems(part, host, node));
         node.health().include(() -> FailureLog.asProblems(networks.failures()));
-        node.health().include(() -> FailureLog.asProblems(tasks.troubles()));
-        node.health().include(() -> FailureLog.asProblems(orchestrator.troubles()));
+        node.health().include(() -> FailureLog.asProblems(tasks.failures()));
+        node.health().include(() -> FailureLog.asProblems(orchestrator.failures()));
     }
 
     /** Throws what {@link Swarm#updateTasks} would throw for an invalid update, without changing anything. */

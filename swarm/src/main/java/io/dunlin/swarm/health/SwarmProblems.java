@@ -29,9 +29,9 @@ public record SwarmProblems(ClusterMember member, Host host, OverlayNode node) i
     @Override
     public List<Problem> get() {
         var problems = new ArrayList<Problem>();
-        String trouble = member.trouble();
-        if (!trouble.isEmpty()) {
-            problems.add(new Problem(Problem.MANAGER, SELF, trouble));
+        String problem = member.problem();
+        if (!problem.isEmpty()) {
+            problems.add(new Problem(Problem.MANAGER, SELF, problem));
         }
         Set<String> peers = node.peers().all().stream()
                 .filter(peer -> peer.state() != PeerStatus.State.FAILED)

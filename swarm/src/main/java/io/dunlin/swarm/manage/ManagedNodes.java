@@ -61,11 +61,11 @@ record ManagedNodes(ClusterMember member, OverlayNode node) {
     }
 
     private static NodeEntry find(ClusterState state, String text, String self) {
-        String wanted = text.equals("self") ? self : text;
+        String desired = text.equals("self") ? self : text;
         List<NodeEntry> exact =
-                select(state, node -> node.id().equals(wanted) || node.name().equalsIgnoreCase(wanted));
+                select(state, node -> node.id().equals(desired) || node.name().equalsIgnoreCase(desired));
         List<NodeEntry> found =
-                exact.isEmpty() ? select(state, node -> node.id().startsWith(wanted)) : exact;
+                exact.isEmpty() ? select(state, node -> node.id().startsWith(desired)) : exact;
         if (found.size() != 1) {
             throw new IllegalStateException(
                     found.isEmpty()
@@ -113,9 +113,9 @@ record ManagedNodes(ClusterMember member, OverlayNode node) {
                 Instant.ofEpochMilli(entry.sinceMillis()));
     }
 
-    SwarmMember setRole(String name, SwarmRole wanted, boolean isForced) throws IOException {
+    SwarmMember setRole(String name, SwarmRole desired, boolean isForced) throws IOException {
         ClusterStore manager = member.requireManager();
-        Role role = Role.valueOf(wanted.name());
+        Role role = Role.valueOf(desired.name());
         NodeEntry entry = find(manager, name);
         if (!isForced) {
             requireQuorum(manager, entry, role, role == Role.MANAGER ? "promote" : "demote");
@@ -133,12 +133,12 @@ record ManagedNodes(ClusterMember member, OverlayNode node) {
 
     SwarmMember setAvailability(String name, Availability availability) throws IOException {
         ClusterStore manager = member.requireManager();
-        var wanted = io.dunlin.cluster.state.Availability.valueOf(availability.name());
+        var desired = io.dunlin.cluster.state.Availability.valueOf(availability.name());
         return change(
                 manager,
                 find(manager, name),
-                before -> new Command.SetNode(before.id(), wanted, new TreeMap<>(before.labels())),
-                after -> after.availability() == wanted);
+                before -> new Command.SetNode(before.id(), desired, new TreeMap<>(before.labels())),
+                after -> after.availability() == desired);
     }
 
     SwarmMember setLabels(String name, Map<String, String> labels) throws IOException {

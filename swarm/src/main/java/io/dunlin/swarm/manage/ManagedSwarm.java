@@ -53,7 +53,7 @@ public final class ManagedSwarm implements Swarm {
 
     @Override
     public String trouble() {
-        return member.trouble();
+        return member.problem();
     }
 
     @Override

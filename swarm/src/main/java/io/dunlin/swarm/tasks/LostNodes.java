@@ -48,7 +48,7 @@ final class LostNodes implements AutoCloseable {
     private final ClusterMember member;
     private final Host host;
     private final Supplier<Set<String>> gossipMembers;
-    private final FailureLog troubles;
+    private final FailureLog failureLog;
     private final Thread thread;
     private volatile Set<String> lost = Set.of();
 
@@ -64,8 +64,8 @@ final class LostNodes implements AutoCloseable {
      *
      * @param gossipMembers supplies the names of the nodes that gossip reports up
      */
-    LostNodes(ClusterMember member, Host host, Supplier<Set<String>> gossipMembers, FailureLog troubles) {
-        this.troubles = troubles;
+    LostNodes(ClusterMember member, Host host, Supplier<Set<String>> gossipMembers, FailureLog failureLog) {
+        this.failureLog = failureLog;
         this.member = member;
         this.host = host;
         this.gossipMembers = gossipMembers;
@@ -103,11 +103,11 @@ final class LostNodes implements AutoCloseable {
                 probes.clear();
             }
             failures = 0;
-            troubles.clear(PROBING);
+            failureLog.clear(PROBING);
         } catch (IOException | RuntimeException | Error e) {
             // The previous result stays valid until the next round.
             if (++failures >= FAILURES_BEFORE_REPORT && !Thread.currentThread().isInterrupted()) {
-                troubles.raise(PROBING, e);
+                failureLog.raise(PROBING, e);
             }
         }
         lost = probes.entrySet().stream()

@@ -55,7 +55,7 @@ import java.util.stream.Stream;
  * <p>Scaling, rolling updates and the rescheduling of a lost node's tasks repeat steps 4 to 11, and a rollback is an
  * update that this class commits itself. A task that exits is restarted by its supervisor, on the same node.
  *
- * <p>An exception in a round does not stop the orchestrator: it is logged once, and listed by {@link #troubles} until
+ * <p>An exception in a round does not stop the orchestrator: it is logged once, and listed by {@link #failures} until
  * the cause is gone.
  */
 public final class Orchestrator implements AutoCloseable {
@@ -142,7 +142,7 @@ public final class Orchestrator implements AutoCloseable {
     /**
      * Returns one line for each current failure of the scheduler; empty on a node that is not the leader. Thread-safe.
      */
-    public List<String> troubles() {
+    public List<String> failures() {
         return Stream.concat(schedulerErrors.all().stream(), serviceErrors.all().stream())
                 .toList();
     }

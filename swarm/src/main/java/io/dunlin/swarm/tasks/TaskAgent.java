@@ -63,7 +63,7 @@ public final class TaskAgent implements AutoCloseable {
     private final Resources capacity;
     private final TaskNetworks networks;
     private final Consumer<String> log;
-    private final FailureLog troubles;
+    private final FailureLog failures;
     private final TaskReports reports;
 
     /**
@@ -105,8 +105,8 @@ public final class TaskAgent implements AutoCloseable {
         this.capacity = capacity;
         this.networks = networks;
         this.log = log;
-        this.troubles = new FailureLog(log);
-        this.reports = new TaskReports(member, host, troubles);
+        this.failures = new FailureLog(log);
+        this.reports = new TaskReports(member, host, failures);
         this.thread = Thread.ofVirtual().name("dunlin-task-keeper").start(this::run);
         member.setQueryHandler(this::answer);
         member.addListener(listener);
@@ -116,8 +116,8 @@ public final class TaskAgent implements AutoCloseable {
      * Returns one line for each current failure of the agent itself. Failures of individual tasks are reported to the
      * managers. Thread-safe.
      */
-    public List<String> troubles() {
-        return troubles.all();
+    public List<String> failures() {
+        return failures.all();
     }
 
     /** Serves a manager's request for the output of a task. */
@@ -165,9 +165,9 @@ public final class TaskAgent implements AutoCloseable {
             } else if (now.isPresent() && now.get().view().tasks().isPresent()) {
                 applyAssignments(now.get().view(), now.get().view().tasks().get());
             }
-            troubles.clear(RECONCILING);
+            failures.clear(RECONCILING);
         } catch (RuntimeException | Error e) {
-            troubles.raise(RECONCILING, e);
+            failures.raise(RECONCILING, e);
         }
     }
 
@@ -176,19 +176,19 @@ public final class TaskAgent implements AutoCloseable {
     }
 
     private void applyAssignments(NodeView view, List<NodeView.Task> tasks) {
-        Set<String> wanted = tasks.stream()
+        Set<String> desired = tasks.stream()
                 .filter(NodeView.Task::isWanted)
                 .map(NodeView.Task::id)
                 .collect(Collectors.toSet());
-        refused.keySet().retainAll(wanted);
+        refused.keySet().retainAll(desired);
         unswept.addAll(ready.poll());
-        unswept.removeIf(runner -> sweep(runner, wanted));
+        unswept.removeIf(runner -> sweep(runner, desired));
         synchronized (this) {
             if (isClosed) {
                 return; // The agent was closed during the sweep.
             }
             supervisors.forEach((id, task) -> {
-                if (!wanted.contains(id)) {
+                if (!desired.contains(id)) {
                     task.stop();
                 }
             });
@@ -228,18 +228,18 @@ public final class TaskAgent implements AutoCloseable {
      * Stops the runner's orphaned tasks, and returns whether that succeeded. Tasks that are shutting down gracefully
      * are left to their supervisors.
      */
-    private boolean sweep(TaskRunner runner, Set<String> wanted) {
+    private boolean sweep(TaskRunner runner, Set<String> desired) {
         String activity = "cannot stop orphaned tasks of kind " + runner.kind();
-        var spared = new HashSet<>(wanted);
+        var spared = new HashSet<>(desired);
         synchronized (this) {
             spared.addAll(supervisors.keySet());
         }
         try {
             runner.sweep(spared);
-            troubles.clear(activity);
+            failures.clear(activity);
             return true;
         } catch (IOException | RuntimeException e) {
-            troubles.raise(activity, e);
+            failures.raise(activity, e);
             return false;
         }
     }

@@ -32,7 +32,7 @@ final class TaskReports implements AutoCloseable {
 
     private final ClusterMember member;
     private final Host host;
-    private final FailureLog troubles;
+    private final FailureLog failures;
     private final Thread thread;
 
     // The following fields are guarded by this.
@@ -40,8 +40,8 @@ final class TaskReports implements AutoCloseable {
     private @Nullable NodeCapacity capacity;
     private boolean isSending;
 
-    TaskReports(ClusterMember member, Host host, FailureLog troubles) {
-        this.troubles = troubles;
+    TaskReports(ClusterMember member, Host host, FailureLog failures) {
+        this.failures = failures;
         this.member = member;
         this.host = host;
         this.thread = Thread.ofVirtual().name("dunlin-task-reports").start(this::run);
@@ -91,16 +91,16 @@ final class TaskReports implements AutoCloseable {
     private boolean isHeard(Command command) {
         try {
             if (member.change(command) instanceof Outcome.Refused refused) {
-                troubles.raise(REPORTING, refused.text());
+                failures.raise(REPORTING, refused.text());
                 return false;
             }
-            troubles.clear(REPORTING);
+            failures.clear(REPORTING);
             return true;
         } catch (IOException e) {
             return false; // There is no manager or no quorum, which the node reports elsewhere.
             // This includes a response that only later versions can parse.
         } catch (RuntimeException | Error e) {
-            troubles.raise(REPORTING, e);
+            failures.raise(REPORTING, e);
             return false;
         }
     }

@@ -266,7 +266,7 @@ class OrchestratorTest {
     private void assertReportedOnce(String subject, String cause) {
         assertThat(tasks()).isEmpty();
         assertThat(log).singleElement().asString().startsWith(subject).contains(cause);
-        assertThat(FailureLog.asProblems(orchestrator.troubles()))
+        assertThat(FailureLog.asProblems(orchestrator.failures()))
                 .singleElement()
                 .satisfies(problem -> {
                     assertThat(problem.kind()).isEqualTo(Problem.ERROR);
@@ -279,7 +279,7 @@ class OrchestratorTest {
         fault = () -> {};
         converge();
         assertThat(tasks()).containsExactly("v1 RUNNING");
-        assertThat(orchestrator.troubles()).isEmpty();
+        assertThat(orchestrator.failures()).isEmpty();
     }
 
     /** The wall clock is read only to compute a plan, so a fault in it fails the whole plan. */

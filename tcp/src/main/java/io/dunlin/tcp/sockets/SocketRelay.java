@@ -213,14 +213,14 @@ public final class SocketRelay {
         host.lock();
         try {
             skipDelivered(connection);
-            int wanted = isSocketFull ? 0 : Math.min(offer, buffer.length);
-            int bytes = connection.peek(buffer, 0, wanted);
+            int desired = isSocketFull ? 0 : Math.min(offer, buffer.length);
+            int bytes = connection.peek(buffer, 0, desired);
             boolean isClosed = connection.state() == TcpState.CLOSED;
             // Check both under one lock, or a FIN that arrives in between would look like an abort.
             if (bytes == 0 && isClosed && connection.available() == 0) {
                 throw broken();
             }
-            isConnectionDrained = bytes < wanted && !connection.isEnded() && !isClosed;
+            isConnectionDrained = bytes < desired && !connection.isEnded() && !isClosed;
             return bytes;
         } finally {
             host.unlock();
@@ -246,10 +246,10 @@ public final class SocketRelay {
             if (space == 0) {
                 return 0; // Stop reading until the peer acknowledges some data.
             }
-            int wanted = Math.min(space, buffer.length);
-            int bytes = socket.read(ByteBuffer.wrap(buffer, 0, wanted));
+            int desired = Math.min(space, buffer.length);
+            int bytes = socket.read(ByteBuffer.wrap(buffer, 0, desired));
             isSocketDrained =
-                    bytes < wanted; // After a short read, wait for readiness instead of paying for another read.
+                    bytes < desired; // After a short read, wait for readiness instead of paying for another read.
             if (bytes != 0) {
                 isSocketEof = bytes < 0;
                 space = write(connection, buffer, bytes);

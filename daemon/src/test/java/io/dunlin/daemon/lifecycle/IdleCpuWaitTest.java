@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-class SpareTimeTest {
+class IdleCpuWaitTest {
     private int pauses;
 
     /** Waits for idle CPU time, and returns the number of pauses between polls. */

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-class TroublesTest {
+class FailureLogTest {
     private final List<String> log = new ArrayList<>();
     private final FailureLog troubles = new FailureLog(log::add);
 

@@ -12,7 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the responses to unknown commands and options, and to requests for help. */
-class UsageMistakeTest {
+class UsageErrorTest {
     private final StringWriter out = new StringWriter();
     private final StringWriter err = new StringWriter();
 

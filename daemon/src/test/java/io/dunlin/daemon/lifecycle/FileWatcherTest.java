@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
  * link as Kubernetes does.
  */
 @Timeout(30)
-class FileWatchTest {
+class FileWatcherTest {
     @TempDir
     private Path directory;
 

@@ -24,7 +24,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Checks that a standalone node's resources are migrated when it joins a swarm. */
-class MovingTest {
+class NetworkImporterTest {
     @Test
     void endpointsKeepTheAddressesThatTheyGotFromPools() throws IOException {
         var host = Host.of(Clock.systemUTC(), new SecureRandom());

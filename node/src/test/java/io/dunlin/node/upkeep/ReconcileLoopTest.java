@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Tests {@link ReconcileLoop} with services, which need no namespace. */
 @Timeout(30)
-class UpkeepTest {
+class ReconcileLoopTest {
     private final List<String> lines = Collections.synchronizedList(new ArrayList<>());
 
     private ServiceReconciler service(ResourceFactory attachment) {

@@ -21,7 +21,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** Tests the desired state that the configuration file and commands define, and the diff between two such states. */
-class WantedTest {
+class DesiredStateTest {
     private static final String TWO_NETWORKS = """
             networks:
               - name: backend

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
  * Checks that an endpoint follows its workload's namespace. The test triggers each reconciliation pass, with a fake
  * namespace and node.
  */
-class KeptEndpointTest {
+class EndpointReconcilerTest {
     private final List<String> lines = new ArrayList<>();
     private final List<Exception> failures = new ArrayList<>();
     private final Deque<String> refusals = new ArrayDeque<>();
