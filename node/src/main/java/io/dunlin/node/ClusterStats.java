@@ -14,15 +14,15 @@ import java.util.Map;
 public record ClusterStats(int members, int nodes, int endpoints, long conflicts, Map<Refusal, Long> refused) {
     /** The reason why an announcement of another node was rejected. */
     public enum Refusal {
-        /** The record could not be decoded. */
+        /** The announced record could not be decoded. */
         MALFORMED,
-        /** The row's key does not match its record. */
+        /** The key of the gossip table row does not match the record stored in that row. */
         KEY,
         /** The VTEP address has the wrong IP version, is this node's own, or is not a valid host address. */
         VTEP,
         /** The other node uses a different data-path port. */
         PORT,
-        /** The address is not valid for an endpoint or service of the network. */
+        /** The announced IP address is not valid for an endpoint or service of the network. */
         ADDRESS
     }
 

@@ -30,7 +30,7 @@ public final class Endpoint implements AutoCloseable {
     private final EndpointHealth health;
     private final Optional<RouteMonitor> routes;
 
-    /** The record that is announced for this endpoint. Guarded by the node's lock. */
+    /** The endpoint record that this node announces through gossip. Guarded by the node's lock. */
     private EndpointRecord record;
 
     /**
@@ -70,9 +70,9 @@ public final class Endpoint implements AutoCloseable {
     }
 
     /**
-     * Returns the current name of the interface in the workload's namespace. For a
-     * {@linkplain EndpointOptions#looseDevice loose device}, this is the name chosen by the program that moved the
-     * device.
+     * Returns the current name of the interface in the workload's network namespace. If
+     * {@linkplain EndpointOptions#looseDevice another program configures the device}, this is the name that program
+     * chose.
      *
      * @throws IOException if the interface does not exist
      */
@@ -158,9 +158,9 @@ public final class Endpoint implements AutoCloseable {
     }
 
     /**
-     * Makes this endpoint the network's ingress endpoint on this node. It may then send packets with the source
-     * addresses of clients outside the overlay, and receives the packets that this node gets for those clients. A later
-     * call on another endpoint of the network replaces it.
+     * Makes this endpoint the network's ingress endpoint on this node. An ingress endpoint may send packets with the
+     * source addresses of external clients, and receives the replies that are addressed to those clients. Calling this
+     * method on another endpoint of the network replaces the ingress endpoint.
      */
     public void speakForClients() {
         NodeContext node = network.node();
@@ -174,10 +174,10 @@ public final class Endpoint implements AutoCloseable {
     }
 
     /**
-     * Returns the reason why the network's owner rejects the addresses that were allocated to this endpoint, or empty
-     * if the allocation is valid. A rejection means that both sides of a network partition allocated the same address.
-     * Few peers can then reach the endpoint, and it must be attached again, which {@link NetworkUpkeep} does
-     * automatically.
+     * Returns the reason why the network's owner (the node that allocates its addresses) has rejected this endpoint's
+     * addresses, or empty if the allocation is valid. A rejection means that both sides of a network partition
+     * allocated the same address. Most peers then cannot reach the endpoint, and it must be reattached, which
+     * {@link NetworkUpkeep} does automatically.
      */
     public Optional<String> refusal() {
         String holder = options.reservation().orElse(spec.name());
@@ -193,12 +193,12 @@ public final class Endpoint implements AutoCloseable {
         return sum;
     }
 
-    /** Returns the record that is announced for this endpoint. The caller must hold the node's lock. */
+    /** Returns the endpoint record that this node announces through gossip. The caller must hold the node's lock. */
     EndpointRecord record() {
         return record;
     }
 
-    /** Replaces the announced record. The caller must hold the node's lock. */
+    /** Replaces the endpoint record that this node announces through gossip. The caller must hold the node's lock. */
     void setRecord(EndpointRecord changed) {
         record = changed;
     }

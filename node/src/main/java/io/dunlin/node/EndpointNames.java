@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Resolves host names for the sockets of an endpoint: first the network's services, then its endpoints, then through
- * the host's resolver.
+ * Resolves host names for the sockets of an endpoint. Names are looked up among the network's services, then among its
+ * endpoints, and finally with the system resolver.
  */
 record EndpointNames(OverlayNetwork network) implements Names {
     @Override

@@ -10,7 +10,10 @@ import org.jspecify.annotations.Nullable;
  * class is not a record, so that options can be added compatibly.
  */
 public final class EndpointOptions {
-    /** The defaults: no gateway, no reservation, no DNS interception, and a device that the node configures. */
+    /**
+     * The default options: no egress gateway, no address reservation, no DNS interception, and a device that the node
+     * configures itself.
+     */
     public static final EndpointOptions DEFAULT = new EndpointOptions(Gateway.NONE, null, null, false);
 
     private final Gateway gateway;
@@ -67,16 +70,16 @@ public final class EndpointOptions {
     }
 
     /**
-     * Intercepts the workload's DNS queries to any server, and answers them as if they had been sent to the gateway
-     * address. This is meant for workloads behind the resolver of a container engine, which forwards queries to the
-     * host's servers. The queries must leave through the endpoint's interface, so it gets a default route if the
-     * workload has none.
+     * Intercepts the workload's DNS queries, whichever server they are addressed to, and answers them as if they had
+     * been sent to the gateway address. This is intended for workloads that use a container engine's embedded resolver,
+     * which forwards queries to the host's DNS servers. The queries must leave through the endpoint's interface, so a
+     * default route is added if the workload has none.
      */
     public EndpointOptions answeredAnywhere() {
         return new EndpointOptions(gateway, looseDevice, reservation, true);
     }
 
-    /** Returns whether the workload may use the gateway. */
+    /** Returns whether the workload may use the node's egress gateway. */
     public boolean hasGateway() {
         return gateway != Gateway.NONE;
     }
@@ -101,7 +104,7 @@ public final class EndpointOptions {
         return Optional.ofNullable(reservation);
     }
 
-    /** Returns whether the workload's DNS queries to any server are intercepted. */
+    /** Returns whether the workload's DNS queries are intercepted, whichever server they are addressed to. */
     public boolean isAnsweredAnywhere() {
         return isAnsweredAnywhere;
     }

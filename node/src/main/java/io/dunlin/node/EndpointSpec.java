@@ -36,8 +36,8 @@ public record EndpointSpec(
     public static final String DEFAULT_DEVICE = "dunlin0";
 
     /**
-     * Marks {@link #sockets} by object identity, because a new record component or a new kind of {@link Place} would
-     * break programs written for released versions.
+     * A sentinel, compared by identity, that marks a specification created by {@link #sockets}. A sentinel is used
+     * because adding a record component or a {@link Place} subtype would break compatibility with released versions.
      */
     private static final Place FOR_SOCKETS = new Place.InMemory();
 
@@ -84,12 +84,15 @@ public record EndpointSpec(
         }
     }
 
-    /** Returns a specification for a TUN device in the node's own namespace, with allocated addresses. */
+    /**
+     * Returns a specification for a TUN device in the node's own network namespace, with automatically allocated
+     * addresses.
+     */
     public static EndpointSpec named(String name) {
         return new EndpointSpec(name, List.of(), DEFAULT_DEVICE, new Place.OwnNamespace(), List.of(), null, 1);
     }
 
-    /** Adds an address. */
+    /** Adds a static IP address to the endpoint. */
     public EndpointSpec address(String address) {
         var all = new ArrayList<>(addresses);
         all.add(IpAddress.parse(address));
@@ -123,14 +126,15 @@ public record EndpointSpec(
 
     /**
      * Uses no TUN device: the embedding program connects and listens through {@link Endpoint#socketFactory} and
-     * {@link Endpoint#serverSocketFactory}. This is equivalent to {@link #inMemory}, except that the endpoint refuses
-     * connections from the start instead of queuing their packets.
+     * {@link Endpoint#serverSocketFactory}. This is equivalent to {@link #inMemory}, except that the socket stack
+     * starts when the endpoint is attached, so connections to a port without a listener are refused instead of having
+     * their packets queued.
      */
     public EndpointSpec sockets() {
         return new EndpointSpec(name, addresses, device, FOR_SOCKETS, routes, service, weight);
     }
 
-    @SuppressWarnings("ReferenceEquality") // See FOR_SOCKETS.
+    @SuppressWarnings("ReferenceEquality") // FOR_SOCKETS is a sentinel that is compared by identity.
     boolean isForSockets() {
         return place == FOR_SOCKETS;
     }

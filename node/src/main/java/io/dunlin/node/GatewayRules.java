@@ -23,14 +23,14 @@ public final class GatewayRules {
     private static final List<Cidr> PROTECTED = Stream.of(
                     "169.254.0.0/16",
                     "fe80::/10",
-                    "100.100.100.200/32", // Alibaba Cloud
-                    "168.63.129.16/32", // Azure
-                    "192.0.0.192/32", // Oracle Cloud
-                    "fd00:c1::a9fe:a9fe/128", // Oracle Cloud
-                    "fd00:ec2::/32", // AWS
-                    "fd20:ce::254/128", // Google Cloud
-                    "fd00:a9fe:a9fe::1/128", // Akamai
-                    "fd00:42::42/128") // Scaleway
+                    "100.100.100.200/32", // Alibaba Cloud metadata service
+                    "168.63.129.16/32", // Azure platform endpoint (WireServer)
+                    "192.0.0.192/32", // Oracle Cloud metadata service
+                    "fd00:c1::a9fe:a9fe/128", // Oracle Cloud metadata service (IPv6)
+                    "fd00:ec2::/32", // AWS metadata service (IPv6)
+                    "fd20:ce::254/128", // Google Cloud metadata service (IPv6)
+                    "fd00:a9fe:a9fe::1/128", // Akamai metadata service (IPv6)
+                    "fd00:42::42/128") // Scaleway metadata service (IPv6)
             .map(Cidr::parse)
             .toList();
 
@@ -41,11 +41,14 @@ public final class GatewayRules {
     private final List<Cidr> allowed;
     private final List<Cidr> denied;
 
-    /** The allowed ranges that lie within a protected range, and so open it deliberately. */
+    /**
+     * The allowed ranges that lie entirely within a link-local or cloud metadata range. They explicitly override the
+     * default block on those addresses.
+     */
     private final List<Cidr> exceptions;
 
-    private final BitSet closedPorts; // never modified
-    private final BitSet closedHostPorts; // never modified
+    private final BitSet closedPorts; // not modified after construction
+    private final BitSet closedHostPorts; // not modified after construction
 
     private GatewayRules(List<Cidr> allowed, List<Cidr> denied, BitSet closedPorts, BitSet closedHostPorts) {
         this.allowed = List.copyOf(allowed);
@@ -60,22 +63,22 @@ public final class GatewayRules {
     }
 
     /**
-     * Allows only the given ranges. A link-local or metadata address is allowed only by a range that contains no other
-     * kind of address, such as {@code 169.254.169.254/32}.
+     * Restricts egress to the given address ranges. Link-local and cloud metadata addresses remain blocked unless they
+     * are listed explicitly, by a range that contains only such addresses (for example {@code 169.254.169.254/32}).
      */
     public GatewayRules allow(List<Cidr> ranges) {
         return new GatewayRules(ranges, denied, closedPorts, closedHostPorts);
     }
 
     /**
-     * Denies these ranges in addition to the link-local and metadata addresses, even where they are allowed. Replaces the
-     * ranges of an earlier call.
+     * Blocks the given address ranges, in addition to the link-local and cloud metadata addresses. Denied ranges take
+     * precedence over allowed ranges. Replaces the ranges set by any earlier call.
      */
     public GatewayRules deny(List<Cidr> ranges) {
         return new GatewayRules(allowed, ranges, closedPorts, closedHostPorts);
     }
 
-    /** Blocks an additional TCP and UDP port on all hosts. */
+    /** Blocks egress to the given TCP and UDP port, regardless of the destination address. */
     public GatewayRules closePort(int port) {
         return new GatewayRules(allowed, denied, with(closedPorts, port), closedHostPorts);
     }
@@ -110,7 +113,7 @@ public final class GatewayRules {
         return false;
     }
 
-    /** Returns whether the port is blocked on all hosts. */
+    /** Returns whether egress to the port is blocked for all destination addresses. */
     public boolean isClosed(int port) {
         return closedPorts.get(port);
     }

@@ -102,7 +102,10 @@ public record HealthCheck(Kind kind, int port, Duration interval, Duration timeo
         return matcher.group(1).equals("tcp") ? tcp(port) : udp(port);
     }
 
-    /** Returns the protocol and port in the form that {@link #parse} accepts. */
+    /**
+     * Returns the string representation of the protocol and port, such as {@code tcp:8080}, which can be passed to
+     * {@link #parse}.
+     */
     public String text() {
         return switch (kind) {
             case TCP_CONNECT -> "tcp:" + port;

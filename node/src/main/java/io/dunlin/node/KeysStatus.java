@@ -15,7 +15,7 @@ public record KeysStatus(long epoch, Instant due, List<String> waitingFor, int p
     /**
      * Creates a snapshot.
      *
-     * @param waitingFor the names of the lagging nodes, which are copied
+     * @param waitingFor the names of the nodes that have not yet acknowledged the key rotation; the list is copied
      */
     public KeysStatus {
         waitingFor = List.copyOf(waitingFor);

@@ -38,12 +38,15 @@ public record NamesConfig(
         return new NamesConfig(servers, ttlSeconds, namespaceFiles);
     }
 
-    /** Sets the TTL of the records for a network's own names. */
+    /** Sets the TTL, in seconds, of the DNS records for a network's services and endpoints. */
     public NamesConfig ttlSeconds(int seconds) {
         return new NamesConfig(upstream, seconds, namespaceFiles);
     }
 
-    /** Disables writing resolv.conf files. Workloads must learn the gateway address in some other way. */
+    /**
+     * Disables writing resolv.conf files for network namespaces. Workloads must then be configured by other means to
+     * use the gateway address as their DNS server.
+     */
     public NamesConfig withoutNamespaceFiles() {
         return new NamesConfig(upstream, ttlSeconds, null);
     }

@@ -46,7 +46,7 @@ final class NetworkEgress {
             throw new IllegalArgumentException(
                     subject + ": network \"" + network.spec().name() + "\" is internal and has no gateway");
         }
-        if (options.looseDevice().isPresent()) { // the program that moves the device adds its routes
+        if (options.looseDevice().isPresent()) { // the container engine that takes over the device also adds the routes
             open(endpoint);
             return endpoint;
         }

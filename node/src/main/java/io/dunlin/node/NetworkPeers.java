@@ -41,8 +41,8 @@ public final class NetworkPeers {
     }
 
     /**
-     * Returns the endpoint with the given name. If several nodes have one, returns that of the node whose name sorts
-     * first.
+     * Returns the endpoint with the given name. If several nodes have an endpoint with that name, the node whose name
+     * sorts first is chosen.
      */
     public Optional<PeerEndpoint> find(String name) {
         return all(name::equals).stream().findFirst();

@@ -63,7 +63,9 @@ public final class NetworkPorts {
             opened.open();
             String folded = service.toLowerCase(Locale.ROOT);
             node.change(
-                    () -> { // One atomic change: otherwise the initial status could overwrite a newer update.
+                    // Register the watcher and read the initial status atomically, so that the initial status cannot
+                    // overwrite a newer update.
+                    () -> {
                         opened.setWatch(network.services().watch((name, now) -> {
                             if (name.equals(folded)) {
                                 opened.update(now);
@@ -84,11 +86,13 @@ public final class NetworkPorts {
             return candidate.isLoopbackAddress()
                     || node.dataPaths().callInNamespace(() -> NetworkInterface.getByInetAddress(candidate) != null);
         } catch (IOException e) {
-            return false; // the check is repeated later
+            return false; // treat the address as not local; the lookup is retried later
         }
     }
 
-    /** A port that is restricted to an address of another host. */
+    /**
+     * A placeholder for a published port that is bound to an IP address this host does not have. It opens no socket.
+     */
     private record ForeignPort(NetworkPorts ports, String service, PublishedPort port, IpAddress address)
             implements OpenPort {
         @Override

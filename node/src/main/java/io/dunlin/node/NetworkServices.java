@@ -53,7 +53,9 @@ public final class NetworkServices {
         return node.lock();
     }
 
-    /** See {@link OverlayNetwork#service}. */
+    /**
+     * Implements {@link OverlayNetwork#service}: creates the service, or joins an existing service with the same name.
+     */
     OverlayService add(ServiceSpec requested) throws IOException {
         NameInNetwork name = nameOf(requested);
         synchronized (lock()) {
@@ -73,7 +75,10 @@ public final class NetworkServices {
         }
     }
 
-    /** Joins the existing service with the given name. Returns null if no node announces one. */
+    /**
+     * Starts announcing the cluster's existing service with the given name from this node too. Returns null if no node
+     * announces such a service.
+     */
     private @Nullable OverlayService joinIfExists(ServiceSpec requested, NameInNetwork name) {
         return node.<@Nullable OverlayService, RuntimeException>change(() -> {
             requireFree(requested, name);
@@ -90,7 +95,8 @@ public final class NetworkServices {
         try {
             return node.change(() -> {
                 OverlayService joined =
-                        joinIfExists(requested, name); // another node may have announced it in the meantime
+                        // another node may have created the service while the virtual IPs were being allocated
+                        joinIfExists(requested, name);
                 if (joined != null) {
                     return joined;
                 }
@@ -133,8 +139,8 @@ public final class NetworkServices {
     }
 
     /**
-     * Claims the virtual IPs that the service already has, so that they stay allocated after the node that created it
-     * is gone.
+     * Claims the service's existing virtual IPs for this node, so that they stay allocated after the node that created
+     * the service leaves the cluster.
      */
     private void claimVips(ServiceRecord record) {
         if (!record.vips().isEmpty()) {
@@ -146,8 +152,8 @@ public final class NetworkServices {
     }
 
     /**
-     * Adopts the definition of any older service with the same name as a local one. The caller must hold the node's
-     * lock.
+     * Resolves service name conflicts: if another node created an equivalent service with the same name earlier, the
+     * local service adopts that older definition. The caller must hold the node's lock.
      */
     void adoptOlderDefinitions() {
         services.forEach((name, service) -> {
@@ -162,7 +168,7 @@ public final class NetworkServices {
                 claimVips(oldest);
             } else if (warned.isNew(name.folded() + " of " + oldest.creator())) {
                 LOG.warn(
-                        "node {}: there are two services {} in network {}: the local one ({}) is newer, and is ignored while that of node {} exists ({})",
+                        "node {}: there are two services {} in network {}: the local service ({}) is newer, and is ignored as long as the service created by node {} exists ({})",
                         node.name(),
                         own.spec().name(),
                         networkName(),
@@ -273,8 +279,8 @@ public final class NetworkServices {
     }
 
     /**
-     * Drains a local backend: it receives no new flows of its service, while existing flows continue. Flows that remain
-     * after {@code time} are reset. Each client's node measures that time from when it learns of the drain. The
+     * Drains a local backend: it receives no new flows, while existing flows continue. Flows that are still open after
+     * {@code time} are reset. Each client node starts this timeout when it learns that the backend is draining. The
      * endpoint stays attached.
      *
      * @param time the drain timeout, at most one day

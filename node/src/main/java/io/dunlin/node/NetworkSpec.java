@@ -27,12 +27,12 @@ import org.jspecify.annotations.Nullable;
  */
 public record NetworkSpec(
         String name, @Nullable Vni vni, List<Cidr> subnets, boolean isEncrypted, boolean isInternal, int mtu) {
-    /** The first VNI of the pool, as in Docker's overlay driver. */
+    /** The first VNI that is allocated automatically, as in Docker's overlay driver. */
     public static final int FIRST_VNI = 4096;
 
     /**
-     * The host bits that a subnet needs for a gateway and one endpoint, in addition to its network address and IPv4
-     * broadcast address.
+     * The minimum number of host bits in a subnet: enough for the network address, the gateway, one endpoint and the
+     * IPv4 broadcast address.
      */
     static final int MIN_HOST_BITS = 2;
 
@@ -104,8 +104,8 @@ public record NetworkSpec(
     }
 
     /**
-     * Returns whether both the VNI and a subnet are specified. Missing values are taken from the cluster's network with
-     * the same name, or from the pools.
+     * Returns whether the specification is complete, that is, has both a VNI and a subnet. Missing values are copied
+     * from the cluster's existing network with the same name, or allocated from the VNI and subnet pools.
      */
     public boolean isWhole() {
         return vni != null && !subnets.isEmpty();

@@ -111,7 +111,10 @@ public final class NetworkUpkeep implements AutoCloseable {
         }
     }
 
-    /** Returns why each pending resource is not up, keyed by {@code endpoint NAME} or {@code service NAME}. */
+    /**
+     * Returns the reason why each pending endpoint or service is not ready yet, in a map keyed by {@code endpoint NAME}
+     * or {@code service NAME}.
+     */
     public Map<String, String> waiting() {
         return reconcileLoop.waiting().stream()
                 .collect(Collectors.toMap(ReconcileLoop.Waiting::what, ReconcileLoop.Waiting::why));

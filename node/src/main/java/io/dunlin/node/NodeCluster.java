@@ -35,16 +35,20 @@ final class NodeCluster {
     private final SecureRandom entropy;
     private final NodeKeyAdapter.DataPathKeys dataPathKeys;
 
-    /** The address allocator. Written once; the gossip thread may read it before then. */
+    /** The address allocator. Assigned once during startup; the gossip thread may still see null. */
     private volatile @Nullable GossipedAddresses addresses;
 
     /**
-     * Key rotation, or null without encrypted gossip, which is needed to distribute keys. Written once; the gossip
-     * thread may read it before then.
+     * The key rotation component, or null if gossip is not encrypted, because keys are distributed only over encrypted
+     * gossip. Assigned once during startup; the gossip thread may still see null.
      */
     private volatile @Nullable ClusterKeys keys;
 
-    /** @param managers the swarm's managers, or null if the nodes coordinate only through gossip */
+    /**
+     * Creates the cluster components without starting them.
+     *
+     * @param managers the swarm's managers, or null if the nodes coordinate only through gossip
+     */
     NodeCluster(
             NodeContext context,
             ShutdownSequence shutdown,
@@ -58,7 +62,11 @@ final class NodeCluster {
         this.dataPathKeys = dataPathKeys;
     }
 
-    /** @param learn receives updates from other nodes, on the gossip thread */
+    /**
+     * Starts the cluster components.
+     *
+     * @param learn the callback that receives gossip updates from other nodes, on the gossip thread
+     */
     void start(Consumer<List<ClusterMember.Update>> learn) throws IOException {
         NodeConfig config = context.config();
         context.prober()
@@ -87,7 +95,10 @@ final class NodeCluster {
                 .start(new NodeProbeAdapter(context, member), gossip.profile().probeInterval());
     }
 
-    /** In a swarm, the node learns only those rows that agree with the managers' allocations. */
+    /**
+     * Wraps the gossip update callback so that, in a swarm, it receives only announcements that match the managers'
+     * address allocations.
+     */
     private Consumer<List<ClusterMember.Update>> checked(Consumer<List<ClusterMember.Update>> learn) {
         if (managers == null) {
             return learn;
@@ -104,7 +115,10 @@ final class NodeCluster {
         }
     }
 
-    /** Makes gossip listen on the data-path address if it has a wildcard listen address and no advertised address. */
+    /**
+     * Returns the gossip configuration with a wildcard listen address replaced by the data-path address, unless an
+     * advertised address is set.
+     */
     private GossipConfig reachable(GossipConfig gossip) {
         HostPort listen = gossip.listen();
         InetAddress address = listen.address().getAddress(); // null for a host name
@@ -157,7 +171,7 @@ final class NodeCluster {
         }
     }
 
-    /** Returns the rotating cluster keys, or empty without encrypted gossip. */
+    /** Returns the key rotation component, or empty if gossip is not encrypted. */
     Optional<ClusterKeys> keys() {
         return Optional.ofNullable(keys);
     }
@@ -177,7 +191,10 @@ final class NodeCluster {
         return List.copyOf(awaited);
     }
 
-    /** Stops the threads that may be waiting for the node's lock, so the caller must not hold that lock. Idempotent. */
+    /**
+     * Stops the background threads. They may be waiting for the node's lock, so the caller must not hold that lock.
+     * Idempotent.
+     */
     void stop() {
         context.prober().stop();
         ClusterKeys currentKeys = keys;

@@ -96,7 +96,7 @@ public record NodeConfig(
         }
 
         /**
-         * Loads only this engine.
+         * Loads this AES-GCM implementation without loading the others.
          *
          * @throws IllegalArgumentException if the engine is not available on this machine; the message gives the reason
          */
@@ -171,7 +171,7 @@ public record NodeConfig(
         return with(parts -> parts.port = port);
     }
 
-    /** Sets the MTU of the underlay; 0 uses that of the interface with the data-path address. */
+    /** Sets the MTU of the underlay; 0 uses the MTU of the interface that has the data-path address. */
     public NodeConfig underlayMtu(int bytes) {
         return with(parts -> parts.underlayMtu = bytes);
     }
@@ -181,7 +181,7 @@ public record NodeConfig(
         return with(parts -> parts.socket = socket);
     }
 
-    /** Sets the number of data-path threads; 0 chooses it based on the machine. */
+    /** Sets the number of data-path threads; 0 selects the number automatically. */
     public NodeConfig workers(int count) {
         return with(parts -> parts.workers = count);
     }
@@ -237,7 +237,7 @@ public record NodeConfig(
         return parts.config();
     }
 
-    /** A mutable copy of the record components, so that the setters need not repeat their order. */
+    /** A mutable builder for the record, so that each setter does not have to list all components in order. */
     private static final class Parts {
         private final String name;
         private @Nullable IpAddress dataPath;

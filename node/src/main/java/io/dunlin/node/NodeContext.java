@@ -41,8 +41,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class NodeContext {
     /**
-     * The longest wait between two polls, in milliseconds. Polling is needed because a member's gossip state can change
-     * without a change of the node.
+     * The maximum interval between checks of an awaited condition, in milliseconds. Polling is needed because a gossip
+     * member's state can change without the node's lock being notified.
      */
     private static final long POLL_INTERVAL_MILLIS = 100;
 
@@ -68,10 +68,13 @@ final class NodeContext {
 
     private final ExternalClients clients;
 
-    /** The gossip member, or null without a cluster. Written once, before the node has a network. */
+    /**
+     * The local gossip member, or null if gossip is not configured. Assigned once, before the node is attached to any
+     * network.
+     */
     private volatile @Nullable ClusterMember member;
 
-    /** The address allocator. Written once, before the node has a network. */
+    /** The address allocator. Assigned once, before the node is attached to any network. */
     private volatile @Nullable AddressAuthority addresses;
 
     /**
@@ -86,13 +89,13 @@ final class NodeContext {
     private @Nullable HostSockets hostSockets;
 
     /**
-     * Starts the data path and the components that it depends on. On failure, {@code endings} holds whatever was
-     * started.
+     * Starts the data path and the components that it depends on. Each started component is registered with
+     * {@code shutdown}, so that the caller can stop it if construction fails.
      *
      * @param gatewayRules the egress rules, including all blocked ports
      * @param entropy a secure random source, which protects upstream DNS queries against spoofing
-     * @param onServicesChanged runs under the lock when services or their backends may have changed; it may modify
-     *     them again
+     * @param onServicesChanged a callback that runs under the lock when services or their backends may have changed; it
+     *     may itself modify them
      */
     NodeContext(
             NodeConfig config,
@@ -148,9 +151,10 @@ final class NodeContext {
     }
 
     /**
-     * Modifies the node under its lock. Afterwards, all modified {@linkplain #route routes} are published to the data
-     * path as one new table, and then the services are updated, whose watchers may call the node. A nested change is
-     * part of the enclosing one.
+     * Runs a modification under the node's lock. When the outermost modification completes, all {@linkplain #route
+     * route changes} are published to the data path as one new forwarding table. Then the services are published and
+     * their watchers are notified; watchers may call back into the node. A nested call becomes part of the enclosing
+     * modification.
      */
     <T extends @Nullable Object, E extends Exception> T change(Change<T, E> change) throws E {
         synchronized (lock) {
@@ -177,10 +181,10 @@ final class NodeContext {
     }
 
     /**
-     * Waits for a condition that a {@link #change} brings about.
+     * Waits until a condition becomes true as a result of a {@link #change}.
      *
      * @param condition evaluated under the lock, immediately and after each change
-     * @return the first value found, or empty if the timeout elapsed
+     * @return the first non-empty result of the condition, or empty if the timeout elapsed
      */
     <T> Optional<T> await(Supplier<Optional<T>> condition, Duration timeout) throws InterruptedException {
         synchronized (lock) {
@@ -296,7 +300,7 @@ final class NodeContext {
         return devices;
     }
 
-    /** Returns the state learned from other nodes. The caller must hold the lock. */
+    /** Returns the nodes and endpoints learned through gossip. The caller must hold the lock. */
     GossipedPeers peers() {
         return peers;
     }
@@ -306,7 +310,10 @@ final class NodeContext {
         return services;
     }
 
-    /** Returns the registry of external clients. The caller must hold the lock. */
+    /**
+     * Returns the registry of clients outside the overlay that connect through published ports. The caller must hold
+     * the lock.
+     */
     ExternalClients clients() {
         return clients;
     }
@@ -355,13 +362,17 @@ final class NodeContext {
                 platform.namespaceInfo(new EndpointSpec.Place.OwnNamespace()).namespace());
     }
 
-    /** Returns the gossip member, or null without a cluster. */
+    /** Returns the local gossip member, or null if gossip is not configured. */
     @Nullable
     ClusterMember member() {
         return member;
     }
 
-    /** @throws IllegalStateException if gossip is not configured */
+    /**
+     * Checks that the node uses gossip.
+     *
+     * @throws IllegalStateException if gossip is not configured
+     */
     void requireCluster() {
         if (member == null) {
             throw new IllegalStateException("node \"" + name()

@@ -25,7 +25,8 @@ public final class NodeHealth {
     public List<Problem> problems() {
         var problems = new ArrayList<Problem>();
         var seen = new HashSet<List<String>>();
-        // Later sources belong to higher layers, which know more about the same subject.
+        // If several sources report the same problem, prefer the source added last: it belongs to a higher layer and
+        // has more detail.
         for (Supplier<List<Problem>> source : List.copyOf(sources).reversed()) {
             for (Problem problem : query(source)) {
                 if (seen.add(List.of(problem.kind(), problem.subject()))) {

@@ -23,11 +23,18 @@ final class NodeKeyAdapter implements ClusterKeys.Node {
 
     /** Receives the security associations that are derived from the cluster's keys. */
     interface DataPathKeys {
-        /** Installs the associations. When this method returns, no worker holds the previous ones. */
+        /**
+         * Installs the security associations. When this method returns, no data-path worker still uses the previous
+         * associations.
+         */
         void derive(SecurityAssociations associations) throws IOException;
     }
 
-    /** @param managers the swarm's managers, or null without a swarm, in which case every member receives keys */
+    /**
+     * Creates the adapter.
+     *
+     * @param managers the swarm's managers, or null outside a swarm, in which case every gossip member receives keys
+     */
     NodeKeyAdapter(NodeContext node, ClusterMember member, @Nullable Managers managers, DataPathKeys dataPath) {
         this.managers = managers;
         this.node = node;

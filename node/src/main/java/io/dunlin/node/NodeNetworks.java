@@ -41,7 +41,11 @@ final class NodeNetworks {
         return List.copyOf(networks.values());
     }
 
-    /** @throws IllegalStateException if the node is already attached to a network with that name or VNI */
+    /**
+     * Checks that the network's name and VNI are not in use on this node.
+     *
+     * @throws IllegalStateException if the node is already attached to a network with that name or VNI
+     */
     void requireNew(NetworkSpec spec) {
         for (OverlayNetwork other : networks.values()) {
             if (other.spec().name().equals(spec.name())) {
@@ -56,8 +60,8 @@ final class NodeNetworks {
     }
 
     /**
-     * Attaches the node to a network and applies the state already known for it. Must be called inside a
-     * {@linkplain NodeContext#change change}.
+     * Attaches the node to a network, and applies the endpoints and services that gossip has already delivered for that
+     * network. Must be called inside {@link NodeContext#change}.
      *
      * @param spec the complete specification of a network that the node is not yet attached to
      */
@@ -98,17 +102,14 @@ final class NodeNetworks {
     }
 
     /**
-     * Adopts older definitions of local services that have been learned from other nodes. Must be called inside a
-     * {@linkplain NodeContext#change change}.
+     * Replaces the definition of each local service with the older one, if another node created the same service
+     * earlier. Must be called inside {@link NodeContext#change}.
      */
     void adoptOlderServices() {
         networks.values().forEach(network -> network.services().adoptOlderDefinitions());
     }
 
-    /**
-     * Recomputes which local backends are health-checked. Must be called inside a {@linkplain NodeContext#change
-     * change}.
-     */
+    /** Recomputes which local backends are health-checked. Must be called inside {@link NodeContext#change}. */
     void updateHealthChecks(HealthChecks health) {
         var checks = new HashMap<EndpointHealth, HealthCheck>();
         networks.values().forEach(network -> network.services().collectHealthChecks(checks));

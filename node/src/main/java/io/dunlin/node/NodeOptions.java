@@ -63,10 +63,11 @@ public final class NodeOptions {
     }
 
     /**
-     * Limits the heap that all TCP connections of the node hold together: those of sockets, published ports and gateways. The default is half of the JVM's maximum heap, which is too
-     * much if several busy nodes share a JVM.
+     * Limits the total heap memory used by the buffers of the node's TCP connections, including endpoint sockets,
+     * published ports and egress gateways. The default is half of the JVM's maximum heap size, which is too high if
+     * several busy nodes share a JVM.
      *
-     * @param bytes from 256 KiB to 1 TiB
+     * @param bytes the limit, from 256 KiB to 1 TiB
      * @throws IllegalArgumentException if the value is outside that range
      */
     public NodeOptions bufferLimit(long bytes) {
@@ -126,7 +127,8 @@ public final class NodeOptions {
             return dataPath;
         }
         InetAddress listens = gossip.listen().address().getAddress();
-        InetAddress advertised = gossip.advertise().address().getAddress(); // both are null for host names
+        // getAddress() returns null for an unresolved host name
+        InetAddress advertised = gossip.advertise().address().getAddress();
         return advertised != null
                         && dataPath.toInetAddress().equals(listens)
                         && IpAddress.of(advertised).isIpv4() == dataPath.isIpv4()

@@ -56,8 +56,8 @@ public final class NodePeers {
     }
 
     /**
-     * Returns whether the node is alive. Much cheaper than {@link #find}, because a waiter calls it under the node's
-     * lock after each change.
+     * Returns whether the named node is alive. Waiting threads call this under the lock after every change, so it
+     * avoids the much more expensive {@link #find}.
      */
     private boolean isAlive(String name) {
         ClusterMember member = node.member();
@@ -76,7 +76,10 @@ public final class NodePeers {
     }
 
     /**
-     * @param state the member's state, or null if gossip has dropped the member and its rows are about to be removed
+     * Converts a gossip member state to a peer state.
+     *
+     * @param state the member's state, or null if gossip has already removed the member and is about to remove its
+     *     announcements
      */
     private static PeerStatus.State state(Member.@Nullable State state) {
         return switch (state) {

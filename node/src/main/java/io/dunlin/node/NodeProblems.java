@@ -22,7 +22,7 @@ import java.util.function.Supplier;
 record NodeProblems(
         OverlayNode node, ErrorLog errors, BufferBudget buffers, Predicate<String> isRemoved, LongSupplier wallClock)
         implements Supplier<List<Problem>> {
-    /** A key rotation normally takes seconds. */
+    /** The time after which an unfinished key rotation is reported as a problem. A rotation normally takes seconds. */
     private static final Duration ROTATION_OVERDUE = Duration.ofMinutes(1);
 
     @Override

@@ -9,9 +9,11 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Starts and shuts down the sockets of a node's endpoints. Thread-safe.
+ * Starts and shuts down the socket stacks of a node's endpoints. Thread-safe.
  *
- * <p>Draining needs only the workers, which never take the node's lock, so it cannot deadlock with that lock. Callers still avoid holding it, so that the node stays responsive meanwhile.
+ * <p>Draining connections depends only on the data-path workers, which never acquire the node's lock, so draining under
+ * that lock cannot deadlock. Callers still avoid holding the lock, so that the node stays responsive while connections
+ * drain.
  */
 final class NodeSockets {
     private final String node;
@@ -33,12 +35,18 @@ final class NodeSockets {
                 new EndpointRoutes(network, options));
     }
 
-    /** Waits for the closed connections of the endpoints, and leaves their sockets open. */
+    /**
+     * Waits, for at most the drain timeout, until the endpoints' closed connections have delivered their remaining
+     * data. Open sockets are not affected.
+     */
     void drain(List<Endpoint> endpoints) {
         hosts.drain(hostsOf(endpoints), drainTimeout);
     }
 
-    /** Drains the endpoints' closed connections and resets the others. Must precede detaching them, which removes their routes. */
+    /**
+     * Waits for the endpoints' closed connections to deliver their remaining data, and resets all other connections.
+     * Must be called before the endpoints are detached, because detaching removes their routes.
+     */
     void shutDown(List<Endpoint> endpoints) {
         int truncated = hosts.shutDown(hostsOf(endpoints), drainTimeout);
         if (truncated > 0) {

@@ -13,14 +13,14 @@ public interface OpenPort extends AutoCloseable {
     PublishedPort port();
 
     /**
-     * Returns the port numbers bound on this host. There is normally one, but a port in {@code host} mode with
-     * ephemeral numbers has one for each local backend.
+     * Returns the port numbers bound on this host. There is normally one, but {@code host} mode without a fixed
+     * published port binds one ephemeral port for each local backend.
      */
     List<Integer> numbers();
 
     /**
-     * Returns the error that requires the port to be reopened, for example that another process has bound it, or empty
-     * if the port works.
+     * Returns the error that requires the port to be reopened (for example, the port is in use by another process), or
+     * empty if there is no error.
      */
     Optional<String> trouble();
 

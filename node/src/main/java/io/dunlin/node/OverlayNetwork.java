@@ -60,7 +60,9 @@ public final class OverlayNetwork implements AutoCloseable {
     private boolean closed;
 
     /**
-     * @param siblings all networks of the node; this network removes itself when it is closed
+     * Creates the network.
+     *
+     * @param siblings all networks of the node; this network removes itself from them when it is closed
      * @param spec the complete specification, with VNI and subnets
      */
     OverlayNetwork(NodeContext node, NodeNetworks siblings, NetworkSpec spec, int mtu) {
@@ -164,9 +166,10 @@ public final class OverlayNetwork implements AutoCloseable {
     }
 
     /**
-     * Reserves the addresses of an endpoint that will be attached later, until it is attached or {@link #unreserve} is
-     * called. These are the addresses in the specification or, in a swarm, the addresses that the endpoint had before.
-     * Does not block, and does nothing if the endpoint is attached.
+     * Reserves the addresses of an endpoint that will be attached later. The reservation lasts until the endpoint is
+     * attached or {@link #unreserve} is called. It covers the addresses in the specification or, in a swarm, the
+     * addresses previously allocated to the endpoint. Does not block, and does nothing if the endpoint is already
+     * attached.
      */
     public void reserve(EndpointSpec endpoint) {
         synchronized (node.lock()) {
@@ -274,7 +277,10 @@ public final class OverlayNetwork implements AutoCloseable {
         });
     }
 
-    /** Assigns addresses to an endpoint. The assignment takes precedence over gossiped claims. */
+    /**
+     * Assigns addresses to a local or static endpoint. This takes precedence over any endpoint that another node
+     * announces with the same address.
+     */
     private void assign(String owner, List<IpAddress> addresses, Function<IpAddress, Route> route) {
         for (IpAddress address : addresses) {
             owners.put(address, owner);
@@ -317,7 +323,7 @@ public final class OverlayNetwork implements AutoCloseable {
         });
     }
 
-    /** Adds one static remote endpoint. Must be called inside a {@linkplain NodeContext#change change}. */
+    /** Adds one static remote endpoint. Must be called inside {@link NodeContext#change}. */
     private RemoteEndpoint addRemote(RemoteSpec remote) {
         IpAddress vtep = requireVtep(remote);
         if (remote.addresses().isEmpty()) {
@@ -334,7 +340,7 @@ public final class OverlayNetwork implements AutoCloseable {
         return known;
     }
 
-    /** Returns a record for the remote endpoint that is used only for DNS. */
+    /** Returns an endpoint record for a static remote endpoint. The record is used only for DNS resolution. */
     private EndpointRecord recordOf(RemoteSpec remote) {
         List<IpAddress> some =
                 remote.addresses().stream().limit(EndpointRecord.MAX_ADDRESSES).toList();
@@ -389,10 +395,13 @@ public final class OverlayNetwork implements AutoCloseable {
             node.names().detached(vni, endpoint.spec());
             node.services().detached(node.name(), name, endpoint.record());
             node.services()
-                    .publishPending(); // before the routes are removed, so that no new flow picks an unroutable backend
+                    // publish the backend's removal before removing its routes, so that no new flow selects an
+                    // unreachable backend
+                    .publishPending();
             release(endpoint.spec().addresses());
             node.clients().remove(vni, endpoint.device(), endpoint.spec().addresses());
-            node.publishRoutes(); // before the device is released, because workers reach it through these routes
+            // publish before releasing the device, because workers use the device until its routes are removed
+            node.publishRoutes();
             try {
                 egress.remove(endpoint.spec());
             } finally {
@@ -425,7 +434,10 @@ public final class OverlayNetwork implements AutoCloseable {
         });
     }
 
-    /** Releases addresses. An endpoint of another node that claims one of them takes it over. */
+    /**
+     * Releases addresses. If another node announces an endpoint with one of these addresses, traffic is then routed to
+     * that endpoint.
+     */
     private void release(List<IpAddress> addresses) {
         for (IpAddress address : addresses) {
             owners.remove(address);
@@ -507,8 +519,8 @@ public final class OverlayNetwork implements AutoCloseable {
     }
 
     /**
-     * Returns the view with which gossiped claims are validated: which addresses are assignable, and which belong to a
-     * local or static endpoint. The caller must hold the node's lock.
+     * Returns a view of the network's addresses for validating gossiped endpoints. It reports which addresses are
+     * assignable, and which are in use by a local or static endpoint. The caller must hold the node's lock.
      */
     GossipedPeers.Addresses addresses() {
         return new GossipedPeers.Addresses() {
@@ -562,7 +574,7 @@ public final class OverlayNetwork implements AutoCloseable {
             node.names().closed(vni);
             node.gateway().closed(vni);
             node.services().closed(vni);
-            node.publishRoutes(); // publish pending changes while the network is still known
+            node.publishRoutes(); // publish pending route changes before the network is removed
             node.route(node.peers().closed(vni));
             node.route(plan::removeRoutes);
             siblings.remove(this);

@@ -42,8 +42,8 @@ public final class OverlayNode implements AutoCloseable {
     private static final int MAX_PACKET_SIZE = 65_535;
 
     /**
-     * The packet count above which real traffic is assumed to warm up the data path. It exceeds background traffic such
-     * as neighbor discovery.
+     * The number of received packets after which the warm-up stops, because real traffic will trigger JIT compilation
+     * anyway. The threshold is high enough to ignore background traffic such as neighbor discovery.
      */
     private static final int BUSY_PACKETS = 1000;
 
@@ -55,7 +55,7 @@ public final class OverlayNode implements AutoCloseable {
     private final HealthChecks health;
     private final NodeHealth report = new NodeHealth();
 
-    /** Guarded by the node's lock. */
+    /** The networks that the node is attached to. Guarded by the node's lock. */
     private final NodeNetworks networks;
 
     private final NodeCluster cluster;
@@ -298,8 +298,8 @@ public final class OverlayNode implements AutoCloseable {
     }
 
     /**
-     * Sets the associations derived from the cluster's keys. Does nothing once the node is closed, because the keys are
-     * then wiped.
+     * Sets the security associations derived from the cluster's keys. Does nothing after the node is closed, because
+     * the keys have been wiped by then.
      */
     private void derive(SecurityAssociations associations) throws IOException {
         synchronized (context.lock()) {
@@ -342,11 +342,11 @@ public final class OverlayNode implements AutoCloseable {
     }
 
     /**
-     * Returns what this node still needs before it can exchange packets with the live nodes and resolve their names:
-     * the cluster state and, for encrypted networks, the keys. Endpoints can be attached in the meantime. The list is
-     * usually empty a second after startup, and a standalone node waits for nothing.
+     * Returns the prerequisites that are still missing before this node can exchange packets with the live nodes and
+     * resolve their DNS names: the cluster state and, for encrypted networks, the keys. Endpoints can be attached in
+     * the meantime. The list is usually empty a second after startup, and is always empty on a standalone node.
      *
-     * @return a short human-readable description of each missing item
+     * @return a short human-readable description of each missing prerequisite
      */
     public List<String> waitsFor() {
         return cluster.waitsFor(this::isEncrypting);
@@ -370,7 +370,10 @@ public final class OverlayNode implements AutoCloseable {
         return report;
     }
 
-    /** Returns the memory that the node's TCP connections share: those of sockets, published ports and gateways. */
+    /**
+     * Returns the buffer memory budget shared by the node's TCP connections, including endpoint sockets, published
+     * ports and egress gateways.
+     */
     public BufferBudget bufferBudget() {
         return context.bufferBudget();
     }
@@ -396,7 +399,8 @@ public final class OverlayNode implements AutoCloseable {
     }
 
     /**
-     * Releases the addresses of a node that is permanently gone, in the networks that this node owns.
+     * Releases the addresses allocated to a node that has permanently left the cluster. Affects only the networks whose
+     * addresses this node allocates.
      *
      * @return the number of endpoints whose addresses were released
      * @throws IllegalStateException if that node is still a live member
@@ -405,7 +409,7 @@ public final class OverlayNode implements AutoCloseable {
         return context.addresses().reclaim(node);
     }
 
-    /** Returns the usage of the pools and the known networks. */
+    /** Returns the usage of the subnet and VNI pools, and the list of known networks. */
     public PoolsStatus pools() {
         return context.addresses().status();
     }
@@ -466,8 +470,10 @@ public final class OverlayNode implements AutoCloseable {
     }
 
     /**
-     * Waits until the peers have acknowledged the data of all closed {@linkplain Endpoint#socketFactory sockets}, for at most the {@linkplain NodeOptions#drainTimeout drain timeout}.
-     * Open sockets are not affected. {@link #close} does this itself; call it before anything else that cuts the node off from its peers.
+     * Waits until the peers have acknowledged the data of all closed {@linkplain Endpoint#socketFactory sockets}, for
+     * at most the {@linkplain NodeOptions#drainTimeout drain timeout}. Open sockets are not affected. {@link #close}
+     * drains the sockets automatically; call this method before any other action that disconnects the node from its
+     * peers.
      */
     public void drainSockets() {
         networks.sockets().drain(endpoints());
@@ -480,8 +486,9 @@ public final class OverlayNode implements AutoCloseable {
     }
 
     /**
-     * Drains the sockets of all endpoints as {@link Endpoint#close} does, with one timeout for all. Then stops networks, gossip and workers, in this order. Leaving a gossip cluster
-     * takes up to a second. Idempotent.
+     * Closes the node. First drains the sockets of all endpoints as {@link Endpoint#close} does, with a single shared
+     * timeout, and then stops the networks, gossip and the workers, in that order. Leaving a gossip cluster takes up to
+     * a second. Idempotent.
      */
     @Override
     public void close() throws IOException {

@@ -43,7 +43,9 @@ public final class OverlayService implements AutoCloseable {
         }
     }
 
-    /** Adopts an older definition. The caller must hold the node's lock. */
+    /**
+     * Replaces the service's definition with an older one that has the same name. The caller must hold the node's lock.
+     */
     void setRecord(ServiceRecord older) {
         record = older;
     }

@@ -17,7 +17,8 @@ public record PeerPath(
     /** The result of probing a path. */
     public enum State {
         /**
-         * No response has arrived, and it is too early to tell why. Nodes of the first release never respond to probes.
+         * No probe response has arrived yet, and the cause is not yet known. Nodes that run the first release never
+         * respond to probes.
          */
         UNKNOWN,
         /** Packets get through in both directions. */

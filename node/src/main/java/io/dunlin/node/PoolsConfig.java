@@ -18,11 +18,11 @@ import org.jspecify.annotations.Nullable;
  * @param stateFile the file that stores this node's allocations, with mode 0600; its directory must exist. If null,
  *     allocations are kept only in memory. After a restart the node then rebuilds them from the announcements of other
  *     nodes, and may reallocate the addresses of nodes that are unreachable at that moment
- * @param patience the timeout of an allocation request. It should allow for a restart of the network's owner, which
- *     takes a few seconds
+ * @param patience the timeout of an allocation request. It should allow for a restart of the node that allocates the
+ *     network's addresses, which takes a few seconds
  * @param reclaimAfter how long the addresses of a failed or stopped node remain allocated to it; choose more than its
- *     longest expected downtime. Regardless of this value, a full subnet reclaims the addresses of the endpoint that
- *     has been gone the longest
+ *     longest expected downtime. Regardless of this value, an exhausted subnet reclaims the addresses of the endpoint
+ *     that has been absent the longest
  */
 public record PoolsConfig(IpamConfig ranges, @Nullable Path stateFile, Duration patience, Duration reclaimAfter) {
     private static final Duration MAX_REQUEST_TIMEOUT = Duration.ofHours(1);

@@ -21,7 +21,8 @@ public record PortOptions(Proxy proxy, boolean snat, List<Cidr> balancers) {
     public static final PortOptions DEFAULT = new PortOptions(Proxy.NONE, false, List.of());
 
     /**
-     * The maximum number of trusted ranges per port. It is limited because the managers store the ranges of every port.
+     * The maximum number of trusted load balancer address ranges per published port. The limit exists because the
+     * managers store the ranges of every port.
      */
     public static final int MOST_BALANCERS = 32;
 
@@ -32,9 +33,9 @@ public record PortOptions(Proxy proxy, boolean snat, List<Cidr> balancers) {
     public enum Proxy {
         /** No header is sent. */
         NONE,
-        /** Version 1, a line of text. */
+        /** PROXY protocol version 1, which uses a text header. */
         V1,
-        /** Version 2, a binary header. */
+        /** PROXY protocol version 2, which uses a binary header. */
         V2
     }
 
@@ -47,7 +48,7 @@ public record PortOptions(Proxy proxy, boolean snat, List<Cidr> balancers) {
         balancers = List.copyOf(balancers);
         if (balancers.size() > MOST_BALANCERS) {
             throw new IllegalArgumentException(
-                    balancers.size() + " balancer ranges are too many: expected at most " + MOST_BALANCERS);
+                    "too many balancer ranges (" + balancers.size() + "): expected at most " + MOST_BALANCERS);
         }
     }
 

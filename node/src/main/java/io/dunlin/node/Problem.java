@@ -24,7 +24,7 @@ public record Problem(String kind, String subject, String detail) {
     /** A rolling update is paused. */
     public static final String UPDATE = "update";
 
-    /** A configured resource is not ready yet. */
+    /** A configured resource, such as an endpoint or a service, is not ready yet. */
     public static final String WAITING = "waiting";
 
     /** An internal error persists or recurs. */

@@ -24,7 +24,10 @@ import org.jspecify.annotations.Nullable;
  */
 public record PublishedPort(
         int protocol, @Nullable IpAddress address, int published, int target, boolean isOnHost, PortOptions options) {
-    /** The maximum number of published ports per service. It is limited because each port is a socket on every host. */
+    /**
+     * The maximum number of published ports per service. The limit exists because each published port uses a socket on
+     * every host.
+     */
     public static final int MOST = 1000;
 
     static final int MAX_PORT = 65_535;
@@ -149,7 +152,7 @@ public record PublishedPort(
         return name(protocol);
     }
 
-    /** Returns the port in a form that {@link #parse} accepts. */
+    /** Returns the string representation of this port, which can be passed to {@link #parse}. */
     @Override
     public String toString() {
         String host = address == null ? "" : (address.isIpv4() ? address.toString() : "[" + address + "]") + ":";

@@ -120,7 +120,7 @@ final class PublishedPortReader {
             throw invalid("invalid port " + ports + ": expected 1 to " + PublishedPort.MAX_PORT);
         }
         if (last - first >= PublishedPort.MOST) {
-            throw invalid((last - first + 1) + " ports are too many: expected at most " + PublishedPort.MOST);
+            throw invalid("too many ports (" + (last - first + 1) + "): expected at most " + PublishedPort.MOST);
         }
         return IntStream.rangeClosed(first, last).toArray();
     }

@@ -10,12 +10,12 @@ public final class RemoteEndpoint implements AutoCloseable {
         this.spec = spec;
     }
 
-    /** Returns the specification that the entry was created from. */
+    /** Returns the specification of this remote endpoint. */
     public RemoteSpec spec() {
         return spec;
     }
 
-    /** Removes the entry from the node. Idempotent. */
+    /** Removes this remote endpoint from the node. Idempotent. */
     @Override
     public void close() {
         network.removeRemote(this);

@@ -34,12 +34,12 @@ public record RemoteSpec(
         }
     }
 
-    /** Returns a specification that still needs an address and a VTEP. */
+    /** Returns a specification with only a name. An address and a VTEP must be set before it is used. */
     public static RemoteSpec named(String name) {
         return new RemoteSpec(name, List.of(), null, null);
     }
 
-    /** Adds an address. */
+    /** Adds an IP address of the remote endpoint. */
     public RemoteSpec address(String address) {
         var all = new ArrayList<>(addresses);
         all.add(IpAddress.parse(address));

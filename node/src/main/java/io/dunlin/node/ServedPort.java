@@ -20,8 +20,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A published port on this host, whose targets track the state of its service. It normally has one socket. In
- * {@code host} mode with ephemeral port numbers, it has one for each local backend.
+ * A published port on this host, whose forwarding targets follow the backends of its service. It normally has one
+ * listening socket. In {@code host} mode without a fixed published port, it listens on one ephemeral port for each
+ * local backend.
  */
 final class ServedPort implements OpenPort {
     private static final String ALL = "";
@@ -94,12 +95,12 @@ final class ServedPort implements OpenPort {
         return ports.computeIfAbsent(backend, _ -> HostPort.of(sockets, ingress, port));
     }
 
-    /** Stores the service watch, which is closed together with the port. */
+    /** Stores the handle of the service watcher, which is unregistered when the port is closed. */
     synchronized void setWatch(AutoCloseable watched) {
         watch = watched;
     }
 
-    /** Updates the port's targets after the service has changed. */
+    /** Updates the addresses that the port forwards to, after the service or its backends have changed. */
     synchronized void update(Optional<ServiceStatus> service) {
         if (isClosed) {
             return;
@@ -143,7 +144,8 @@ final class ServedPort implements OpenPort {
         var gone = new HashSet<>(ports.keySet());
         for (ServiceStatus.BackendStatus backend :
                 service.map(ServiceStatus::backends).orElse(List.of())) {
-            if (isLocal(backend)) { // an unhealthy backend keeps its port number
+            // an unhealthy backend stays bound to its ephemeral port, but receives no connections
+            if (isLocal(backend)) {
                 portOf(backend.name()).setTargets(healthy.contains(backend) ? targets(service, backend) : List.of());
                 gone.remove(backend.name());
             }

@@ -38,8 +38,8 @@ public record ServiceSpec(
         FlowTimeouts timeouts,
         @Nullable HealthCheck health) {
     /**
-     * The maximum number of ports. It keeps the service's gossip row to a few hundred bytes, so that it fits in one
-     * packet.
+     * The maximum number of ports per service. The limit keeps the service's gossip announcement to a few hundred
+     * bytes, so that it fits in one packet.
      */
     public static final int MAX_PORTS = 64;
 
@@ -146,8 +146,8 @@ public record ServiceSpec(
     }
 
     /**
-     * Returns whether the specifications are equal, ignoring the case of the name and, if this one has none, the
-     * virtual IPs.
+     * Returns whether the two specifications are equivalent. Names are compared case-insensitively, and virtual IPs are
+     * ignored if this specification has none.
      */
     boolean matches(ServiceSpec other) {
         return normalized().equals(other.normalized()) && (vips.isEmpty() || vips.equals(other.vips));
@@ -158,7 +158,10 @@ public record ServiceSpec(
         return new ServiceSpec(folded, mode, List.of(), ports, strategy, prefersLocal, timeouts, health);
     }
 
-    /** Returns a human-readable summary of all settings in which two services with the same name can differ. */
+    /**
+     * Returns a human-readable summary of all settings except the name, for messages about conflicting service
+     * definitions.
+     */
     String text() {
         var text = new StringBuilder(mode.text());
         vips.forEach(vip -> text.append(' ').append(vip));

@@ -19,11 +19,17 @@ final class ShutdownSequence {
         /** Health checks, whose results are announced through gossip. */
         HEALTH,
         GOSSIP,
-        /** The filter that validates the rows delivered by gossip. */
+        /** The filter that checks gossip announcements against the managers' address allocations. */
         ALLOCATION_CHECK,
-        /** The host sockets, which only workloads and their clients use. */
+        /**
+         * The host's sockets for egress and published ports, which carry only the traffic of workloads and their
+         * clients.
+         */
         HOST_SOCKETS,
-        /** DNS, which stops before the workers because they process the responses of upstream servers. */
+        /**
+         * The DNS server. It stops before the data-path workers, because the workers process responses from upstream
+         * DNS servers.
+         */
         NAMES,
         WORKERS,
         /** The key material, which is wiped once no worker uses it. */

@@ -21,6 +21,8 @@ final class SubnetPlan {
     private final int mtu;
 
     /**
+     * Creates the subnet layout of a network.
+     *
      * @param network the complete specification, with VNI and subnets
      * @param mtu the size of the largest inner IP packet, in bytes
      */

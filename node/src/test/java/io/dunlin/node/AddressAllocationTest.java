@@ -127,7 +127,7 @@ class AddressAllocationTest {
         assertThatThrownBy(() -> OverlayNode.start(corrupt))
                 .isInstanceOf(IOException.class)
                 .hasMessageStartingWith("state of address pools " + file
-                        + ": not an address allocation file: wrong magic number. If it is damaged, remove it");
+                        + ": not an address allocation file: wrong magic number. If it is corrupt, remove it");
         Files.delete(file);
         OverlayNode.start(config).close(); // the data-path port was released
     }

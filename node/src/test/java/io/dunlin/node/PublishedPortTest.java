@@ -58,7 +58,7 @@ class PublishedPortTest {
                 "70000:80                        | invalid port 70000: expected 1 to 65535",
                 "9-8:80                          | port 9-8",
                 "8000-8009:80                    | 10 published ports for 1 target ports",
-                "1-60000                         | 60000 ports are too many: expected at most 1000",
+                "1-60000                         | too many ports (60000): expected at most 1000",
                 "8080:80/icmp                    | invalid protocol icmp: expected tcp, udp or sctp",
                 "target=80,mode=host,protocol=sctp | SCTP ports are not allocated automatically, so specify one with published=",
                 "published=5000,target=80,protocol=sctp,snat=true | apply only to TCP",
@@ -113,7 +113,7 @@ class PublishedPortTest {
         String most = "target=80" + ",balancer=192.0.2.1".repeat(PortOptions.MOST_BALANCERS);
         assertThat(PublishedPort.parse(most)).hasSize(1);
         assertThatThrownBy(() -> PublishedPort.parse(most + ",balancer=192.0.2.1"))
-                .hasMessageContaining("33 balancer ranges are too many: expected at most 32");
+                .hasMessageContaining("too many balancer ranges (33): expected at most 32");
     }
 
     @Test

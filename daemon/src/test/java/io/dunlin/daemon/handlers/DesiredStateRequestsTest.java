@@ -150,7 +150,7 @@ class DesiredStateRequestsTest extends NodeUnderControl {
                 "network \"backend\" is already defined (created by a command): use a unique name");
         refuses(
                 client -> client.send(new RemoveNetwork("front", false)),
-                "node \"n\" is not part of network \"front\": its networks are [backend]");
+                "node \"n\" is not attached to network \"front\": its networks are [backend]");
         assertThat(ask(client -> client.send(new RemoveNetwork("backend", false)))
                         .networks())
                 .hasSize(1);

@@ -127,7 +127,7 @@ class NodeRequestsTest extends NodeUnderControl {
             assertThatThrownBy(() -> client.send(new ReclaimAddresses("n")))
                     .isInstanceOf(BadInput.class)
                     .hasMessage(
-                            "the node refused: node \"n\" is still alive: only the addresses of a node that is gone can be reclaimed");
+                            "the node refused: node \"n\" is still alive: only the addresses of a departed node can be reclaimed");
         }
     }
 

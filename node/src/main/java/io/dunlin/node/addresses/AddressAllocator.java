@@ -25,19 +25,24 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
- * The owner's side of the allocation protocol: allocates addresses in this node's networks, and reclaims unused ones.
- * Confined to the thread of {@link AddressProtocol}.
+ * The server side of the address allocation protocol. It allocates addresses in the networks that this node owns, and
+ * reclaims unused addresses. Confined to the thread of {@link AddressProtocol}.
  *
- * <p>An address that a node announces counts as allocated to it. If an allocated address is not announced and its node
- * is alive, the owner asks whether it is still in use. If the node has failed or stopped, its addresses are retained
- * for {@code PoolsConfig.reclaimAfter}. A full subnet reclaims earlier, starting with the endpoint that has been gone
- * the longest.
+ * <p>An address that a node announces counts as allocated to that node. If an allocated address is not announced and
+ * its node is alive, the allocator asks the node whether the address is still in use. If the node has failed or
+ * stopped, its addresses are retained for {@code PoolsConfig.reclaimAfter}. An exhausted subnet reclaims addresses
+ * earlier, starting with the endpoint that has been absent the longest.
  */
 final class AddressAllocator {
-    /** The interval between comparisons of the allocations with the announcements. */
+    /**
+     * The interval between audits, which compare the allocated addresses with the addresses announced through gossip.
+     */
     static final Duration AUDIT_INTERVAL = Duration.ofSeconds(5);
 
-    /** The time allowed between an allocation and its announcement. */
+    /**
+     * The grace period for a node to announce a newly allocated address. After it, the node is asked whether the
+     * address is still in use.
+     */
     static final Duration ANNOUNCEMENT_GRACE = Duration.ofSeconds(10);
 
     private final String self;
@@ -51,14 +56,17 @@ final class AddressAllocator {
     private final Set<String> audited = new HashSet<>();
     private long auditedAt = AddressTimes.NEVER;
 
-    /** An allocation that its holder does not announce. */
+    /** An address allocation whose endpoint or service is not announced through gossip. */
     private record Unannounced(String network, Holder holder, long attempt) {
         static final Comparator<Unannounced> ORDER = Comparator.comparing(Unannounced::network)
                 .thenComparing(Unannounced::holder)
                 .thenComparingLong(Unannounced::attempt);
     }
 
-    /** Sends a message to a node, which may be this one, once the state that the message depends on is durable. */
+    /**
+     * Sends a protocol message to a node (possibly the local node), after the allocations that the message depends on
+     * have been persisted.
+     */
     @FunctionalInterface
     interface Sender {
         void send(String to, Attempt attempt, Content content);
@@ -81,9 +89,10 @@ final class AddressAllocator {
     }
 
     /**
-     * Handles an allocation request. There is no response if this node is not, or not yet, entitled to allocate; the
-     * requester then retries. Existing allocations are confirmed immediately, so that a node that starts alone gets its
-     * endpoints back. Only new allocations wait until the node has had time to hear from the others.
+     * Handles an address allocation request. If this node is not (or not yet) allowed to allocate in the network, it
+     * sends no response and the requester retries. Existing allocations are confirmed immediately, so that a node that
+     * restarts without its peers can reattach its endpoints. New allocations are deferred until this node has had time
+     * to receive the other nodes' state.
      */
     void requested(String from, Attempt attempt, List<IpAddress> wanted, long now) {
         var holder = new Holder(from, attempt.endpoint());
@@ -119,10 +128,10 @@ final class AddressAllocator {
     }
 
     /**
-     * Releases the addresses of the endpoint that has been gone the longest, unless a quarantined address is about to
-     * become free anyway.
+     * Releases the addresses of the endpoint that has been absent the longest, unless a recently released address is
+     * about to leave quarantine anyway.
      *
-     * @return whether an address is now in quarantine
+     * @return whether an address is in quarantine and will therefore be free soon
      */
     private boolean reclaimLongestGone(String network) {
         NetworkRecord own = ledger.own(network);
@@ -143,7 +152,7 @@ final class AddressAllocator {
             unannouncedSince.remove(unannounced);
             ledger.release(network, unannounced.holder(), unannounced.attempt());
             LOG.warn(
-                    "node {}: network {} is full: reclaimed the address of {}, which has been gone the longest",
+                    "node {}: network {} is full: reclaimed the address of {}, which has been absent the longest",
                     self,
                     network,
                     unannounced.holder());
@@ -160,12 +169,13 @@ final class AddressAllocator {
             ledger.release(attempt.network(), new Holder(from, attempt.endpoint()), attempt.number());
             sender.send(from, attempt, new Content.Released());
         } else if (!self.equals(definitions.ownerOf(attempt.network()))) {
-            sender.send(from, attempt, new Content.Released()); // the network no longer exists, or has another owner
+            // the network has been removed, or another node allocates its addresses
+            sender.send(from, attempt, new Content.Released());
         }
     }
 
     /**
-     * Immediately releases the addresses of a node that is gone.
+     * Immediately releases all addresses allocated to a node that has left the cluster.
      *
      * @return the number of endpoints whose addresses were released
      */
@@ -230,8 +240,9 @@ final class AddressAllocator {
     }
 
     /**
-     * Records announced addresses as allocated, so that they are not allocated again. An endpoint whose address belongs
-     * to another holder is sent a refusal, which makes it repeat its claim.
+     * Records the addresses announced through gossip as allocated, so that they are not allocated again. If an endpoint
+     * announces an address that is allocated to another endpoint or service, its node is sent a rejection, which makes
+     * that node request the address again.
      */
     private void recordAnnounced(String network, NetworkRecord own, Map<Holder, List<IpAddress>> announced) {
         virtualIps.refresh(network, own);
@@ -267,7 +278,7 @@ final class AddressAllocator {
         }
         if (since >= times.reclaimNanos() && ledger.release(unannounced.network(), holder, holding.attempt())) {
             LOG.info(
-                    "node {}: released the address of {} in network {}, because its node is gone",
+                    "node {}: released the address of {} in network {}, because its node has failed or left the cluster",
                     self,
                     holder,
                     unannounced.network());

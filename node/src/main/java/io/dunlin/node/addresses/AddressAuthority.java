@@ -14,7 +14,8 @@ import java.util.Optional;
  */
 public interface AddressAuthority {
     /**
-     * Attaches the node to networks. If any lack a VNI or subnet, blocks while they are allocated concurrently.
+     * Attaches the node to networks. If any network lacks a VNI or subnet, blocks while the missing values are
+     * allocated for all networks concurrently.
      *
      * @return the specifications with the missing values filled in
      * @throws IllegalStateException if an existing network differs from its specification, or a pool is exhausted; the
@@ -42,14 +43,17 @@ public interface AddressAuthority {
     /** Claims the addresses of statically configured endpoints, so that they are not allocated to others. */
     void claimStatic(String network, Map<String, List<IpAddress>> endpoints);
 
-    /** Retains the earlier allocation of an endpoint without static addresses that will be attached later. */
+    /**
+     * Keeps the previously allocated addresses of an endpoint reserved, because the endpoint will be attached later.
+     * Applies to endpoints without static addresses.
+     */
     default void expect(String network, String endpoint) {}
 
     /** Releases the addresses of an endpoint that has been removed. */
     void detach(String network, String endpoint);
 
     /**
-     * Releases the addresses of a node that is permanently gone.
+     * Releases the addresses allocated to a node that has permanently left the cluster.
      *
      * @return the number of endpoints whose addresses were released
      * @throws IllegalStateException if the node is still alive

@@ -11,7 +11,7 @@ import java.util.SortedSet;
 
 /** The view of the cluster that address allocation needs. */
 public interface AddressCluster {
-    /** The view of a standalone node. */
+    /** The cluster view of a standalone node, which contains no other nodes. */
     AddressCluster STANDALONE = new AddressCluster() {
         @Override
         public Collection<Row> networks() {
@@ -54,14 +54,15 @@ public interface AddressCluster {
     };
 
     /**
-     * Returns the {@link NetworkRecord} rows of the live nodes. The same object is returned until something changes.
+     * Returns the gossip table rows that hold the live nodes' {@link NetworkRecord}s. The same collection instance is
+     * returned until a row changes.
      */
     Collection<Row> networks();
 
-    /** Returns the live nodes' {@code EndpointRecord} rows for a network. */
+    /** Returns the gossip table rows in which the live nodes announce their endpoints in a network. */
     SortedSet<Row> endpoints(Vni vni);
 
-    /** Returns the live nodes' {@code ServiceRecord} rows for a network. */
+    /** Returns the gossip table rows in which the live nodes announce their services in a network. */
     SortedSet<Row> services(Vni vni);
 
     boolean isAlive(String node);
@@ -72,7 +73,7 @@ public interface AddressCluster {
     /** Returns the number of other live members. */
     int others();
 
-    /** Sends a message to a node over a stream. The message may be lost or duplicated. */
+    /** Sends a message to a node over a gossip stream connection. The message may be lost or duplicated. */
     void send(String node, Bytes message);
 
     /** Announces a network that this node is attached to. */

@@ -61,12 +61,16 @@ final class AddressLedger {
     private final LongSupplier nanoClock;
     private final long startedNanos;
 
-    /** The time on the pools' clock when this ledger was created. */
+    /** The logical time of the address pools when this ledger was created, in milliseconds. */
     private final long startedMillis;
 
     private boolean isChanged;
 
-    /** @param attempt the latest known {@linkplain Attempt#number attempt number} */
+    /**
+     * The addresses allocated to one endpoint or service.
+     *
+     * @param attempt the latest known {@linkplain Attempt#number attempt number}
+     */
     record Allocation(long attempt, List<IpAddress> addresses) {}
 
     /** The result of an allocation request. */
@@ -75,14 +79,16 @@ final class AddressLedger {
 
         record Denied(String reason) implements AllocationResult {}
 
-        /** The requested address was released recently, and is still in quarantine. */
+        /** The requested address was released recently, and cannot be reused until its quarantine period ends. */
         record Quarantined() implements AllocationResult {}
 
-        /** The request is older than the latest known attempt. */
+        /** The request is stale: the ledger already holds a higher attempt number for the same endpoint. */
         record Stale(long newest) implements AllocationResult {}
     }
 
     /**
+     * Creates an empty ledger.
+     *
      * @param wallClock the time in milliseconds since the epoch, which determines the age of a network
      * @param nanoClock a monotonic clock, which measures quarantine periods
      */
@@ -119,7 +125,8 @@ final class AddressLedger {
      */
     Result<NetworkRecord> create(NetworkSpec requested) {
         forget(requested.name());
-        networks.forEach(this::claim); // a claim that was refused earlier may succeed now
+        // retry the claims of known networks, because a claim that was rejected earlier may succeed now
+        networks.forEach(this::claim);
         long since = wallClock.getAsLong();
         Requester requester = poolRequester(requested.name(), since);
         Vni vni = requested.vni();
@@ -148,14 +155,17 @@ final class AddressLedger {
         return new Granted<>(record);
     }
 
-    /** Returns the requester for values that are specified explicitly or belong to another node's network. */
+    /**
+     * Returns the IPAM requester ID used to claim a VNI or subnet that was specified explicitly or belongs to another
+     * node's network.
+     */
     private static Requester claimant(String network) {
         return new Requester(network);
     }
 
     /**
-     * Returns the requester for values allocated from the pools. It is unique per attempt, so that a retry gets
-     * different values instead of its previous ones from quarantine.
+     * Returns the IPAM requester ID used to allocate a VNI or subnet from the pools. The ID includes the network's
+     * creation time, so that a retry gets new values instead of the quarantined values of the previous attempt.
      */
     private static Requester poolRequester(String network, long sinceMillis) {
         return new Requester(network + " " + sinceMillis);
@@ -169,7 +179,9 @@ final class AddressLedger {
                 .toList();
     }
 
-    /** Records an existing network, and claims its VNI and subnets unless another network has them. */
+    /**
+     * Records an existing network, and marks its VNI and subnets as allocated unless another network already uses them.
+     */
     void learn(String network, NetworkRecord record) {
         NetworkRecord before = networks.get(network);
         if (record.equals(before)) {
@@ -184,7 +196,8 @@ final class AddressLedger {
     }
 
     /**
-     * Claims a network's VNI and subnets. A refusal is ignored, because it means that the value is already unavailable.
+     * Marks a network's VNI and subnets as allocated. A rejected claim is ignored, because it means that the VNI or
+     * subnet is already unavailable for allocation.
      */
     private void claim(String network, NetworkRecord record) {
         var _ = apply(
@@ -196,7 +209,7 @@ final class AddressLedger {
         return apply(new ClaimSubnet(network, AddressPlan.of(subnet(subnet)), now()));
     }
 
-    /** Removes a network. Its VNI, subnets and addresses become free after a quarantine. */
+    /** Removes a network. Its VNI, subnets and addresses can be reused after a quarantine period. */
     void forget(String network) {
         NetworkRecord record = networks.get(network);
         if (record != null) {
@@ -241,8 +254,10 @@ final class AddressLedger {
     }
 
     /**
-     * @param isUsedElsewhere tests for addresses that are in use without an allocation in this ledger; automatic allocation
-     *     skips them
+     * Allocates addresses for an endpoint, skipping addresses that are known to be in use.
+     *
+     * @param isUsedElsewhere tests whether an address is in use although this ledger has no allocation for it;
+     *     automatic allocation skips such addresses
      */
     AllocationResult request(
             String network, Holder holder, long attempt, List<IpAddress> wanted, Predicate<IpAddress> isUsedElsewhere) {
@@ -280,8 +295,9 @@ final class AddressLedger {
     }
 
     /**
-     * Returns the holder's allocation, or null. A service has the same virtual IPs on every node that announces it,
-     * even while the node that created it is down.
+     * Returns the existing allocation of an endpoint or service, or null. For a service, the allocation of any node is
+     * returned, because a service has the same virtual IPs on every node that announces it, even while the node that
+     * created it is down.
      */
     @Nullable
     Allocation known(String network, Holder holder) {
@@ -348,8 +364,8 @@ final class AddressLedger {
     }
 
     /**
-     * Returns the reason why no address of a subnet can be allocated, for example because another network claimed it
-     * first, or null if there is none.
+     * Returns the reason why the subnet cannot be used for allocation (for example, another network claimed it first),
+     * or null if the subnet is usable.
      */
     private @Nullable Refusal subnetRefusal(String network, NetworkRecord record, Cidr subnet) {
         boolean isTaken = claimSubnet(poolRequester(network, record.sinceMillis()), subnet) instanceof Granted;
@@ -373,7 +389,8 @@ final class AddressLedger {
     }
 
     /**
-     * Releases the holder's addresses. Returns false if it held none, or if the request belongs to an older attempt.
+     * Releases the addresses of an endpoint or service. Returns false if it has no addresses, or if the request's
+     * attempt number is stale.
      */
     boolean release(String network, Holder holder, long attempt) {
         Allocation held = allocations(network).get(holder);
@@ -429,7 +446,9 @@ final class AddressLedger {
         }
     }
 
-    /** Claims a network's stored allocations in newly created pools. */
+    /**
+     * Re-registers a network's stored allocations in address pools that were recreated after a configuration change.
+     */
     private void reclaimInNewPools(String network, Map<Holder, Allocation> ofNetwork) {
         allocations.remove(network);
         ofNetwork.forEach((holder, holding) -> {
@@ -442,9 +461,9 @@ final class AddressLedger {
     }
 
     /**
-     * Returns the time on the pools' clock. It resumes from the stored time, so it does not advance while the node is
-     * down and allocating nothing. It also ignores wall clock adjustments, which could keep addresses quarantined for
-     * years.
+     * Returns the logical time of the address pools, in milliseconds. This clock resumes from the stored time, so it
+     * does not advance while the node is down. It is also unaffected by wall clock adjustments, which could otherwise
+     * keep addresses quarantined for years.
      */
     private long now() {
         return startedMillis + (nanoClock.getAsLong() - startedNanos) / NANOS_PER_MILLI;

@@ -11,13 +11,13 @@ import java.util.Optional;
 /**
  * A message of the address allocation protocol, sent as a gossip user message:
  * <pre>
- * mark "da" (2) │ version (1) │ kind (1) │ sender, receiver, network, endpoint: length (1), name each │ attempt (7) │ content
+ * magic "da" (2) │ version (1) │ kind (1) │ sender, receiver, network, endpoint: length (1), name each │ attempt (7) │ content
  * </pre>
  *
- * @param from the claimed sender. Any cluster member could forge it, but could equally well announce the addresses
- *     itself
+ * @param from the sender's name, which is not authenticated. Any cluster member could forge it, but would gain nothing,
+ *     because a member can announce any address anyway
  * @param to the recipient
- * @param attempt the requester's attempt that the message refers to
+ * @param attempt the requester's attach attempt that the message refers to
  */
 record AddressMessage(String from, String to, Attempt attempt, Content content) {
     private static final int MAGIC = 0x6461;
@@ -30,33 +30,35 @@ record AddressMessage(String from, String to, Attempt attempt, Content content) 
     private static final int MAX_LENGTH = 4 + 5 * MAX_TEXT + ATTEMPT_BYTES;
 
     /**
-     * One attempt of a node to attach an endpoint. A message about an earlier attempt never affects a later one,
-     * however late it arrives.
+     * Identifies one attempt of a node to attach an endpoint. A delayed message about an earlier attempt never affects
+     * a later attempt.
      *
-     * @param number a number greater than that of all earlier attempts of the node
+     * @param number a sequence number, greater than that of all earlier attempts of the node
      */
     record Attempt(String network, String endpoint, long number) {
-        /** The number for an attachment that was learned from an announcement rather than requested. */
+        /**
+         * The attempt number used for an allocation that was learned from a gossip announcement rather than requested.
+         */
         static final long SEEN = 0;
 
-        /** The largest number, which exceeds any initial value that a node derives from its clock. */
+        /** The maximum attempt number. It exceeds any initial attempt number that a node derives from its clock. */
         static final long LAST = (1L << 8 * ATTEMPT_BYTES) - 1;
     }
 
     sealed interface Content {
         /**
-         * Asks the owner to allocate addresses.
+         * A request that the network's owner allocate addresses.
          *
-         * @param wanted the addresses to claim, or an empty list for any
+         * @param wanted the specific addresses to claim, or an empty list for automatic allocation
          */
         record Request(List<IpAddress> wanted) implements Content {}
 
-        /** Asks the owner to release the addresses. */
+        /** A request that the network's owner release an endpoint's addresses. */
         record Release() implements Content {}
 
         /**
-         * Confirms an allocation. The owner also sends it unsolicited to check that the addresses are still in use, and
-         * a node that does not use them responds with a release.
+         * Confirms an address allocation. The allocating node also sends this message unsolicited, to check that the
+         * addresses are still in use; a node that does not use them responds with {@link Release}.
          */
         record Granted(List<IpAddress> addresses) implements Content {}
 
@@ -64,7 +66,10 @@ record AddressMessage(String from, String to, Attempt attempt, Content content) 
 
         record Released() implements Content {}
 
-        /** Reports that the owner knows a later attempt, which happens if the requester's clock was set back. */
+        /**
+         * Reports that the allocating node has already seen a higher attempt number, which happens if the requester's
+         * clock was set back.
+         */
         record Stale(long newest) implements Content {}
     }
 
@@ -88,7 +93,7 @@ record AddressMessage(String from, String to, Attempt attempt, Content content) 
         return out.bytes();
     }
 
-    /** Returns the type number on the wire. Numbers may only be appended. */
+    /** Returns the message type code used on the wire. Existing codes must not change; new ones are appended. */
     private int kind() {
         return switch (content) {
             case Content.Request _ -> 1;
@@ -101,8 +106,8 @@ record AddressMessage(String from, String to, Attempt attempt, Content content) 
     }
 
     /**
-     * Returns whether the bytes have this message's marker and a valid length. The length is checked early, because
-     * thousands of messages may be queued.
+     * Returns whether the bytes start with this protocol's magic number and do not exceed the maximum length. The
+     * length is checked before queuing, because thousands of messages may be queued.
      */
     static boolean matches(Bytes message) {
         return message.length() <= MAX_LENGTH && new RecordReader(message).number(2) == MAGIC;

@@ -15,15 +15,15 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The protocol by which nodes without managers agree on networks and addresses. Each network has an owner, which
- * allocates its addresses. No response, announcement or result is released before the ledger state that it depends on
- * is durable. While the disk is full, allocations already in the state file are still confirmed, but no new ones are
- * made. Confined to one thread, which may block on disk I/O.
+ * The protocol by which nodes without managers agree on networks and addresses. Each network has an owner node, which
+ * allocates its addresses. Responses, announcements and results are deferred until the allocations that they depend on
+ * have been persisted. While the disk is full, allocations already in the state file are still confirmed, but no new
+ * ones are made. Confined to one thread, which may block on disk I/O.
  */
 final class AddressProtocol {
     /**
-     * The maximum number of effects waiting for the disk. Beyond it, incoming messages are dropped as if they had been
-     * lost in transit.
+     * The maximum number of deferred actions (responses, announcements and callbacks) that wait for the state file to
+     * be written. Beyond this limit, incoming messages are dropped as if they had been lost in transit.
      */
     static final int MAX_WAITING = 65_536;
 
@@ -39,10 +39,15 @@ final class AddressProtocol {
     private final Outbox outbox = new Outbox();
     private boolean isDirty;
 
-    /** The contents of the state file while it lags behind the ledger; null until a write fails. */
+    /**
+     * The allocations in the state file, cached while failed writes leave the file out of date. Null while writes
+     * succeed.
+     */
     private @Nullable StoredAllocations stored;
 
-    /** The conflicting networks as of the last tick. Read by any thread. */
+    /**
+     * The networks whose definitions conflicted at the last tick, with the reason for each. May be read by any thread.
+     */
     private volatile Map<String, String> conflicts = Map.of();
 
     /** Whether the view of the cluster was complete at the last tick. Read by any thread. */
@@ -81,7 +86,11 @@ final class AddressProtocol {
         definitions.close(network, now());
     }
 
-    /** @param isQuiet see {@link AddressRequests#attach} */
+    /**
+     * Requests addresses for an endpoint, and passes the result to {@code done}.
+     *
+     * @param isQuiet see {@link AddressRequests#attach}
+     */
     void attach(
             String network,
             String endpoint,
@@ -92,7 +101,8 @@ final class AddressProtocol {
     }
 
     /**
-     * Delivers the result of a request. A failure is delivered immediately, because its cause may be the disk itself.
+     * Delivers the result of an allocation request. A success is deferred until the state file has been written. A
+     * failure is delivered immediately, because a failing disk may be its cause.
      */
     private void deliver(AddressRequests.Outcome outcome, Consumer<AddressRequests.Outcome> done) {
         if (outcome instanceof AddressRequests.Outcome.Allocated) {
@@ -145,7 +155,10 @@ final class AddressProtocol {
                         : () -> cluster.send(to, new AddressMessage(self, to, attempt, content).encode()));
     }
 
-    /** Whether a message would still be true if this node restarted with the given state file. */
+    /**
+     * Returns whether a message is consistent with the given state file, and would therefore remain valid if this node
+     * restarted from that file.
+     */
     private static boolean isCovered(StoredAllocations file, String to, Attempt attempt, Content content) {
         return switch (content) {
             case Content.Request _, Content.Release _, Content.Stale _ -> true;
@@ -168,14 +181,17 @@ final class AddressProtocol {
         return knowsCluster;
     }
 
-    /** Returns the networks that must not get new endpoints, with the reason for each. Thread-safe. */
+    /**
+     * Returns the networks that cannot accept new endpoints because their definitions conflict, with the reason for
+     * each. Thread-safe.
+     */
     Map<String, String> conflicts() {
         return conflicts;
     }
 
     /**
-     * Persists any changes, and then runs the effects that were waiting for them. Must be called after each operation
-     * or batch of operations.
+     * Persists any changes, and then runs the actions that were deferred until the write completed. Must be called
+     * after each operation or batch of operations.
      */
     void flush() {
         boolean hasRun = true;
@@ -204,7 +220,7 @@ final class AddressProtocol {
                 isDirty = false;
                 stored = null;
             } catch (IOException e) {
-                errors.record("cannot save the allocated addresses", e); // retried on the next tick
+                errors.record("cannot save the allocated addresses", e); // the write is retried on the next tick
             }
         }
         return !isDirty;

@@ -16,15 +16,18 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The requester's side of the allocation protocol. It requests addresses for this node's endpoints from the network
- * owners, claims static addresses, and releases unused ones. Each message is retransmitted until it is answered.
- * Confined to the thread of {@link AddressProtocol}.
+ * The client side of the address allocation protocol. It requests addresses for this node's endpoints from the node
+ * that owns each network, claims static addresses, and releases unused addresses. Each request is retransmitted until a
+ * response arrives. Confined to the thread of {@link AddressProtocol}.
  */
 final class AddressRequests {
     static final Duration INITIAL_BACKOFF = Duration.ofMillis(500);
     static final Duration MAX_BACKOFF = Duration.ofSeconds(15);
 
-    /** How long a release is retried. After that, reclaiming the unannounced addresses is left to the owner. */
+    /**
+     * How long a release request is retried. After that, the allocating node is expected to reclaim the addresses
+     * itself, because they are no longer announced.
+     */
     static final Duration RELEASE_TIMEOUT = Duration.ofMinutes(5);
 
     private final String self;
@@ -32,7 +35,7 @@ final class AddressRequests {
     private final AddressTimes times;
     private final Sender sender;
     private final Map<Key, Attachment> attachments = new LinkedHashMap<>();
-    /** The reasons why allocations have been revoked. */
+    /** The rejection reason for each endpoint whose address allocation has been revoked. */
     private final Map<Key, String> refusals = new ConcurrentHashMap<>();
 
     private long latest;
@@ -40,12 +43,12 @@ final class AddressRequests {
     private record Key(String network, String endpoint) {}
 
     private enum State {
-        /** Waiting for an allocation. */
+        /** The endpoint is waiting for addresses to be allocated. */
         REQUESTING,
-        /** Using addresses that the owner has not confirmed. */
+        /** The endpoint is using addresses that the allocating node has not yet confirmed. */
         CLAIMING,
         HELD,
-        /** Waiting for the owner to confirm a release. */
+        /** The addresses are being released, and the allocating node has not yet confirmed the release. */
         RELEASING
     }
 
@@ -96,7 +99,10 @@ final class AddressRequests {
     }
 
     /**
-     * @param firstAttempt the initial attempt number, which exceeds those of earlier runs unless the clock was set back
+     * Creates the client side of the protocol.
+     *
+     * @param firstAttempt the initial attempt number, which exceeds the numbers used before the node restarted, unless
+     *     the clock was set back
      */
     AddressRequests(String self, NetworkDefinitions definitions, AddressTimes times, Sender sender, long firstAttempt) {
         this.self = self;
@@ -107,7 +113,9 @@ final class AddressRequests {
     }
 
     /**
-     * @param isQuiet whether to suppress the warning about a conflict, because the addresses do not belong to a local
+     * Requests addresses for an endpoint, or claims its static addresses, and passes the result to {@code done}.
+     *
+     * @param isQuiet whether to suppress the address conflict warning, because the addresses do not belong to a local
      *     endpoint
      */
     void attach(
@@ -150,7 +158,10 @@ final class AddressRequests {
         proceed(attachment, now);
     }
 
-    /** Releases all addresses in a network that the node is leaving, while its owner is still known. */
+    /**
+     * Releases all of this node's addresses in a network. Must be called before the node leaves the network, while the
+     * allocating node is still known.
+     */
     void closing(String network, long now) {
         for (Attachment attachment : List.copyOf(attachments.values())) {
             if (attachment.network.equals(network)) {
@@ -171,7 +182,8 @@ final class AddressRequests {
             owner = attachment.confirmedBy;
         }
         if (attachment.state == State.HELD && owner != null && !owner.equals(attachment.confirmedBy)) {
-            attachment.moveTo(State.CLAIMING, now); // the network has a new owner
+            // another node has taken over address allocation for the network, so claim the addresses again
+            attachment.moveTo(State.CLAIMING, now);
         }
         if (attachment.state == State.HELD) {
             return;
@@ -182,7 +194,8 @@ final class AddressRequests {
         }
         if (owner != null && now - attachment.nextAt >= 0) {
             attachment.nextAt = now + attachment.backoffNanos;
-            if (!owner.equals(self)) { // no backoff for local requests, which are free and may succeed at any moment
+            // back off only for remote requests: local requests are cheap and may succeed at any moment
+            if (!owner.equals(self)) {
                 attachment.backoffNanos = Math.min(2 * attachment.backoffNanos, MAX_BACKOFF.toNanos());
             }
             sender.send(
@@ -201,7 +214,7 @@ final class AddressRequests {
             attachments.remove(new Key(attachment.network, attachment.endpoint), attachment);
             return;
         }
-        release(attachment, now); // the owner may have allocated addresses in the meantime
+        release(attachment, now); // send a release, because the request may have been granted after the timeout
         String reason = self.equals(owner)
                 ? "this node allocates the addresses of network \"" + attachment.network
                         + "\" but cannot save them: see its log for the cause, such as a full disk"
@@ -215,12 +228,13 @@ final class AddressRequests {
         Attachment attachment = attachments.get(key);
         if (attachment == null) {
             if (content instanceof Content.Granted) {
-                sender.send(from, attempt, new Content.Release()); // no local endpoint uses the addresses
+                // release the addresses, because no local endpoint uses them
+                sender.send(from, attempt, new Content.Release());
             }
             return;
         }
         if (attempt.number() == Attempt.SEEN && content instanceof Content.Refused && attachment.state == State.HELD) {
-            // the owner reports that the announced address belongs to another holder
+            // the allocating node reports that the announced address is allocated to another endpoint or service
             attachment.moveTo(State.CLAIMING, now);
             proceed(attachment, now);
         }
@@ -247,7 +261,8 @@ final class AddressRequests {
 
     private void granted(Attachment attachment, String from, List<IpAddress> addresses, long now) {
         if (!from.equals(definitions.ownerOf(attachment.network))) {
-            return; // the request is repeated to the current owner
+            // ignore a grant from a node that no longer owns the network; the request is retried with the current owner
+            return;
         }
         switch (attachment.state) {
             case REQUESTING -> {
@@ -267,7 +282,7 @@ final class AddressRequests {
 
     private void refused(Attachment attachment, Key key, String from, String reason) {
         if (!from.equals(definitions.ownerOf(attachment.network))) {
-            return; // only the current owner can refuse
+            return; // ignore a rejection from a node that does not currently own the network
         }
         if (attachment.state == State.REQUESTING) {
             attachments.remove(key);

@@ -8,12 +8,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * The timing parameters of address allocation, in nanoseconds.
  *
- * @param startedAt when the node started
+ * @param startedAt the time at which the node started
  * @param isStandalone whether the node runs without gossip
- * @param hasSeeds whether members to join are configured
- * @param settleNanos the time for an announcement to reach all members. If no conflict is reported by then, there is
- *     assumed to be none
- * @param timeoutNanos the timeout of a request
+ * @param hasSeeds whether gossip seed members are configured
+ * @param settleNanos the gossip convergence time, in which an announcement reaches all members. If no conflict is
+ *     reported within this time, none is assumed to exist
+ * @param timeoutNanos the timeout of an allocation request
  * @param reclaimNanos the time after which the allocations of a failed node are released
  */
 record AddressTimes(
@@ -26,16 +26,16 @@ record AddressTimes(
     static final long NEVER = Long.MIN_VALUE;
 
     /**
-     * The number of gossip rounds to wait. With a fan-out of 3, each round quadruples the reach, so five rounds reach a
-     * thousand members.
+     * The number of gossip rounds to allow for convergence. With a fan-out of 3, each round quadruples the number of
+     * informed members, so five rounds reach a thousand members.
      */
     private static final int ROUNDS = 5;
 
     private static final Duration SLOW_DISK = Duration.ofSeconds(10);
 
     /**
-     * Returns an upper bound for any operation. It allows for discovering the cluster, two network conflicts and a
-     * request that times out.
+     * Returns an upper bound on the duration of any allocation operation. It allows for discovering the cluster,
+     * resolving two network conflicts, and one request timeout.
      */
     Duration maxOperationTime() {
         return Duration.ofNanos(2 * timeoutNanos + 10 * settleNanos).plus(SLOW_DISK);

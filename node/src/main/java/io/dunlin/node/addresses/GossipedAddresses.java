@@ -41,19 +41,19 @@ import java.util.function.LongSupplier;
 public final class GossipedAddresses implements AddressAuthority {
     private static final Duration TICK = Duration.ofMillis(250);
 
-    /** How long to wait for a pending write when the node is closed. */
+    /** How long shutdown waits for a pending write of the state file. */
     private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(5);
 
     /**
-     * The initial attempt number is the wall clock's milliseconds shifted by this many bits, which allows for a million
-     * attempts per second.
+     * The number of bits by which the wall clock time in milliseconds is shifted left to form the initial attempt
+     * number. This allows for a million attempts per second.
      */
     private static final int MILLIS_SHIFT = 10;
 
     private final String self;
     private final AddressCluster cluster;
     private final AddressProtocol protocol;
-    /** How long a caller waits for a result. No operation takes this long while the disk works. */
+    /** How long a caller waits for the result of an operation. This timeout expires only if the disk is failing. */
     private final Duration timeout;
 
     private final Agent<Bytes> agent;
@@ -110,12 +110,12 @@ public final class GossipedAddresses implements AddressAuthority {
         return started;
     }
 
-    /** Returns the configured pools without the node's own underlay address. */
+    /** Returns the configured address pools, excluding the node's own underlay address. */
     private static IpamConfig ranges(PoolsConfig pools, IpAddress dataPath) {
         return pools.ranges().exclude(Subnet.parse(new Cidr(dataPath, dataPath.bits()).toString()));
     }
 
-    /** Loads the stored ledger into the currently configured pools. */
+    /** Loads the persisted allocations, and applies them to the currently configured address pools. */
     static AddressLedger ledger(
             String self, IpamConfig ranges, LedgerStore store, LongSupplier wallClock, LongSupplier nanoClock)
             throws IOException {
@@ -133,7 +133,7 @@ public final class GossipedAddresses implements AddressAuthority {
             before = IpamState.read(content.pools().array(), listener);
         } catch (IOException | MalformedStateException e) {
             throw new IOException(
-                    e.getMessage() + ". If it is damaged, remove it: the node learns the addresses in use from the"
+                    e.getMessage() + ". If it is corrupt, remove it: the node learns the addresses in use from the"
                             + " cluster again, and its own endpoints may get new ones",
                     e);
         }
@@ -151,7 +151,10 @@ public final class GossipedAddresses implements AddressAuthority {
         }
     }
 
-    /** Runs an operation on the protocol's thread, and waits for the result that it passes to its consumer. */
+    /**
+     * Runs an asynchronous operation on the protocol thread, and blocks until the operation passes its result to the
+     * callback.
+     */
     private <T> T call(String what, Consumer<Consumer<T>> operation) {
         return await(what, submit(operation));
     }
@@ -272,7 +275,7 @@ public final class GossipedAddresses implements AddressAuthority {
     public int reclaim(String node) {
         if (node.equals(self) || cluster.isAlive(node)) {
             throw new IllegalStateException(
-                    "node \"" + node + "\" is still alive: only the addresses of a node that is gone can be reclaimed");
+                    "node \"" + node + "\" is still alive: only the addresses of a departed node can be reclaimed");
         }
         return this.<Integer>call("node \"" + node + "\"", done -> done.accept(protocol.reclaim(node)));
     }
@@ -307,8 +310,8 @@ public final class GossipedAddresses implements AddressAuthority {
     }
 
     /**
-     * Stops the protocol's thread. The node's addresses stay allocated until the network owners reclaim them. The
-     * caller must not hold the node's lock, because the thread may be waiting for it.
+     * Stops the protocol thread. The node's addresses stay allocated until the allocating nodes reclaim them. The
+     * caller must not hold the node's lock, because the protocol thread may be waiting for that lock.
      */
     public void stop() {
         agent.finish(SHUTDOWN_TIMEOUT);

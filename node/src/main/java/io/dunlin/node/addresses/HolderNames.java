@@ -3,11 +3,13 @@ package io.dunlin.node.addresses;
 import io.dunlin.lb.LegalName;
 
 /**
- * The names to which addresses are allocated. An endpoint uses its own name, and the virtual IPs of a service use the
- * name returned by {@link #ofVips}.
+ * Builds the names under which addresses are allocated. An endpoint's addresses are allocated under the endpoint's
+ * name, and a service's virtual IPs under the name returned by {@link #ofVips}.
  */
 public final class HolderNames {
-    /** The prefix for service names, which cannot occur in an endpoint's name. */
+    /**
+     * The prefix of the name under which a service's virtual IPs are allocated. It cannot occur in an endpoint name.
+     */
     private static final String VIP = "vip:";
 
     private HolderNames() {}
@@ -24,7 +26,10 @@ public final class HolderNames {
         return LegalName.isLegal(name.startsWith(VIP) ? name.substring(VIP.length()) : name);
     }
 
-    /** Describes a holder for messages, for example {@code endpoint "web.1"} or {@code service "web"}. */
+    /**
+     * Describes the endpoint or service that an allocation belongs to, for use in messages. Examples are
+     * {@code endpoint "web.1"} and {@code service "web"}.
+     */
     public static String text(String holder) {
         return holder.startsWith(VIP)
                 ? "service \"" + holder.substring(VIP.length()) + "\""

@@ -5,18 +5,22 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** Stores the ledger in a {@link PrivateFile}. */
+/** Stores a node's address allocations in a {@link PrivateFile}. */
 final class LedgerFile implements LedgerStore {
     /**
-     * The maximum file size, enough for half a million endpoints. Reading it takes up to thirteen times as much memory,
-     * or 800 MiB ({@code LedgerMemoryTest}).
+     * The maximum file size in bytes, enough for half a million endpoints. Parsing a file takes up to thirteen times
+     * its size in memory, or 800 MiB at this limit (see {@code LedgerMemoryTest}).
      */
     static final int MAX_LENGTH = 1 << 26;
 
     private final Path path;
     private final PrivateFile file;
 
-    /** @param path the file, in an existing directory that only the node's user can write to */
+    /**
+     * Creates a store backed by the given file.
+     *
+     * @param path the file, in an existing directory that only the node's user can write to
+     */
     LedgerFile(Path path) {
         this.path = path.toAbsolutePath();
         this.file = new PrivateFile(path, MAX_LENGTH);

@@ -24,10 +24,11 @@ import java.util.zip.CRC32C;
 
 /**
  * The file format of an {@link AddressLedger}. Numbers are big-endian. A string is a one-byte length followed by UTF-8.
+ * Field sizes are in bytes.
  * <pre>
  * "DUNLINAL" │ version (1)
  * networks: count (4), each: name, length (2), {@link NetworkRecord}
- * those of the networks that have allocations: count (4), each:
+ * networks with allocations: count (4), each:
  *     name, count (4), each: node, endpoint, attempt (8), addresses: count (1), each 16
  * pools: length (4), {@link io.dunlin.ipam.IpamState#toBytes}
  * CRC-32C of all preceding bytes (4)
@@ -101,7 +102,11 @@ final class LedgerFormat {
         out.write(utf8);
     }
 
-    /** @throws IOException if the bytes are not a valid ledger */
+    /**
+     * Decodes the contents of an address allocation file.
+     *
+     * @throws IOException if the bytes are not a valid ledger
+     */
     static Content decode(byte[] bytes) throws IOException {
         if (bytes.length < MAGIC.length + 1 + CHECKSUM_BYTES
                 || !Arrays.equals(bytes, 0, MAGIC.length, MAGIC, 0, MAGIC.length)) {
@@ -112,7 +117,7 @@ final class LedgerFormat {
         }
         int end = bytes.length - CHECKSUM_BYTES;
         if (ByteBuffer.wrap(bytes).getInt(end) != checksum(bytes, end)) {
-            throw new IOException("truncated or damaged: checksum mismatch");
+            throw new IOException("truncated or corrupt: checksum mismatch");
         }
         try {
             return read(ByteBuffer.wrap(bytes, MAGIC.length + 1, end - MAGIC.length - 1));
@@ -162,7 +167,8 @@ final class LedgerFormat {
         long attempt = in.getLong();
         int count = in.get() & 0xff;
         if (attempt < 0 || count > in.remaining() / ADDRESS) {
-            throw new IllegalArgumentException(count + " addresses for attempt " + attempt);
+            throw new IllegalArgumentException(
+                    "invalid allocation: address count " + count + ", attempt number " + attempt);
         }
         List<IpAddress> addresses = new ArrayList<>();
         for (int i = 0; i < count; i++) {
@@ -186,8 +192,8 @@ final class LedgerFormat {
     }
 
     /**
-     * Reads a count of entries of at least {@code bytesEach} bytes, and rejects it if the remaining input is too short
-     * for them.
+     * Reads an element count, and rejects it if the remaining input is too short for that many elements of at least
+     * {@code bytesEach} bytes.
      */
     private static int count(ByteBuffer in, int bytesEach) {
         int count = in.getInt();

@@ -48,7 +48,10 @@ public final class MemberAddresses implements AddressCluster {
         return table.rows().subSet(bound(RowKey.lowerBound(vni)), bound(RowKey.upperBound(vni)));
     }
 
-    /** Returns a search bound that sorts before all rows with the given key. */
+    /**
+     * Returns a dummy gossip table row that sorts before all rows with the given key, for use as a bound in range
+     * queries.
+     */
     private static Row bound(String key) {
         return new Row("", key, Bytes.EMPTY, "", -1, 0);
     }

@@ -21,17 +21,17 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Resolves the definitions of networks: their VNI, subnets and owner. Confined to the thread of
- * {@link AddressProtocol}.
+ * Resolves the definition of each network: its VNI, its subnets and its owner, which is the node that allocates its
+ * addresses. Confined to the thread of {@link AddressProtocol}.
  *
- * <p>An incomplete specification is looked up among the networks that other nodes announce. If there is none, the node
- * creates a tentative network, announces it, and waits for conflicts before using it, as in address conflict detection
- * (RFC 5227). If an older network has the same VNI or subnet, the node picks another; if it has the same name, the node
- * joins it. Conflicts that arise during a partition are detected and reported afterwards, and the newer network must
- * then be recreated.
+ * <p>If a specification lacks a VNI or subnet, the network is looked up by name among those that other nodes announce.
+ * If it is not found, the node creates a tentative network, announces it, and waits for conflicts before using it, as
+ * in address conflict detection (RFC 5227). If an older network has the same VNI or subnet, the node picks new values;
+ * if an older network has the same name, the node joins that network. Conflicts that arise during a partition are
+ * detected and reported after it heals, and the newer network must then be recreated.
  *
- * <p>A complete specification takes effect immediately. If other nodes announce the same network, the owner of the
- * oldest record owns it.
+ * <p>A complete specification takes effect immediately. If several nodes announce the same network, the oldest
+ * definition determines the owner.
  */
 final class NetworkDefinitions {
     private final String self;
@@ -49,7 +49,7 @@ final class NetworkDefinitions {
     private @Nullable Collection<Row> seen;
     private long joinedAt = AddressTimes.NEVER;
 
-    /** The result of opening a network. */
+    /** The result of attaching the node to a network. */
     sealed interface Outcome {
         record Opened(NetworkRecord record) implements Outcome {}
 
@@ -71,7 +71,12 @@ final class NetworkDefinitions {
         }
     }
 
-    /** @param isVniGiven whether the user specified the VNI, and is therefore responsible for conflicts */
+    /**
+     * A network that the node is attached to.
+     *
+     * @param isVniGiven whether the VNI was configured explicitly, in which case the user is responsible for avoiding
+     *     VNI conflicts
+     */
     private record Open(NetworkRecord record, long since, boolean isVniGiven) {}
 
     NetworkDefinitions(String self, AddressLedger ledger, AddressCluster cluster, AddressTimes times, Outbox outbox) {
@@ -117,12 +122,13 @@ final class NetworkDefinitions {
         } else if (!remoteRecords.containsKey(network)) {
             drop(network);
         } else {
-            unusedSince.remove(network); // other nodes still use the network, so this node remains its owner
+            // other nodes still use the network, so this node keeps allocating its addresses
+            unusedSince.remove(network);
         }
         tick(now);
     }
 
-    /** Returns the owner of a network, or null if it is unknown. */
+    /** Returns the name of the node that allocates the network's addresses, or null if it is unknown. */
     @Nullable
     String ownerOf(String network) {
         Open here = open.get(network);
@@ -130,14 +136,14 @@ final class NetworkDefinitions {
         return record == null ? null : record.owner();
     }
 
-    /** Returns whether this node owns the network, as far as it knows. */
+    /** Returns whether this node allocates the network's addresses, according to its current view of the cluster. */
     boolean isOwn(String network) {
         return ledger.own(network) != null && self.equals(ownerOf(network));
     }
 
     /**
-     * Returns whether this node may allocate new addresses in the network: it is the owner, and has had time to learn
-     * of any older definition.
+     * Returns whether this node may allocate new addresses in the network. It must own the network, and must have
+     * waited long enough for gossip to deliver any older definition of the network.
      */
     boolean mayAllocate(String network, long now) {
         if (!isOwn(network) || !knowsCluster(now)) {
@@ -147,7 +153,10 @@ final class NetworkDefinitions {
         return here == null || cluster.others() == 0 || now - here.since() >= times.settleNanos();
     }
 
-    /** Returns the networks that must not get new endpoints, with the reason for each. */
+    /**
+     * Returns the networks that cannot accept new endpoints because an older network uses the same VNI, with an error
+     * message for each.
+     */
     Map<String, String> conflicts() {
         var conflicts = new HashMap<String, String>();
         open.forEach((name, here) -> {
@@ -196,9 +205,10 @@ final class NetworkDefinitions {
         dropUnused(now);
     }
 
-    /** Collects the oldest record of each network that other nodes announce. */
+    /** Reads the network definitions that other nodes announce, and keeps the oldest definition of each network. */
     @SuppressWarnings(
-            "ReferenceEquality") // an identical snapshot means that nothing has changed, and is cheap to detect
+            // the same snapshot instance is returned until a row changes, so an identity comparison is sufficient
+            "ReferenceEquality")
     private void readAnnouncements() {
         Collection<Row> rows = cluster.networks();
         if (rows == seen) {
@@ -216,7 +226,7 @@ final class NetworkDefinitions {
         remoteRecords.forEach((network, record) -> {
             boolean isOther = ledger.own(network) == null && !open.containsKey(network);
             if (isOther) {
-                ledger.learn(network, record); // includes this node's own networks if its state file was lost
+                ledger.learn(network, record); // this also recovers the node's own networks if its state file was lost
             }
         });
     }
@@ -226,7 +236,7 @@ final class NetworkDefinitions {
         NetworkRecord tentative = opening.tentative;
         NetworkRecord oldest = older(remoteRecords.get(name), tentative == null ? ledger.own(name) : tentative);
         if (oldest == null && (opening.requested.isWhole() || knowsCluster(now))) {
-            // fall back to the stored definition of another node, which no node announces now
+            // No node currently announces the network, so fall back to the definition stored in the ledger.
             oldest = ledger.networks().get(name);
         }
         if (tentative == null) {
@@ -237,7 +247,7 @@ final class NetworkDefinitions {
             begin(opening, oldest, now);
         } else if (hasConflict(opening.requested, tentative)) {
             drop(name);
-            // the conflicting network is now in the ledger, so the next attempt picks other values
+            // the conflicting network is now in the ledger, so the next attempt picks a different VNI or subnet
             opening.tentative = null;
         } else if (cluster.others() == 0 || now - opening.announcedAt >= times.settleNanos()) {
             finish(opening, tentative, now);
@@ -359,7 +369,7 @@ final class NetworkDefinitions {
         }
     }
 
-    /** Removes the networks that no known node has been attached to for the reclamation period. */
+    /** Removes the networks that have been unused by all known nodes for longer than the reclamation period. */
     private void dropUnused(long now) {
         for (String network : List.copyOf(ledger.networks().keySet())) {
             boolean isUsed =
@@ -381,7 +391,7 @@ final class NetworkDefinitions {
     private void announce(String network, NetworkRecord record) {
         if (!record.equals(announced.put(network, record))) {
             outbox.add(file -> isCovered(file, network, record), () -> {
-                // On a full disk, a later change may have overtaken this one.
+                // If the disk was full, this announcement was deferred and may have been superseded in the meantime.
                 if (record.equals(announced.get(network))) {
                     cluster.announce(network, record);
                 }
@@ -396,8 +406,8 @@ final class NetworkDefinitions {
     }
 
     /**
-     * Returns whether the state file covers an announcement. Only a network's owner must persist it, because the others
-     * learn it again.
+     * Returns whether a network definition can be announced given the contents of the state file. Only the node that
+     * owns the network must persist the definition first; other nodes relearn it through gossip after a restart.
      */
     private boolean isCovered(StoredAllocations file, String network, NetworkRecord record) {
         return !record.owner().equals(self) || file.has(network, record);

@@ -19,13 +19,17 @@ import io.dunlin.vxlan.wire.IpAddress;
 import java.util.function.Predicate;
 
 /**
- * Allocates the next unused address of a subnet. The pools alone are not enough: they do not know about addresses used
- * without a local allocation, and they offer a requester its previously released address again.
+ * Allocates the next unused address of a subnet. The IPAM pools cannot do this on their own, because they do not know
+ * about addresses that are in use without a local allocation, and because they offer a requester the address that it
+ * released previously.
  *
  * @param isUsedElsewhere tests whether an address that is free in the pools is actually in use
  */
 record NextAddress(IpamState pools, Predicate<IpAddress> isUsedElsewhere) {
-    /** The maximum number of addresses to try, from the lowest upward, if the pools offer one that is in use. */
+    /**
+     * The maximum number of addresses to try, in ascending order, if the address offered by the IPAM pools is already
+     * in use.
+     */
     private static final int MAX_CANDIDATES = 4096;
 
     Result<Address> allocate(Requester requester, Cidr subnet, long now) {

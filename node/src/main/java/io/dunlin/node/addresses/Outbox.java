@@ -5,27 +5,30 @@ import java.util.Queue;
 import java.util.function.Predicate;
 
 /**
- * Holds the effects of {@link AddressProtocol} (messages, announcements and results) until the ledger state that they
- * depend on is on disk. Not thread-safe.
+ * Defers the side effects of {@link AddressProtocol} (messages, announcements and result callbacks) until the
+ * allocations that they depend on have been written to disk. Not thread-safe.
  */
 final class Outbox {
     private final Queue<Effect> waiting = new ArrayDeque<>();
 
     private record Effect(Predicate<StoredAllocations> isCovered, boolean isMessage, Runnable action) {}
 
-    /** Queues an effect that is valid regardless of the state file's contents. */
+    /** Queues an action that does not depend on the contents of the state file. */
     void add(Runnable action) {
         add(_ -> true, action);
     }
 
-    /** Queues an effect. If the ledger cannot be written, it runs only if the state file already covers it. */
+    /**
+     * Queues an action that depends on persisted allocations. While the state file cannot be written, the action runs
+     * only if the file already contains those allocations.
+     */
     void add(Predicate<StoredAllocations> isCovered, Runnable action) {
         waiting.add(new Effect(isCovered, false, action));
     }
 
     /**
-     * Queues a message. If the state file does not cover it, it is dropped rather than kept, because its recipient
-     * retries.
+     * Queues an outgoing message. If the allocations that it depends on cannot be persisted, the message is dropped
+     * instead of staying queued, because the recipient retries its request.
      */
     void addMessage(Predicate<StoredAllocations> isCovered, Runnable send) {
         waiting.add(new Effect(isCovered, true, send));
@@ -35,7 +38,7 @@ final class Outbox {
         return waiting.size();
     }
 
-    /** Runs the effects that are queued now, after the ledger has been written. Returns whether there were any. */
+    /** Runs all currently queued actions, after the state file has been written. Returns whether any action ran. */
     boolean runAll() {
         int count = waiting.size();
         for (int i = 0; i < count; i++) {
@@ -44,7 +47,10 @@ final class Outbox {
         return count > 0;
     }
 
-    /** Runs the effects that an outdated state file covers. Returns whether there were any. */
+    /**
+     * Runs only the queued actions whose allocations are already in the state file, after a failed write has left that
+     * file out of date. Returns whether any action ran.
+     */
     boolean runCovered(StoredAllocations stored) {
         boolean hasRun = false;
         for (int i = waiting.size(); i > 0; i--) {

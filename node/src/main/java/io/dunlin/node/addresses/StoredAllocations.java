@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The networks and allocations that a node's state file already has. While the file cannot be written, the node may still
- * confirm these, because a crash would not undo them.
+ * The networks and address allocations that are already persisted in a node's state file. While the file cannot be
+ * written, the node may still confirm these allocations, because they would survive a crash.
  */
 record StoredAllocations(Map<String, NetworkRecord> networks, Map<String, Map<Holder, Allocation>> allocations) {
     static final StoredAllocations NONE = new StoredAllocations(Map.of(), Map.of());

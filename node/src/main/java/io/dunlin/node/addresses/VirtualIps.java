@@ -13,9 +13,10 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Tracks the announced virtual IPs, so that no endpoint keeps one. During a partition, one address may be allocated to
- * a service on one side and to an endpoint on the other. The service wins, because changing its address would affect
- * all its clients and every node that announces it, whereas one node can move an endpoint. Not thread-safe.
+ * Tracks the virtual IPs announced through gossip, to detect endpoints that use the same address. During a network
+ * partition, an address may be allocated to a service on one side and to an endpoint on the other. The service keeps
+ * the address, because changing a virtual IP would affect all clients and every node that announces the service,
+ * whereas a single node can readdress an endpoint. Not thread-safe.
  */
 final class VirtualIps {
     private final AddressCluster cluster;
@@ -28,7 +29,10 @@ final class VirtualIps {
         this.cluster = cluster;
     }
 
-    /** Returns the announced services of a network, skipping inconsistent rows. */
+    /**
+     * Returns the services with virtual IPs that are announced in a network. Malformed or inconsistent announcements
+     * are skipped.
+     */
     static Stream<Announced> announced(AddressCluster cluster, Vni vni) {
         return cluster.services(vni).stream()
                 .filter(row -> LegalName.isLegal(RowKey.name(row.key())) && LegalName.isLegal(row.owner()))
@@ -39,7 +43,7 @@ final class VirtualIps {
                         .stream());
     }
 
-    /** Rereads the announcements for a network. */
+    /** Reloads a network's virtual IPs from the current service announcements. */
     void refresh(String network, NetworkRecord record) {
         var services = new HashMap<IpAddress, String>();
         announced(cluster, record.vni()).forEach(each -> each.vips().forEach(vip -> services.put(vip, each.service())));
@@ -54,7 +58,10 @@ final class VirtualIps {
                         && HolderNames.ofVips(services.get(vip)).equalsIgnoreCase(holder));
     }
 
-    /** Returns the reason why an endpoint cannot keep these addresses, or empty if it can. */
+    /**
+     * Returns an error message if one of an endpoint's addresses is the virtual IP of a service, or empty if there is
+     * no conflict.
+     */
     Optional<String> conflict(String network, NetworkRecord record, List<IpAddress> addresses) {
         if (find(network, addresses).isEmpty()) {
             return Optional.empty();

@@ -11,12 +11,12 @@ import java.nio.charset.StandardCharsets;
 import java.util.zip.CRC32C;
 
 /**
- * Allocates VNIs, starting the search at a hash of the network's name. Nodes that cannot reach each other therefore
- * choose the same VNI for the same network, and rarely for different ones. Two networks with the same VNI would be
- * merged on the wire.
+ * Allocates VNIs, starting the search at a hash of the network's name. Partitioned nodes therefore choose the same VNI
+ * for the same network, and rarely choose the same VNI for different networks. This matters because the traffic of two
+ * networks with the same VNI cannot be told apart.
  */
 final class VniPool {
-    /** The number of consecutive VNIs to try before falling back to the pool's next free one. */
+    /** The number of consecutive VNIs to try before falling back to the next free VNI in the pool. */
     private static final int MAX_CANDIDATES = 64;
 
     private static final int SIZE = NumberSpace.VNI.last() - NumberSpace.VNI.first() + 1;
@@ -35,7 +35,10 @@ final class VniPool {
         return pools.apply(new RequestNumber(requester, NumberSpace.VNI, nowMillis));
     }
 
-    /** Returns the offset at which the search starts. It must be the same on every node and in every version. */
+    /**
+     * Returns the offset in the VNI range at which the search for a free VNI starts. The result must be the same on
+     * every node and in every release.
+     */
     private static int offsetOf(String network) {
         var sum = new CRC32C();
         sum.update(network.getBytes(StandardCharsets.UTF_8));

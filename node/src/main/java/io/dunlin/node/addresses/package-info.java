@@ -1,6 +1,6 @@
 /**
- * Address allocation without managers: the ledger of allocations, its file, and the protocol by which nodes request
- * addresses from each other.
+ * Decentralized address allocation (IPAM) for clusters without managers: the allocation ledger, its state file, and the
+ * protocol by which nodes request addresses from each other.
  *
  * <p>This package is internal: only {@code io.dunlin.node} is API. Its public types serve the other packages of the
  * node, and may change in any version.

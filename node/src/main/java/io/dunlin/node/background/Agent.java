@@ -11,7 +11,7 @@ import java.util.function.Consumer;
 
 /**
  * A background thread that processes messages and scheduled tasks serially. Tasks may block, for example on disk I/O or
- * on the workers. Failures are logged, and the agent keeps running.
+ * while waiting for the data-path workers. Failures are logged, and the agent keeps running.
  *
  * @param <M> the message type
  */
@@ -30,6 +30,8 @@ public final class Agent<M> {
     private final AtomicBoolean isReading = new AtomicBoolean();
 
     /**
+     * Creates an agent.
+     *
      * @param name the agent's name in the error log
      * @param thread a dedicated executor; see {@link #thread}
      * @param handler processes one message
@@ -90,7 +92,8 @@ public final class Agent<M> {
         try {
             task.run();
             afterBatch.run();
-        } catch (RuntimeException | Error e) { // otherwise a periodic task would never run again
+            // catch everything, because an uncaught exception would cancel a periodic task
+        } catch (RuntimeException | Error e) {
             errors.record(name, e);
         }
     }
@@ -113,8 +116,8 @@ public final class Agent<M> {
     }
 
     /**
-     * Interrupts the agent and waits without a timeout for its thread to exit, so that its data can then be wiped
-     * safely.
+     * Interrupts the agent and waits indefinitely for its thread to exit, so that the caller can then safely wipe the
+     * data that the thread used.
      */
     public void stop() {
         thread.shutdownNow();
@@ -123,7 +126,7 @@ public final class Agent<M> {
             try {
                 thread.awaitTermination(1, TimeUnit.SECONDS);
             } catch (InterruptedException e) {
-                isInterrupted = true; // restored after the wait
+                isInterrupted = true; // the interrupt status is restored after the thread has exited
             }
         }
         if (isInterrupted) {

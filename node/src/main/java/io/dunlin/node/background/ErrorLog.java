@@ -16,10 +16,13 @@ import java.util.function.LongSupplier;
  * to describe a failure, it is counted under {@value #OVERFLOW_KEY}.
  */
 public final class ErrorLog {
-    /** The maximum number of distinct failures. Exceeding it usually means that a message contains a varying value. */
+    /**
+     * The maximum number of distinct failures to track. The limit is usually exceeded only when an error message
+     * contains a varying value.
+     */
     private static final int MAX_DISTINCT = 64;
 
-    /** How long after its last occurrence a repeated failure still counts as current. */
+    /** How long a recurring failure remains in the health report after its last occurrence. */
     private static final Duration CURRENT = Duration.ofMinutes(1);
 
     private static final String OVERFLOW_KEY = "further errors";
@@ -65,7 +68,8 @@ public final class ErrorLog {
                     "node {}: {}: {}",
                     node,
                     subject,
-                    // an environmental failure rather than a bug, so the stack trace is only for debugging
+                    // an I/O error indicates an environment problem rather than a bug, so the stack trace is logged
+                    // only at debug level
                     error.getMessage());
             LOG.debug("node {}: {}", node, subject, error);
         } else if (first) {
@@ -80,7 +84,8 @@ public final class ErrorLog {
     }
 
     /**
-     * Reports a condition that persists until it is {@linkplain #clear cleared}. It is logged when it begins.
+     * Raises an error condition that persists until it is {@linkplain #clear cleared}. The condition is logged only
+     * when it is first raised.
      *
      * @param subject the condition's identifier, which is shown as its subject; must come from a bounded set
      */
@@ -102,8 +107,8 @@ public final class ErrorLog {
     }
 
     /**
-     * Returns the cause of each current problem by subject: the raised conditions, and the failures that have recurred
-     * and were last seen within a minute.
+     * Returns the cause of each current problem, keyed by subject. The result includes all raised conditions, and the
+     * failures that have occurred more than once and most recently within the last minute.
      */
     public Map<String, String> current() {
         long now = nanoClock.getAsLong();

@@ -16,7 +16,7 @@ public final class FileWarning {
      * Logs a warning if the file exists and is owned by another user.
      *
      * @param what a description of the file, for the log
-     * @param risk what the owner may have done with the file
+     * @param risk what that user may have done with the file, as a phrase that completes "who may have ..."
      */
     public static void warnIfForeignOwner(String node, String what, Path file, String risk) {
         FileOwner.stranger(file)

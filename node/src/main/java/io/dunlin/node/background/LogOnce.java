@@ -5,7 +5,10 @@ import java.util.Set;
 
 /** Remembers which messages have been logged, so that each is logged only once. Not thread-safe. */
 public final class LogOnce {
-    /** The maximum number of keys. Remote nodes influence the keys, so nothing more is logged beyond this limit. */
+    /**
+     * The maximum number of distinct messages to remember. Remote nodes can influence the message keys, so further
+     * messages are suppressed to bound memory use.
+     */
     private static final int MAX = 1024;
 
     private final Set<String> keys = new HashSet<>();

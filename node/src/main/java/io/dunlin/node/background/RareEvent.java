@@ -22,7 +22,7 @@ public abstract sealed class RareEvent extends Event {
         this.node = node;
     }
 
-    /** Another node joined, left, failed or returned. */
+    /** Signals that another node joined the cluster, left it, failed, or recovered from a failure. */
     @Name("io.dunlin.Peer")
     @Label("Peer")
     public static final class Peer extends RareEvent {

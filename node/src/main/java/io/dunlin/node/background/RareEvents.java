@@ -10,28 +10,28 @@ public final class RareEvents {
 
     private RareEvents() {}
 
-    /** Commits a {@link RareEvent.Peer}. */
+    /** Records a {@link RareEvent.Peer} event if the Flight Recorder is initialized. */
     public static void peer(String node, String peer, String change) {
         if (FlightRecorder.isInitialized()) {
             new RareEvent.Peer(node, peer, change).commit();
         }
     }
 
-    /** Commits a {@link RareEvent.KeyTurn}. */
+    /** Records a key rotation event ({@link RareEvent.KeyTurn}) if the Flight Recorder is initialized. */
     public static void keyTurn(String node, long epoch) {
         if (FlightRecorder.isInitialized()) {
             new RareEvent.KeyTurn(node, epoch).commit();
         }
     }
 
-    /** Commits a {@link RareEvent.Endpoint}. */
+    /** Records a {@link RareEvent.Endpoint} event if the Flight Recorder is initialized. */
     public static void endpoint(String node, String network, String endpoint, String change) {
         if (FlightRecorder.isInitialized()) {
             new RareEvent.Endpoint(node, network, endpoint, change).commit();
         }
     }
 
-    /** Commits a {@link RareEvent.Drain}. */
+    /** Records a {@link RareEvent.Drain} event if the Flight Recorder is initialized. */
     public static void drain(String node, String network, String service, String backend, String change) {
         if (FlightRecorder.isInitialized()) {
             new RareEvent.Drain(node, network, service, backend, change).commit();

@@ -12,8 +12,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts the rejected announcements of other nodes, and logs the first for each node and reason. Guarded by the node's
- * lock.
+ * Counts the gossip announcements from other nodes that this node has rejected, and logs the first rejection for each
+ * combination of node and reason. Guarded by the node's lock.
  */
 public final class Refusals {
     private final String self;
@@ -24,7 +24,10 @@ public final class Refusals {
         this.self = self;
     }
 
-    /** Counts a rejection, and logs the human-readable {@code why} if it is the first for this node and reason. */
+    /**
+     * Counts a rejected announcement. The human-readable {@code detail} is logged only for the first rejection with
+     * this announcing node and reason.
+     */
     public void refuse(ClusterStats.Refusal reason, String owner, String detail) {
         counts.merge(reason, 1L, Long::sum);
         if (warned.isNew(reason + " " + owner)) {
@@ -36,7 +39,10 @@ public final class Refusals {
         }
     }
 
-    /** Decodes another node's row. If it is malformed, counts a rejection and returns null. */
+    /**
+     * Decodes the record in a gossip table row from another node. If the record is malformed, counts a rejection and
+     * returns null.
+     */
     public <T> @Nullable T read(Row row, String kind, Function<Bytes, Optional<T>> decoder) {
         T record = decoder.apply(row.value()).orElse(null);
         if (record == null) {

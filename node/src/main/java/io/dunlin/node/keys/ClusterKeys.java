@@ -53,8 +53,8 @@ public final class ClusterKeys {
     private static final Duration TICK = Duration.ofMillis(250);
 
     /**
-     * If the wall clock jumps by this much relative to the monotonic clock, either it was adjusted or the machine may
-     * have been restored from a snapshot.
+     * The threshold for detecting a clock jump. If the wall clock moves by this much relative to the monotonic clock,
+     * either the clock was adjusted or the machine may have been restored from a snapshot.
      */
     private static final Duration CLOCK_STEP = Duration.ofSeconds(5);
 
@@ -71,13 +71,16 @@ public final class ClusterKeys {
 
     /** The parts of a node that key rotation needs. */
     public interface Node {
-        /** Returns the gossip rows of the live nodes. */
+        /** Returns the gossip table rows in which the live nodes announce themselves. */
         List<Row> nodes();
 
         /** Returns whether the list of nodes is presumed complete. */
         boolean knowsAllNodes();
 
-        /** Returns whether a member has left or been forgotten, and so is not expected back soon. */
+        /**
+         * Returns whether a member has left the cluster or has been removed from the member list, and is therefore not
+         * expected to return soon.
+         */
         boolean isGone(String name);
 
         /** Returns a node's VTEP address, or null if it is unknown. */
@@ -87,13 +90,16 @@ public final class ClusterKeys {
         /** Sends an encrypted message to a member. The message may be lost. */
         void send(String name, Bytes message);
 
-        /** Installs the keys that gossip uses with the members that also have them. */
+        /** Installs the rotated gossip encryption keys. Gossip uses them only with members that have the same keys. */
         void installGossipKeys(List<byte[]> newestFirst);
 
         /** Returns the number of messages that gossip has encrypted with the newest key. */
         long sealedByGossipKey();
 
-        /** Installs the associations in the data path. When this method returns, no worker holds the previous ones. */
+        /**
+         * Installs the security associations in the data path. When this method returns, no worker still uses the
+         * previous associations.
+         */
         void associate(SecurityAssociations associations) throws IOException;
     }
 
@@ -115,7 +121,7 @@ public final class ClusterKeys {
     private boolean isRingSaved = true;
     private final GenerationWatch generation = new GenerationWatch(CLOCK_STEP);
 
-    /** The live nodes for which there is no outbound association yet. */
+    /** The names of the live nodes that do not have an outbound security association yet. */
     private volatile List<String> unkeyed = List.of();
 
     private volatile KeysStatus status = new KeysStatus(0, Instant.EPOCH, List.of(), 0);
@@ -167,17 +173,17 @@ public final class ClusterKeys {
             return file.read().orElse(KeyRing.EMPTY);
         } catch (KeyRingException e) {
             throw new IOException(
-                    e.getMessage() + ". If it is damaged, remove it: the node gets the keys from the cluster again", e);
+                    e.getMessage() + ". If it is corrupt, remove it: the node gets the keys from the cluster again", e);
         }
     }
 
-    /** Returns the executor for the key rotation of the named node. */
+    /** Returns a new single-threaded executor for running key rotation on the named node. */
     public static ScheduledThreadPoolExecutor thread(String name) {
         return Agent.thread("dunlin-keys-" + name);
     }
 
     public void start() {
-        installGossipKeys(rotation.ring()); // the keys loaded from the file
+        installGossipKeys(rotation.ring()); // install the keys that were loaded from the key ring file
         agent.repeat(TICK, this::tick);
     }
 
@@ -213,7 +219,7 @@ public final class ClusterKeys {
 
     private void tick() {
         detectRollback();
-        // read first, so that the member list passed next is at least as recent
+        // Read this flag before the member list, so that the list is at least as recent as the flag.
         boolean areAllKnown = node.knowsAllNodes();
         updateMembers();
         if (areAllKnown) {
@@ -245,8 +251,9 @@ public final class ClusterKeys {
     }
 
     /**
-     * Detects that the machine was restored from a snapshot. The hypervisor's generation ID is not read; the evidence
-     * is a clock jump, or peers that remember state which this node has lost.
+     * Detects whether the machine was restored from a snapshot, and if so renegotiates the security associations. The
+     * hypervisor's VM generation ID is not used. Instead, a restore is inferred from a clock jump, or from peers that
+     * know of state that this node has lost.
      */
     private void detectRollback() {
         long now = nanoClock.getAsLong();
@@ -282,7 +289,10 @@ public final class ClusterKeys {
         });
     }
 
-    /** Maps the associations from node names to the VTEPs known so far, and installs them in the data path. */
+    /**
+     * Resolves the peer name of each security association to the peer's VTEP address, and installs the associations in
+     * the data path. Peers whose VTEP is not yet known are skipped.
+     */
     private void installAssociations() {
         Map<IpAddress, SecurityAssociations.Outbound> outbound = new LinkedHashMap<>();
         for (Map.Entry<String, OutboundSa> each : sorted(table.outbound())) {
@@ -307,7 +317,8 @@ public final class ClusterKeys {
                 installed = next;
             } catch (IOException | IllegalStateException e) {
                 errors.record(
-                        "cannot install new security associations in the data path", e); // retried on the next tick
+                        // the installation is retried on the next tick
+                        "cannot install new security associations in the data path", e);
             }
         }
     }
@@ -340,7 +351,10 @@ public final class ClusterKeys {
                 .toList();
     }
 
-    /** Carries out the effects of the rotation protocol. */
+    /**
+     * Performs the I/O that the key rotation protocol requests: sending messages, storing the key ring and installing
+     * security associations.
+     */
     private final class RotationEffects implements Outlet {
         @Override
         public void send(String to, byte[] message) {
@@ -361,14 +375,14 @@ public final class ClusterKeys {
     }
 
     /**
-     * Stops the thread; the data path keeps its current keys. The caller must not hold the node's lock, because the
-     * thread may be waiting for it.
+     * Stops the key rotation thread; the data path keeps its current keys. The caller must not hold the node's lock,
+     * because that thread may be waiting for the lock.
      */
     public void stop() {
         agent.stop();
     }
 
-    /** Wipes all keys. No worker may be using them. */
+    /** Wipes all keys from memory. Must not be called while a data-path worker is still using them. */
     public void wipe() {
         rotation.close();
     }

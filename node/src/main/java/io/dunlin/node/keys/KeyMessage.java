@@ -7,12 +7,14 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A key rotation message, wrapped for transport as a gossip user message, which does not identify its sender:
+ * The envelope that carries a key rotation message as a gossip user message. It includes the sender's name, which
+ * gossip does not provide:
  * <pre>
- * mark "dk" (2) │ version (1) │ sender: length (1), name │ receiver: length (1), name │ content
+ * magic "dk" (2) │ version (1) │ sender: length (1), name │ receiver: length (1), name │ content
  * </pre>
  *
- * @param from the claimed sender. Any cluster member could forge it, but all members have the cluster's keys anyway
+ * @param from the sender's name, which is not authenticated. Any cluster member could forge it, but all members have
+ *     the cluster's keys anyway
  * @param to the recipient
  * @param content a message of {@link io.dunlin.ipsec.rotation.Rotation}
  */
@@ -23,8 +25,8 @@ public record KeyMessage(String from, String to, Bytes content) {
     private static final int MAX_NAME = 255;
 
     /**
-     * The maximum length, several times that of the longest valid content. It bounds memory, because thousands of
-     * messages may be queued and a stream can deliver up to 20 MiB each.
+     * The maximum message length in bytes, several times that of the longest valid message. The limit bounds memory
+     * use, because thousands of messages may be queued and a gossip stream can deliver messages of up to 20 MiB.
      */
     private static final int MAX_LENGTH = 2048;
 

@@ -29,8 +29,10 @@ public final class NodeEncryption {
     private @Nullable AeadEngine engine;
 
     /**
+     * Creates the encryption state of a node, initially without security associations.
+     *
      * @param node the node's name
-     * @param choice the engine to use
+     * @param choice the AES-GCM implementation to use
      * @param isNeeded reports whether the node is attached to an encrypted network
      */
     public NodeEncryption(String node, NodeConfig.Engine choice, DataPaths dataPaths, BooleanSupplier isNeeded) {
@@ -40,15 +42,18 @@ public final class NodeEncryption {
         this.isNeeded = isNeeded;
     }
 
-    /** Replaces the static associations. When this method returns, no worker holds the previous ones. */
+    /**
+     * Replaces the static security associations. When this method returns, no worker still uses the previous
+     * associations.
+     */
     public void associate(SecurityAssociations associations) throws IOException {
         configured = associations;
         adopt();
     }
 
     /**
-     * Replaces the associations derived from the cluster's keys. When this method returns, no worker holds the previous
-     * ones.
+     * Replaces the security associations derived from the cluster's keys. When this method returns, no worker still
+     * uses the previous associations.
      */
     public void derive(SecurityAssociations associations) throws IOException {
         derived = associations;
@@ -56,8 +61,8 @@ public final class NodeEncryption {
     }
 
     /**
-     * Installs the current associations in the workers. Derived associations are not prepared unless the node has an
-     * encrypted network.
+     * Installs the current security associations in the data-path workers. Associations derived from the cluster's keys
+     * are installed only if the node is attached to an encrypted network.
      */
     public void adopt() throws IOException {
         SecurityAssociations all = associations();
@@ -75,7 +80,7 @@ public final class NodeEncryption {
         return EspTable.lines(dataPath, associations());
     }
 
-    /** Returns the engine, or null if none has been needed yet. */
+    /** Returns the AES-GCM engine, or null if it has not been loaded yet. */
     @Nullable
     public AeadEngine engineInUse() {
         return engine;

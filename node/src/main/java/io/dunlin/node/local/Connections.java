@@ -9,8 +9,8 @@ import java.util.SequencedSet;
 import java.util.Set;
 
 /**
- * The connections that a {@link LocalServer} is serving. At the limit, a new connection waits for another to finish, or
- * evicts the one whose client has been stalled the longest. Thread-safe.
+ * The open connections of a {@link LocalServer}. When the connection limit is reached, a new connection either waits
+ * for another connection to close, or evicts the connection that has been stalled the longest. Thread-safe.
  */
 final class Connections {
     private final int limit;
@@ -20,7 +20,7 @@ final class Connections {
     private final SequencedSet<Wait> stalled = new LinkedHashSet<>();
     private boolean isClosed;
 
-    /** One period during which a connection waits for its client. */
+    /** A period during which the server is blocked on I/O with a connection's client. */
     final class Wait {
         private final SocketChannel connection;
         private boolean isOver; // guarded by the enclosing instance
@@ -29,7 +29,10 @@ final class Connections {
             this.connection = connection;
         }
 
-        /** Marks the connection as stalled, and so eligible for eviction, unless the wait has already ended. */
+        /**
+         * Marks the connection as stalled, which makes it eligible for eviction. Does nothing if the blocking operation
+         * has already completed.
+         */
         void stall() {
             synchronized (Connections.this) {
                 if (!isOver) {
@@ -51,12 +54,16 @@ final class Connections {
         this.limit = limit;
     }
 
-    /** Blocks until a slot is free, and adds the connection. Returns false if the server was closed in the meantime. */
+    /**
+     * Blocks until the number of connections is below the limit, and then adds the connection. Returns false if the
+     * server was closed in the meantime.
+     */
     synchronized boolean admit(SocketChannel connection) throws IOException, InterruptedException {
         boolean hasEvicted = false;
         while (open.size() >= limit && !isClosed) {
             if (!hasEvicted && !stalled.isEmpty()) {
-                stalled.removeFirst().connection.close(); // its thread wakes up and removes it
+                // the evicted connection's handler thread wakes up and unregisters it
+                stalled.removeFirst().connection.close();
                 hasEvicted = true;
             }
             wait();

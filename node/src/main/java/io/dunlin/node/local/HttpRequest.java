@@ -20,8 +20,8 @@ public record HttpRequest(String method, String target, Map<String, String> head
     private static final int MAX_HEADERS = 100;
 
     /**
-     * The maximum total length of the headers, in characters, which is several times what browsers and scrapers send.
-     * Without this limit, a connection could use a hundred times as much memory.
+     * The maximum total length of the headers in characters, several times what browsers and metrics scrapers send.
+     * Without this limit, the headers of one connection could use a hundred times as much memory.
      */
     private static final int MAX_HEADER_CHARS = 1 << 16;
 
@@ -94,7 +94,7 @@ public record HttpRequest(String method, String target, Map<String, String> head
         return bytes;
     }
 
-    /** Returns the target without its query. */
+    /** Returns the request path without the query string. */
     public String path() {
         return target.split("\\?", 2)[0];
     }

@@ -11,7 +11,10 @@ import java.util.Optional;
  * one writer at a time.
  */
 public final class LineChannel implements AutoCloseable {
-    /** The buffer grows from this size, so that an idle connection costs little. */
+    /**
+     * The initial size of the receive buffer in bytes. The buffer grows on demand, so that an idle connection uses
+     * little memory.
+     */
     private static final int INITIAL_CAPACITY = 4096;
 
     private final SocketChannel channel;
@@ -68,8 +71,8 @@ public final class LineChannel implements AutoCloseable {
     }
 
     /**
-     * Discards all input until the end of the stream. Closing a connection with unread bytes would fail the write of a
-     * client that is still sending.
+     * Discards all input until the end of the stream. Otherwise, closing the connection with unread input would cause a
+     * write error in a client that is still sending.
      */
     public void drain() throws IOException {
         do {
@@ -78,9 +81,9 @@ public final class LineChannel implements AutoCloseable {
     }
 
     /**
-     * Reads the given number of bytes as text.
+     * Reads the given number of bytes and decodes them as a UTF-8 string.
      *
-     * @throws IOException if the stream ends before that
+     * @throws IOException if the stream ends before all bytes have been read
      */
     public String read(int bytes) throws IOException {
         while (received.remaining() < bytes) {

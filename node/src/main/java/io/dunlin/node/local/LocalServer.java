@@ -19,17 +19,20 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.random.RandomGenerator;
 
 /**
- * A server on a Unix socket or a TCP port. It accepts on one platform thread and serves each connection on a virtual
- * thread.
+ * A server on a Unix socket or a TCP port. It accepts connections on one platform thread, and handles each connection
+ * on a virtual thread.
  *
- * <p>The number of concurrent connections is limited, which bounds their memory; further ones queue in the kernel's
- * backlog. Idle or slow clients cannot starve them: each {@linkplain #within step} has a timeout, and at the limit a
- * connection that has waited a second for its client is evicted.
+ * <p>The number of concurrent connections is limited to bound memory use; additional connections wait in the kernel's
+ * listen backlog. Idle or slow clients cannot starve other clients: each {@linkplain #within blocking operation} has a
+ * timeout, and when the limit is reached, a connection that has been blocked on its client for a second is evicted.
  */
 public final class LocalServer implements AutoCloseable {
     private static final Duration ACCEPT_BACKOFF = Duration.ofMillis(100);
 
-    /** The time after which a step counts as stalled. A healthy client on a busy host is faster than this. */
+    /**
+     * The time after which a connection that is blocked on its client is considered stalled. A healthy client responds
+     * faster than this, even on a busy host.
+     */
     private static final Duration STALL_THRESHOLD = Duration.ofSeconds(1);
 
     /**
@@ -77,12 +80,12 @@ public final class LocalServer implements AutoCloseable {
     }
 
     /**
-     * Listens on a Unix socket at {@code path}, replacing any stale socket of a crashed node.
+     * Listens on a Unix socket at {@code path}, replacing any stale socket left by a crashed node.
      *
      * @param name the name of the server's threads
      * @param random the random source for {@link SocketFile#bind}
-     * @param maxConnections the maximum number of concurrent connections; further ones wait
-     * @param stepTimeout the timeout for each step of a connection
+     * @param maxConnections the maximum number of concurrent connections; additional connections wait
+     * @param stepTimeout the timeout for each blocking operation on a connection
      * @throws SocketTakenException as for {@link SocketFile#bind}
      */
     public static LocalServer start(
@@ -112,8 +115,8 @@ public final class LocalServer implements AutoCloseable {
      *
      * @param name the name of the server's threads
      * @param listen the address to bind; port 0 selects an ephemeral port
-     * @param maxConnections the maximum number of concurrent connections; further ones wait
-     * @param stepTimeout the timeout for each step of a connection
+     * @param maxConnections the maximum number of concurrent connections; additional connections wait
+     * @param stepTimeout the timeout for each blocking operation on a connection
      */
     public static LocalServer start(
             String name, InetSocketAddress listen, int maxConnections, Duration stepTimeout, Service service)
@@ -176,7 +179,10 @@ public final class LocalServer implements AutoCloseable {
         }
     }
 
-    /** Runs a blocking step. If it exceeds the timeout, the connection is closed, which aborts the step. */
+    /**
+     * Runs a blocking operation on a connection. If the operation times out, the connection is closed, which aborts the
+     * operation.
+     */
     public <T> T within(SocketChannel connection, Step<T> step) throws IOException {
         Connections.Wait wait = connections.beginWait(connection);
         ScheduledFuture<?> stall;
@@ -203,8 +209,8 @@ public final class LocalServer implements AutoCloseable {
     }
 
     /**
-     * Closes a connection if its client has delayed the current step for a second. Use this when other clients are
-     * waiting for that one.
+     * Closes a connection if its current operation has been blocked on the client for at least a second. Use this when
+     * a slow client is holding up other clients.
      */
     public void closeIfStalled(SocketChannel connection) throws IOException {
         if (connections.isStalled(connection)) {

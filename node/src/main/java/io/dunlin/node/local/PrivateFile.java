@@ -31,6 +31,8 @@ public final class PrivateFile {
     private final int maxLength;
 
     /**
+     * Creates a handle for the file without accessing it.
+     *
      * @param file the path, in an existing directory that only the node's user can write to
      * @param maxLength the maximum file size, in bytes
      */
@@ -76,13 +78,13 @@ public final class PrivateFile {
     public void write(byte[] content) throws IOException {
         try {
             replace(content);
-        } catch (IOException e) { // "No space left on device" alone does not name the file
+        } catch (IOException e) { // add the file name, which messages such as "No space left on device" do not include
             throw new IOException("cannot write " + file + ": " + e.getMessage(), e);
         }
     }
 
     private void replace(byte[] content) throws IOException {
-        Files.deleteIfExists(temporary); // left over from an interrupted write
+        Files.deleteIfExists(temporary); // remove any temporary file left over from an interrupted write
         try (var channel =
                 FileChannel.open(temporary, Set.of(CREATE_NEW, WRITE), PosixFilePermissions.asFileAttribute(PRIVATE))) {
             var rest = ByteBuffer.wrap(content);

@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SocketFile implements AutoCloseable {
     /**
-     * The most bytes by which the temporary path, which ends in "/.12345678/s", exceeds the final path, which ends in
-     * at least "/a".
+     * The maximum number of bytes by which the temporary socket path (ending in "/.12345678/s") can be longer than the
+     * final socket path (ending in a file name of at least one character, such as "/a").
      */
     public static final int TEMPORARY_PATH_OVERHEAD = 10;
 
@@ -48,8 +48,8 @@ public final class SocketFile implements AutoCloseable {
      * Describes a socket for error messages.
      *
      * @param name the socket's role, such as "control socket"
-     * @param setting the setting that changes its location
-     * @param another what a second node must be given to avoid the conflict
+     * @param setting the name of the setting that changes the socket's location
+     * @param another a phrase that names what a second node must be configured with to avoid a path conflict
      */
     public record Purpose(String name, String setting, String another) {}
 
@@ -130,7 +130,7 @@ public final class SocketFile implements AutoCloseable {
         } catch (ConnectException e) {
             return true;
         } catch (IOException e) {
-            return false; // the socket may belong to another user
+            return false; // the socket may belong to another user, so do not treat it as stale
         }
     }
 

@@ -19,24 +19,30 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Withholds gossiped endpoint and service rows that contradict the managers' allocations (docs/adr/0039).
+ * Filters out endpoint and service announcements (gossip table rows) that contradict the managers' allocations
+ * (docs/adr/0039).
  * <ol>
- *   <li>{@link #filter} checks each row when it arrives, and remembers it regardless of the result.
+ *   <li>{@link #filter} checks each row when it arrives, and stores it regardless of the result.
  *   <li>{@link #update} rechecks all rows when the allocations change, and adds or removes those whose result differs.
  *       The order in which an announcement and its allocation arrive therefore does not matter.
  *   <li>{@link #report} reports, once, each row that is still rejected after {@link #GRACE}.
  * </ol>
  *
- * <p>The filter holds one entry per row of the gossip tables, which have their own limits. Not thread-safe.
+ * <p>The filter holds one entry per row of the gossip tables, which have their own size limits. Not thread-safe.
  */
 final class AllocationFilter {
-    /** Gossip and the managers' updates race in every healthy swarm, so a shorter disagreement is not reported. */
+    /**
+     * The grace period before a rejected announcement is reported. Even in a healthy swarm, an announcement can arrive
+     * before the matching allocation from the managers, so brief mismatches are expected.
+     */
     static final Duration GRACE = Duration.ofSeconds(10);
 
     private final String self;
     private final Map<RowId, Entry> rows = new HashMap<>();
 
-    /** The time at which each rejected but unreported row was first rejected, in nanoseconds. */
+    /**
+     * The time of the first rejection, in nanoseconds, for each rejected announcement that has not been reported yet.
+     */
     private final Map<RowId, Long> unreported = new LinkedHashMap<>();
 
     private Allocations allocations;
@@ -48,14 +54,19 @@ final class AllocationFilter {
     }
 
     /**
-     * The result of checking a row.
+     * The result of checking a gossip table row against the managers' allocations.
      *
-     * @param admitted the part of the row that is passed to the node, or null if none is
-     * @param refusal the reason why all or part of the row is withheld, or an empty string
+     * @param admitted the row to pass to the node, with any unauthorized service memberships removed, or null if the
+     *     whole row is rejected
+     * @param refusal the reason why all or part of the row is rejected, or an empty string
      */
     private record Verdict(@Nullable Row admitted, String refusal) {}
 
-    /** @param isHeld whether the row's owner has failed, in which case the node keeps using the row for a while */
+    /**
+     * A gossip table row and the result of its most recent check.
+     *
+     * @param isHeld whether the announcing node has failed, in which case the row is retained and used for a while
+     */
     private record Entry(Row row, Verdict verdict, boolean isHeld) {}
 
     AllocationFilter(String self, Allocations allocations) {
@@ -63,7 +74,7 @@ final class AllocationFilter {
         this.allocations = allocations;
     }
 
-    /** Returns the updates of a gossip batch that may be passed to the node. */
+    /** Returns the updates in a gossip batch that are consistent with the managers' allocations. */
     List<Update> filter(List<Update> batch, long nowNanos) {
         var passed = new ArrayList<Update>(batch.size());
         for (Update update : batch) {
@@ -87,7 +98,10 @@ final class AllocationFilter {
         return passed;
     }
 
-    /** Replaces the allocations, and returns the resulting updates for the node. */
+    /**
+     * Replaces the managers' allocations and rechecks all announcements. Returns updates that add the newly accepted
+     * announcements and remove the newly rejected ones.
+     */
     List<Update> update(Allocations latest, long nowNanos) {
         allocations = latest;
         var changes = new ArrayList<Update>();
@@ -101,11 +115,15 @@ final class AllocationFilter {
                         verdict.admitted() == null ? changes : additions);
             }
         }
-        changes.addAll(additions); // additions come last, so that a moved address does not count as a conflict
+        // apply removals before additions, so that an address that moved between nodes is not counted as a conflict
+        changes.addAll(additions);
         return changes;
     }
 
-    /** Passes the owner and the reason of each overdue refusal to {@code refused}, once. */
+    /**
+     * Reports each announcement that is still rejected after the grace period, by passing the announcing node and the
+     * reason to {@code refused}. Each rejection is reported only once.
+     */
     void report(long nowNanos, BiConsumer<String, String> refused) {
         unreported.entrySet().removeIf(each -> {
             boolean isOverdue = nowNanos - each.getValue() >= GRACE.toNanos();
@@ -152,7 +170,10 @@ final class AllocationFilter {
         }
     }
 
-    /** Checks a row. A malformed row passes, so that the node rejects and counts it as malformed. */
+    /**
+     * Checks a gossip table row against the managers' allocations. A malformed row is passed through, so that the node
+     * itself rejects it and counts it as malformed.
+     */
     private Verdict check(Row row) {
         return (row.table().equals(EndpointRecord.TABLE)
                         ? EndpointRecord.decode(row.value()).map(endpoint -> check(row, endpoint))
@@ -182,8 +203,8 @@ final class AllocationFilter {
         if (allowed.size() == claimed.size()) {
             return new Verdict(row, "");
         }
-        // The address belongs to that node, so the endpoint stays reachable; it just receives none of the service's
-        // traffic.
+        // The address is allocated to the announcing node, so keep the endpoint reachable, but remove it from the
+        // services that it may not be a backend of.
         return new Verdict(
                 new Row(
                         row.table(),

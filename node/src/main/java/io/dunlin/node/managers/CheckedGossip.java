@@ -12,10 +12,10 @@ import java.util.function.LongSupplier;
 
 /**
  * Runs an {@link AllocationFilter} between gossip and the node. A dedicated thread applies new allocations, because the
- * thread that receives them must not wait for the node's lock.
+ * thread that receives them from the managers must not block on the node's lock.
  *
- * <p>Thread-safe. This object's lock is held while updates are delivered, which keeps them in order; the node never
- * takes that lock.
+ * <p>Thread-safe. Updates are delivered while this object's monitor is held, which keeps them in order. The node never
+ * acquires that monitor.
  */
 public final class CheckedGossip {
     private static final Duration REPORT_INTERVAL = Duration.ofSeconds(2);
@@ -48,11 +48,12 @@ public final class CheckedGossip {
     }
 
     /**
-     * Starts with the allocations that the node has stored, so that no row passes unchecked after a restart.
+     * Starts the filter with the node's persisted allocations, so that no announcement is accepted unchecked after a
+     * restart.
      *
      * @param self the node's name
-     * @param node receives the changes that pass
-     * @param refused receives the owner of each refused row, and the reason
+     * @param node receives the accepted gossip updates
+     * @param refused receives the announcing node and the reason for each rejected announcement
      */
     public static CheckedGossip start(
             String self,
@@ -66,7 +67,7 @@ public final class CheckedGossip {
         return checked;
     }
 
-    /** Delivers the permitted updates of a gossip batch to the node. */
+    /** Filters a batch of gossip updates, and delivers the accepted updates to the node. */
     public synchronized void learn(List<Update> batch) {
         deliver(filter.filter(batch, nanoClock.getAsLong()));
     }
@@ -94,7 +95,8 @@ public final class CheckedGossip {
                 deliver(filter.update(managers.allocations(), nanoClock.getAsLong()));
             }
             filter.report(nanoClock.getAsLong(), refused);
-        } catch (RuntimeException | Error e) { // if the thread exited, no later allocation would take effect
+            // keep the thread alive, because otherwise later allocation changes would never be applied
+        } catch (RuntimeException | Error e) {
             errors.record("checking gossip against the managers' allocations", e);
         }
     }

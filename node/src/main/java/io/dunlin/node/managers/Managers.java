@@ -6,8 +6,8 @@ import io.dunlin.vxlan.wire.IpAddress;
 import java.util.function.LongSupplier;
 
 /**
- * A node's interface to the managers of its swarm, which make the decisions that nodes without managers reach through
- * gossip. Thread-safe.
+ * A node's interface to the managers of its swarm. The managers make the decisions, such as address allocation, that
+ * nodes outside a swarm coordinate through gossip. Thread-safe.
  */
 public interface Managers {
     /**
@@ -33,7 +33,8 @@ public interface Managers {
     boolean isRemoved(String node);
 
     /**
-     * Registers the action to run when the swarm needs an immediate key rotation and this node is responsible for it.
+     * Registers the callback to run when the swarm requires an immediate key rotation and this node is responsible for
+     * starting it.
      */
     void onKeyRotationRequested(Runnable rotate);
 

@@ -8,11 +8,17 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** An index of the claims to each address of each network. Guarded by the node's lock. */
+/**
+ * An index of gossiped endpoints by network and IP address. Several endpoints may claim the same address. Guarded by
+ * the node's lock.
+ */
 final class AddressClaims {
     private final Map<Vni, Map<IpAddress, TreeSet<Claim>>> claims = new HashMap<>();
 
-    /** Adds a claim to one of its endpoint's addresses. Returns a conflicting claim, or null if there is none. */
+    /**
+     * Records that an endpoint claims the given address. Returns the conflicting claim of another live node, or null if
+     * there is no conflict.
+     */
     @Nullable
     Claim add(IpAddress address, Claim claim) {
         TreeSet<Claim> claimants = claims.computeIfAbsent(claim.endpoint().vni(), _ -> new HashMap<>())
@@ -44,7 +50,7 @@ final class AddressClaims {
         }
     }
 
-    /** Returns the winning claim to the address, or null if there is none. */
+    /** Returns the highest-priority endpoint among those that claim the address, or null if no endpoint claims it. */
     @Nullable
     Claim best(Vni vni, IpAddress address) {
         TreeSet<Claim> claimants = claims.getOrDefault(vni, Map.of()).get(address);
@@ -52,8 +58,8 @@ final class AddressClaims {
     }
 
     /**
-     * Returns all claims in a network by address, each set with the winner first. The caller must not modify the
-     * result.
+     * Returns the endpoints that claim each address in a network, in a map keyed by address. Each set is sorted with
+     * the highest-priority endpoint first. The caller must not modify the result.
      */
     Map<IpAddress, ? extends SortedSet<Claim>> of(Vni vni) {
         return claims.getOrDefault(vni, Map.of());

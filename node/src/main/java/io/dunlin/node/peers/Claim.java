@@ -4,18 +4,18 @@ import io.dunlin.node.records.EndpointRecord;
 import java.util.Comparator;
 
 /**
- * An endpoint as announced by its node.
+ * An endpoint as announced by its node, which thereby claims the endpoint's addresses.
  *
- * @param isHeld whether the claim is only retained because its owner has failed
- * @param generation the generation of the owner that made the announcement
+ * @param isHeld whether the announcing node has failed, and the endpoint is only being retained
+ * @param generation the gossip generation of the announcing node
  * @param owner the node that hosts the endpoint
- * @param key the key of the gossip row
+ * @param key the key of the gossip table row
  */
 public record Claim(boolean isHeld, long generation, String owner, String key, EndpointRecord endpoint) {
     /**
-     * Orders the claims to an address so that the oldest live claimant wins. All nodes agree, because the order depends
-     * only on announced values. Arrival time would not work, because a node that joins later receives all claims at
-     * once.
+     * Orders endpoints that claim the same address by priority: live nodes before failed nodes, and then the oldest
+     * gossip generation first. The order depends only on announced values, so all nodes agree on it. Arrival order
+     * could not be used, because a node that joins later receives all announcements at once.
      */
     public static final Comparator<Claim> BEST_FIRST = Comparator.comparing(Claim::isHeld)
             .thenComparingLong(Claim::generation)
@@ -26,7 +26,7 @@ public record Claim(boolean isHeld, long generation, String owner, String key, E
         return new Claim(true, generation, owner, key, endpoint);
     }
 
-    /** Returns whether both claims are live and have different owners. */
+    /** Returns whether the two endpoints are announced by different nodes, neither of which has failed. */
     boolean conflictsWith(Claim other) {
         return !isHeld && !other.isHeld && !owner.equals(other.owner);
     }

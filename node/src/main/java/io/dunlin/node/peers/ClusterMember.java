@@ -42,12 +42,15 @@ import java.util.function.Consumer;
  * have their own limits.
  */
 public final class ClusterMember implements AutoCloseable {
-    /** The time allowed for announcing a graceful leave, which spares the others from detecting a failure. */
+    /**
+     * The time allowed for announcing a graceful leave, so that the other members do not have to detect the departure
+     * as a failure.
+     */
     static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(1);
 
     /**
-     * The maximum number of updates per batch: enough to amortize the cost, but few enough to hold the lock for only a
-     * few milliseconds.
+     * The maximum number of gossip updates per batch. It is large enough to amortize rebuilding the forwarding table,
+     * and small enough that the node's lock is held for only a few milliseconds.
      */
     static final int MAX_BATCH = 4096;
 
@@ -58,14 +61,14 @@ public final class ClusterMember implements AutoCloseable {
     private final BlockingQueue<Update> updates = new LinkedBlockingQueue<>();
     private final Thread dispatcher;
 
-    /** An update from another node. */
+    /** A change to the gossip tables, queued for delivery to the node. */
     public sealed interface Update {
         record Changed(RowChange change) implements Update {}
 
         record Forgotten(String table, String owner) implements Update {}
     }
 
-    /** Starts gossip. */
+    /** A factory that creates and starts the gossip instance. */
     @FunctionalInterface
     public interface Starter {
         Gossip start(GossipConfig config, GossipListener listener) throws IOException;
@@ -137,11 +140,14 @@ public final class ClusterMember implements AutoCloseable {
                 batch.clear();
             }
         } catch (InterruptedException e) {
-            // closed
+            // interrupted by close(): exit the dispatcher thread
         }
     }
 
-    /** Delivers a batch and logs any failure. If the thread exited, the node would receive no further updates. */
+    /**
+     * Delivers a batch of gossip updates. Exceptions are logged rather than propagated, because the node would receive
+     * no further updates if the dispatcher thread died.
+     */
     private void learn(List<Update> batch, Consumer<List<Update>> learn) {
         try {
             learn.accept(batch);
@@ -160,7 +166,7 @@ public final class ClusterMember implements AutoCloseable {
     }
 
     /** Withdraws the announcement of an endpoint. */
-    @SuppressWarnings("FutureReturnValueIgnored") // it does not matter whether the row existed
+    @SuppressWarnings("FutureReturnValueIgnored") // the result only reports whether the announcement existed
     public void withdraw(Vni vni, String name) {
         endpoints.remove(RowKey.of(vni, name));
     }
@@ -171,12 +177,13 @@ public final class ClusterMember implements AutoCloseable {
     }
 
     /** Withdraws the announcement of a service. */
-    @SuppressWarnings("FutureReturnValueIgnored") // it does not matter whether the row existed
+    @SuppressWarnings("FutureReturnValueIgnored") // the result only reports whether the announcement existed
     public void withdrawService(String key) {
         services.remove(key);
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // a refusal is logged, and the node continues without the row
+    // if gossip rejects the announcement, a warning is logged and the node keeps running
+    @SuppressWarnings("FutureReturnValueIgnored")
     private void put(Table table, String key, Bytes value) {
         table.put(key, value).thenAccept(answer -> {
             if (answer instanceof PutResult.Refused(var reason)) {
@@ -204,12 +211,12 @@ public final class ClusterMember implements AutoCloseable {
         return gossip.keyRing().isPresent();
     }
 
-    /** Returns the gossip rows of the live nodes. */
+    /** Returns the gossip table rows in which the live nodes announce themselves. */
     public List<Row> nodes() {
         return List.copyOf(nodes.rows());
     }
 
-    /** Returns whether a member has left or been forgotten. */
+    /** Returns whether a member has left the cluster or is no longer in the member list. */
     public boolean isGone(String name) {
         return gossip.member(name)
                 .map(member -> member.state() == Member.State.LEFT)
@@ -232,7 +239,7 @@ public final class ClusterMember implements AutoCloseable {
         }
     }
 
-    /** Installs the keys that gossip uses with the members that also have them. */
+    /** Installs the rotated gossip encryption keys. Gossip uses them only with members that have the same keys. */
     public void installKeys(List<byte[]> newestFirst) {
         try {
             gossip.turnKeys(newestFirst);
@@ -247,7 +254,7 @@ public final class ClusterMember implements AutoCloseable {
     }
 
     /** Sends a user message over a stream. The message is lost if the member is unreachable. */
-    @SuppressWarnings("FutureReturnValueIgnored") // the response shows whether the message arrived
+    @SuppressWarnings("FutureReturnValueIgnored") // the caller detects a lost message by the missing response
     public void sendReliably(String name, Bytes message) {
         try {
             gossip.sendReliably(name, message);
@@ -256,7 +263,7 @@ public final class ClusterMember implements AutoCloseable {
         }
     }
 
-    /** Returns whether a member has left gracefully and has not been forgotten yet. */
+    /** Returns whether a member has left the cluster gracefully and is still in the member list. */
     public boolean hasLeft(String name) {
         return gossip.member(name)
                 .filter(member -> member.state() == Member.State.LEFT)

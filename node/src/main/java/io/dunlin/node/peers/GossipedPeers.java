@@ -26,15 +26,16 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The nodes and endpoints announced by other nodes, and the routes derived from them. {@link #apply} takes in row
- * changes, and {@link #writeRoutes} writes the affected routes. Guarded by the node's lock.
+ * The nodes and endpoints announced by other nodes, and the routes derived from them. {@link #apply} processes changes
+ * to the gossip tables, and {@link #writeRoutes} updates the affected routes. Guarded by the node's lock.
  * <ul>
- *   <li>A route needs two rows of its owner: the node row, which has the VTEP, and the endpoint row.
+ *   <li>A route requires two announcements from the same node: the node record, which has the VTEP, and the endpoint
+ *       record.
  *   <li>Local and statically configured endpoints take precedence over gossiped ones.
  *   <li>If several nodes claim an address, the one with the oldest generation wins, with ties broken by name, so all
  *       nodes agree. When it releases the address, the next claimant takes over.
  *   <li>The routes of a failed node are retained, because only the control plane may be partitioned while the data path
- *       still works. A live claimant, however, takes an address over from a failed one.
+ *       still works. A live node's claim to an address, however, takes precedence over that of a failed node.
  * </ul>
  */
 public final class GossipedPeers implements RowConsumer {
@@ -53,7 +54,7 @@ public final class GossipedPeers implements RowConsumer {
     private final MembershipLog membershipLog;
     private long conflicts;
 
-    /** A local network's view of its addresses. */
+    /** Reports which addresses of a network are assignable, and which are in use on this node. */
     public interface Addresses {
         /** Returns whether the address can be assigned to an endpoint of this network. */
         boolean admits(IpAddress address);
@@ -64,7 +65,10 @@ public final class GossipedPeers implements RowConsumer {
 
     /** A listener for endpoints behind other VTEPs. Called under the node's lock. */
     public interface EndpointWatcher {
-        /** Called when an endpoint appears or its claim changes. Its node is reachable, or was before it failed. */
+        /**
+         * Called when a remote endpoint is added or its announcement changes. The endpoint's node has a usable VTEP
+         * address, but may have failed since announcing it.
+         */
         void entered(Claim claim);
 
         void left(Claim claim);
@@ -74,20 +78,24 @@ public final class GossipedPeers implements RowConsumer {
 
     /** A node that has announced itself or an endpoint. */
     private static final class Peer {
-        /** The node's VTEP, or null if it has announced no usable one. */
+        /** The node's VTEP address, or null if the node has not announced a usable address. */
         @Nullable
         IpAddress vtep;
 
-        /** Whether the node has failed, which also removed its node row. */
+        /**
+         * Whether the node has failed, in which case gossip has removed its announcement but its routes are retained.
+         */
         boolean isHeld;
 
         final Map<String, Claim> endpoints = new HashMap<>();
     }
 
     /**
-     * @param localName this node's name, whose own rows are ignored
+     * Creates an empty view of the other nodes.
+     *
+     * @param localName this node's name; its own announcements are ignored
      * @param dataPath this node's address on the underlay
-     * @param reachedAt the address at which other nodes reach this node, which differs behind NAT
+     * @param reachedAt the address at which other nodes reach this node, which differs from {@code dataPath} behind NAT
      * @param port the data-path port
      */
     public GossipedPeers(
@@ -175,7 +183,7 @@ public final class GossipedPeers implements RowConsumer {
         forgetIfEmpty(owner, peer);
     }
 
-    /** Returns a node's VTEP, or null if it has announced no usable one. */
+    /** Returns a node's VTEP address, or null if the node has not announced a usable address. */
     @Nullable
     public IpAddress vtepOf(String owner) {
         Peer peer = peers.get(owner);
@@ -302,7 +310,10 @@ public final class GossipedPeers implements RowConsumer {
 
     // Changes from the local node.
 
-    /** Registers a local network. The claims already known for it take effect with the next {@link #writeRoutes}. */
+    /**
+     * Registers a network that this node has attached to. Routes to the remote endpoints already known in that network
+     * are added by the next {@link #writeRoutes}.
+     */
     public void opened(Vni vni, Addresses network) {
         networks.put(vni, network);
         claims.of(vni).forEach((address, claimants) -> {
@@ -312,9 +323,9 @@ public final class GossipedPeers implements RowConsumer {
     }
 
     /**
-     * Unregisters a local network, which must have no unwritten route changes.
+     * Unregisters a network that this node is leaving. Pending route changes must have been written first.
      *
-     * @return an edit that removes the network's gossiped routes
+     * @return a forwarding table edit that removes the network's gossiped routes
      */
     public Consumer<ForwardingTable.Edit> closed(Vni vni) {
         Addresses network = networks.remove(vni);
@@ -326,7 +337,10 @@ public final class GossipedPeers implements RowConsumer {
         return table -> routed.forEach(address -> table.removeRoute(vni, address));
     }
 
-    /** Records that a local or statically configured endpoint has taken these addresses. */
+    /**
+     * Records that a local or statically configured endpoint now uses these addresses, and counts a conflict for each
+     * address that a live node also claims.
+     */
     public void taken(Vni vni, List<IpAddress> addresses) {
         for (IpAddress address : addresses) {
             Claim best = claims.best(vni, address);
@@ -342,8 +356,8 @@ public final class GossipedPeers implements RowConsumer {
     }
 
     /**
-     * Records that local addresses were released. Any other claimant takes them over with the next
-     * {@link #writeRoutes}.
+     * Records that local addresses were released. If another node claims one of them, the next {@link #writeRoutes}
+     * routes the address to that node.
      */
     public void released(Vni vni, List<IpAddress> addresses) {
         addresses.forEach(address -> changed.add(new NetworkAddress(vni, address)));
@@ -358,7 +372,7 @@ public final class GossipedPeers implements RowConsumer {
         membershipLog.flush();
     }
 
-    /** Returns whether there are unwritten route changes. */
+    /** Returns whether any route changes have not yet been written to the forwarding table. */
     public boolean hasChanges() {
         return !changed.isEmpty();
     }
@@ -390,7 +404,7 @@ public final class GossipedPeers implements RowConsumer {
     }
 
     /**
-     * A node whose endpoints are reachable, or were before it failed.
+     * A node with a known VTEP address, including a failed node whose routes are retained.
      *
      * @param isHeld whether the node has failed
      * @param endpoints the number of its endpoints in networks that this node is attached to
@@ -417,8 +431,8 @@ public final class GossipedPeers implements RowConsumer {
     }
 
     /**
-     * Returns the matching endpoints of a network that are reachable, or were before their nodes failed, sorted by name
-     * and then by node.
+     * Returns the remote endpoints of a network that match the filter, sorted by name and then by node. The retained
+     * endpoints of failed nodes are included.
      */
     public List<Claim> endpoints(Vni vni, Predicate<Claim> filter) {
         return peers.values().stream()
@@ -452,8 +466,8 @@ public final class GossipedPeers implements RowConsumer {
     // Rejections and conflicts.
 
     /**
-     * Counts an announcement that contradicts the allocations of the swarm's managers, and logs the first one of each
-     * owner.
+     * Counts a rejected announcement that contradicts the allocations of the swarm's managers. Only the first such
+     * announcement from each node is logged.
      */
     public void refuseUnallocated(String owner, String detail) {
         refusals.refuse(ClusterStats.Refusal.ADDRESS, owner, detail);

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Logs membership changes, with one line for each kind of event in a batch of updates, however many nodes it affects.
- * Guarded by the node's lock.
+ * Logs membership changes. Each batch of gossip updates produces one log line per event type, regardless of how many
+ * nodes are affected. Guarded by the node's lock.
  */
 public final class MembershipLog {
     private static final int MAX_NAMES = 8;
@@ -53,7 +53,7 @@ public final class MembershipLog {
         });
     }
 
-    /** Returns and clears the pending events, as one line for each kind. */
+    /** Returns the pending events as one log line per event type, and clears them. */
     Map<Event, String> take() {
         var lines = new EnumMap<Event, String>(Event.class);
         pending.forEach((event, nodes) -> lines.put(event, "peers " + event.text + ": " + names(nodes)));

@@ -11,9 +11,12 @@ import java.util.Optional;
 public final class OpenGossip {
     private OpenGossip() {}
 
-    /** Returns a one-line warning with the risk and the remedy, or empty if gossip is not open. */
+    /**
+     * Returns a one-line warning with the risk and the remedy if gossip accepts unauthenticated peers, or empty
+     * otherwise.
+     */
     public static Optional<String> risk(GossipConfig gossip) {
-        // Resolve a host name, as was done when binding.
+        // Resolve the listen address in the same way as when the socket was bound, because it may be a host name.
         var listen =
                 new InetSocketAddress(gossip.listen().host(), gossip.listen().port());
         boolean isLocal = !listen.isUnresolved() && listen.getAddress().isLoopbackAddress();

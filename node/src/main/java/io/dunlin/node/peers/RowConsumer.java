@@ -9,24 +9,24 @@ import io.dunlin.gossip.RowChange.Updated;
 
 /** Consumes the rows that other nodes announce in one or more gossip tables. Called under the node's lock. */
 public interface RowConsumer {
-    /** Returns this node's name; its own rows are ignored. */
+    /** Returns the local node's name. Gossip table rows written by the local node are ignored. */
     String self();
 
-    /** Handles an added or updated row. */
+    /** Handles a gossip table row that was added or updated. */
     void put(Row row);
 
     /**
-     * Handles a removed row.
+     * Handles a gossip table row that was removed.
      *
-     * @param hasFailed whether the row was removed because its owner failed. It may still be valid, and is retained
-     *     until {@link #discardRetained} is called
+     * @param hasFailed whether the row was removed because the node that wrote it has failed. The row may still be
+     *     valid, so it is retained until {@link #discardRetained} is called
      */
     void remove(Row row, boolean hasFailed);
 
-    /** Discards the rows of a table that have been retained since their owner failed. */
+    /** Discards the rows of a gossip table that were retained after the given node failed. */
     void discardRetained(String table, String owner);
 
-    /** Applies a change of a table. */
+    /** Dispatches a change in a gossip table to {@link #put} or {@link #remove}. */
     default void apply(RowChange change) {
         if (change.row().owner().equals(self())) {
             return;

@@ -40,7 +40,7 @@ public record DesiredNetwork(
         return spec.name();
     }
 
-    /** Returns the text that starts an error message about this network. */
+    /** Returns the prefix for error messages about this network, which identifies where it was defined. */
     public String place() {
         return origin.prefix();
     }
@@ -54,12 +54,15 @@ public record DesiredNetwork(
         return hasGateway ? EndpointOptions.DEFAULT.gatewayUnlessRouted() : EndpointOptions.DEFAULT;
     }
 
-    /** Returns a part's effective settings without its origin. A part is recreated only if they change. */
+    /**
+     * Returns the effective settings of an endpoint, service or port, excluding where it was defined. The resource is
+     * recreated only if these settings change.
+     */
     Object settings(Part part) {
         return part instanceof Endpoint endpoint ? List.of(part.spec(), options(endpoint)) : part.spec();
     }
 
-    /** Returns the remotes, endpoints, services and ports, in that order. */
+    /** Returns the network's remote endpoints, local endpoints, services and published ports, in that order. */
     public List<Part> parts() {
         return Stream.<List<? extends Part>>of(remotes, endpoints, services, ports)
                 .<Part>flatMap(List::stream)
@@ -82,16 +85,19 @@ public record DesiredNetwork(
         return new DesiredNetwork(origin, spec, hasGateway, endpoints, remotes, services, ports);
     }
 
-    /** An item within a network. */
+    /** A resource within a network: a local or remote endpoint, a service or a published port. */
     public sealed interface Part {
         Origin origin();
 
-        /** Returns the name, which is unique, ignoring case, among the network's endpoints and remotes, its services, or its ports. */
+        /**
+         * Returns the resource's name. Names are case-insensitive, and are unique within each of three groups in a
+         * network: endpoints (local and remote), services, and published ports.
+         */
         String name();
 
         Record spec();
 
-        /** Returns the text that starts an error message about this item. */
+        /** Returns the prefix for error messages about this resource, which identifies where it was defined. */
         default String place() {
             return origin().prefix();
         }

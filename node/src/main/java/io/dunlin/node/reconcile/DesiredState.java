@@ -17,21 +17,27 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The networks that a running node should have, with their endpoints, services and published ports. Immutable: each method returns a modified copy that
- * has passed the rules.
+ * The networks that a running node should have, with their endpoints, services and published ports. Immutable: each
+ * modifying method returns a copy that has been validated against the {@link Rules}.
  *
  * @param node the name of the node, for error messages
  */
 public record DesiredState(String node, List<DesiredNetwork> networks, Rules rules) {
-    /** Validates a state before it is applied. */
+    /** Validates a desired state before it is applied. */
     public interface Rules {
-        /** Accepts every state, for a node whose only source is the swarm: the managers have validated it. */
+        /**
+         * Rules that accept every desired state. They are used when the state comes only from the swarm, whose managers
+         * have already validated it.
+         */
         Rules NONE = new Rules() {};
 
         /** Throws {@link RejectedStateException} if the networks are inconsistent. */
         default void check(List<DesiredNetwork> networks) {}
 
-        /** Returns a message for each item that is consistent but can never work. A command must not add such an item. */
+        /**
+         * Returns an error message for each resource whose configuration is consistent but can never become
+         * operational. Commands that would add such a resource are rejected.
+         */
         default List<String> deadEnds(List<DesiredNetwork> networks) {
             return List.of();
         }
@@ -41,7 +47,7 @@ public record DesiredState(String node, List<DesiredNetwork> networks, Rules rul
         networks = List.copyOf(networks);
     }
 
-    /** Returns a state with other networks, without validating it. */
+    /** Returns a copy of this desired state with the given networks, without validating it. */
     DesiredState networks(List<DesiredNetwork> others) {
         return new DesiredState(node, others, rules);
     }
@@ -53,10 +59,11 @@ public record DesiredState(String node, List<DesiredNetwork> networks, Rules rul
     }
 
     /**
-     * Replaces the items of the configuration file, and keeps those of other sources. An item that both name belongs to the file afterwards. A network that
-     * the file omits stays if commands have created something in it.
+     * Replaces the resources defined by the configuration file, and keeps the resources created by commands or by the
+     * swarm. If the file defines a resource with the same name as one of those, the file's definition replaces it. A
+     * network that is no longer in the file is kept if commands have created resources in it.
      *
-     * @throws RejectedStateException if the file conflicts with the remaining items
+     * @throws RejectedStateException if the file conflicts with the remaining resources
      */
     public DesiredState reload(List<DesiredNetwork> file) {
         var before = new LinkedHashMap<String, DesiredNetwork>();
@@ -90,8 +97,8 @@ public record DesiredState(String node, List<DesiredNetwork> networks, Rules rul
     }
 
     /**
-     * Returns what remains of a network that the file omits: the items from other sources, or nothing if the network is
-     * no longer needed.
+     * Returns a network that is absent from the configuration file, reduced to the resources created by commands or by
+     * the swarm. Returns an empty stream if the network is no longer needed.
      */
     private static Stream<DesiredNetwork> remainder(DesiredNetwork before) {
         boolean isFromSwarm = before.origin().equals(Origin.SWARM);
@@ -135,7 +142,7 @@ public record DesiredState(String node, List<DesiredNetwork> networks, Rules rul
     /**
      * Adds an empty network, optionally with an egress gateway.
      *
-     * @param hasGateway see {@link DesiredNetwork}
+     * @param hasGateway whether the network's local endpoints use the node as their egress gateway by default
      */
     public DesiredState create(NetworkSpec network, boolean hasGateway) {
         var created =
@@ -144,17 +151,17 @@ public record DesiredState(String node, List<DesiredNetwork> networks, Rules rul
     }
 
     /**
-     * Adds a network with all its items.
+     * Adds a network together with its endpoints, services and published ports.
      *
-     * @throws RejectedStateException if it conflicts with the current state
+     * @throws RejectedStateException if the network conflicts with the current state
      */
     public DesiredState with(DesiredNetwork network) {
         return checked(concat(networks(), Stream.of(network)));
     }
 
     /**
-     * Replaces the swarm's services and published ports. They override items of the same name from the file or from
-     * commands.
+     * Replaces the swarm's services and published ports. They override services and ports with the same name that were
+     * defined by the configuration file or by commands.
      *
      * @param services the swarm's services, keyed by network name
      */
@@ -163,8 +170,8 @@ public record DesiredState(String node, List<DesiredNetwork> networks, Rules rul
     }
 
     /**
-     * Removes all items that came from the swarm, except networks that have endpoints. The swarm that the node joins
-     * next supplies its own.
+     * Removes all services, published ports and networks that came from the swarm, except for networks that still have
+     * endpoints. If the node joins another swarm, that swarm supplies its own resources.
      */
     public DesiredState withoutSwarm() {
         return withSwarmServices(Map.of());
@@ -217,9 +224,9 @@ public record DesiredState(String node, List<DesiredNetwork> networks, Rules rul
     }
 
     /**
-     * Adds an endpoint with its own gateway setting.
+     * Adds an endpoint with its own egress gateway setting.
      *
-     * @param gateway see {@link DesiredNetwork.Endpoint}
+     * @param gateway whether the endpoint uses the node as its egress gateway, or null to use the network's setting
      */
     public DesiredState attach(String network, EndpointSpec endpoint, @Nullable Boolean gateway) {
         var attached = new DesiredNetwork.Endpoint(Origin.COMMAND, endpoint, gateway);
@@ -323,14 +330,15 @@ public record DesiredState(String node, List<DesiredNetwork> networks, Rules rul
 
     private DesiredNetwork require(String name) {
         return network(name)
-                .orElseThrow(() -> new RejectedStateException("node \"" + node + "\" is not part of network \"" + name
-                        + "\": its networks are "
-                        + networks().stream().map(DesiredNetwork::name).toList()));
+                .orElseThrow(
+                        () -> new RejectedStateException("node \"" + node + "\" is not attached to network \"" + name
+                                + "\": its networks are "
+                                + networks().stream().map(DesiredNetwork::name).toList()));
     }
 
     /**
-     * Validates a change that a command requests. The error message omits the origin prefix, which the command's user
-     * does not need.
+     * Validates a change requested by a command. Error messages omit the "created by a command" prefix, which would be
+     * redundant for the user who ran the command.
      */
     private DesiredState checkedCommand(List<DesiredNetwork> networks) {
         try {
@@ -347,7 +355,8 @@ public record DesiredState(String node, List<DesiredNetwork> networks, Rules rul
     }
 
     /**
-     * Returns the exception without the prefix that attributes it to a command, for reporting to that command's user.
+     * Strips the "created by a command" prefix from the exception's message, so that it can be shown to the user who
+     * ran the command.
      */
     public static RejectedStateException withoutCommandPrefix(RejectedStateException rejection) {
         String message = String.valueOf(rejection.getMessage());

@@ -34,7 +34,7 @@ final class JoinedNetwork {
     private static final int EPERM = 1;
     private static final int EACCES = 13;
 
-    /** The maximum number of remotes to log individually. */
+    /** The maximum number of static remote endpoints to log individually. A larger batch is summarized in one line. */
     private static final int MAX_LOGGED_REMOTES = 100;
 
     private final OverlayNetwork network;
@@ -50,22 +50,23 @@ final class JoinedNetwork {
     }
 
     /**
-     * Adds the missing remotes, and starts reconciling the missing endpoints, services and ports.
+     * Adds the missing remote endpoints, and starts reconciling the missing local endpoints, services and published
+     * ports.
      *
-     * @param isNew selects the desired items to consider
-     * @return the progress of each started item
-     * @throws RejectedStateException if a remote is invalid, in which case nothing is started
+     * @param isNew selects the desired resources to consider
+     * @return the progress of each resource that was started
+     * @throws RejectedStateException if a remote endpoint is invalid, in which case nothing is started
      */
     Map<StateDiff.Item, ReconcileLoop.Progress> create(DesiredNetwork desired, Predicate<StateDiff.Item> isNew) {
         Predicate<DesiredNetwork.Part> isMissing = part ->
                 isNew.test(item(part)) && !reconcilers.containsKey(item(part)) && !remotes.containsKey(item(part));
-        // first, so that a workload's first packet can be forwarded
+        // Add remote endpoints before local ones, so that a workload's first packet can be forwarded.
         addRemotes(desired.remotes().stream().filter(isMissing).toList());
         var progress = new LinkedHashMap<StateDiff.Item, ReconcileLoop.Progress>();
         List<DesiredNetwork.Endpoint> endpoints =
                 desired.endpoints().stream().filter(isMissing).toList();
         endpoints.forEach(
-                // before a service can take the address; the workload may start much later
+                // reserve addresses now, so that a service cannot take them before the workload starts
                 each -> network.reserve(each.spec()));
         for (var endpoint : endpoints) {
             var one = new EndpointReconciler(endpoint.spec(), () -> attach(endpoint, desired.options(endpoint)), log);
@@ -119,7 +120,7 @@ final class JoinedNetwork {
         if (some.size() > MAX_LOGGED_REMOTES) {
             long vteps =
                     some.stream().map(each -> each.spec().vtep()).distinct().count();
-            log.accept(some.size() + " remotes behind " + vteps + " nodes");
+            log.accept(some.size() + " remote endpoints behind " + vteps + " VTEPs");
             return;
         }
         for (var remote : some) {
@@ -160,8 +161,8 @@ final class JoinedNetwork {
 
     private ResourceFactory.Handle offer(DesiredNetwork.Service desired, Origin networkOrigin) throws IOException {
         try {
-            // A command may have just created the service. A service that the application created must not be closed
-            // here.
+            // Reuse the service if a command has just created it. In an application's network, do not reuse it, because
+            // the reconciler must not close a service that the application created.
             var own = network.services().own(desired.name()).filter(_ -> !networkOrigin.equals(Origin.APPLICATION));
             var service = own.isPresent() ? own.get() : network.service(desired.spec());
             log.accept("service " + service.name() + ": "
@@ -190,13 +191,16 @@ final class JoinedNetwork {
         return network;
     }
 
-    /** Returns why an item is not up, or empty if it is up or unknown. Thread-safe. */
+    /**
+     * Returns the reason why an endpoint, service or port is not ready, or empty if it is ready or unknown.
+     * Thread-safe.
+     */
     Optional<String> pendingReason(StateDiff.Item item) {
         ResourceReconciler one = reconcilers.get(item);
         return one == null ? Optional.empty() : one.pendingReason();
     }
 
-    /** Removes the given items that belong to this network, and blocks until they are removed. */
+    /** Removes those of the given resources that belong to this network, and blocks until they are removed. */
     void remove(Collection<StateDiff.Item> items) {
         loop.unregister(
                 items.stream().map(reconcilers::remove).filter(Objects::nonNull).toList());
@@ -213,7 +217,10 @@ final class JoinedNetwork {
         }
     }
 
-    /** Returns whether the network has endpoints other than the desired ones and the ingress endpoint of the desired ports. */
+    /**
+     * Returns whether the network has local endpoints that are not in the desired state. The ingress endpoint used by
+     * the desired published ports is not counted.
+     */
     boolean hasUnknownEndpoints(DesiredNetwork desired) {
         Set<String> known =
                 desired.endpoints().stream().map(DesiredNetwork.Endpoint::name).collect(Collectors.toSet());
@@ -225,7 +232,7 @@ final class JoinedNetwork {
         return others > (hasIngress ? 1 : 0);
     }
 
-    /** Stops maintaining the endpoints, services and ports, and removes them. */
+    /** Stops reconciling the network's endpoints, services and published ports, and removes them. */
     void removeAll() {
         loop.unregister(reconcilers.values());
     }
@@ -235,7 +242,7 @@ final class JoinedNetwork {
         removeAll();
         reconcilers.keySet().stream()
                 .filter(item -> item.kind() == StateDiff.Kind.ENDPOINT)
-                // otherwise the managers would keep the addresses allocated
+                // release the endpoints' reservations, or the managers would keep their addresses allocated
                 .forEach(endpoint -> network.unreserve(endpoint.name()));
         reconcilers.clear();
         try {

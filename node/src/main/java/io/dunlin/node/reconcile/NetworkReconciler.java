@@ -17,8 +17,8 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 /**
- * Reconciles a node's networks with their {@link DesiredState}. A change affects only the items that differ between the
- * old and the new state. Thread-safe; changes are serialized.
+ * Reconciles a node's networks with their {@link DesiredState}. A change affects only the networks, endpoints, services
+ * and ports that differ between the old and the new state. Thread-safe; changes are serialized.
  */
 public final class NetworkReconciler {
     private final OverlayNode node;
@@ -27,24 +27,32 @@ public final class NetworkReconciler {
     private final Map<String, JoinedNetwork> networks = new ConcurrentHashMap<>();
     private volatile DesiredState wanted;
 
-    /** Whether the application opens, uses and closes networks on the node directly. */
+    /** Whether the embedding application also opens and closes networks on the node, bypassing this reconciler. */
     private final boolean isShared;
 
-    /** The networks that are retained even if the file or a command removes them. */
+    /**
+     * The networks that are still in use, and are therefore retained even if a configuration reload or a command
+     * removes them.
+     */
     private final Set<Hold> held = ConcurrentHashMap.newKeySet();
 
-    /** A hold on a network. The user is a name for log lines, such as "Docker". */
+    /**
+     * Records that a network is in use and must not be removed.
+     *
+     * @param user the name of the network's user for log messages, such as "Docker"
+     */
     private record Hold(String network, String user) {}
 
     /**
-     * The result of a change.
+     * The result of changing the desired state.
      *
-     * @param progress the progress of each item that is being created
+     * @param progress the progress of each endpoint, service and port that is being created
      */
     public record Change(StateDiff difference, Map<StateDiff.Item, ReconcileLoop.Progress> progress) {}
 
     /**
-     * Creates the reconciler of a node whose networks nobody else opens or closes. Nothing is applied before {@link #start}.
+     * Creates a reconciler that has exclusive control over the node's networks. Nothing is applied until {@link #start}
+     * is called.
      *
      * @param log receives a log line for each change
      */
@@ -62,8 +70,9 @@ public final class NetworkReconciler {
     }
 
     /**
-     * Creates the reconciler of an embedded node, whose application may open and close networks at any time. The reconciler adopts those networks before
-     * each change, and never closes a network that the application has opened or has endpoints in.
+     * Creates a reconciler for an embedded node, whose application may open and close networks at any time. Before each
+     * change, the reconciler adds the application's networks to the desired state. It never closes a network that the
+     * application has opened or has endpoints in.
      *
      * @param log receives a log line for each change
      */
@@ -73,10 +82,11 @@ public final class NetworkReconciler {
     }
 
     /**
-     * Joins the networks of the initial state and starts reconciling their items.
+     * Joins the networks of the initial desired state, and starts reconciling their endpoints, services and published
+     * ports.
      *
-     * @throws RejectedStateException if a network or a remote cannot be created; closing the node removes whatever was
-     *     created
+     * @throws RejectedStateException if a network or a remote endpoint cannot be created; closing the node removes
+     *     whatever was created
      */
     public synchronized void start() {
         List<DesiredNetwork> all = wanted.networks();
@@ -94,7 +104,7 @@ public final class NetworkReconciler {
         return Optional.ofNullable(networks.get(name)).map(JoinedNetwork::network);
     }
 
-    /** Returns the open network of that name, ignoring case. Waits for a change in progress. */
+    /** Returns the open network with the given name, ignoring case. Blocks while a change is in progress. */
     public synchronized Optional<OverlayNetwork> find(String name) {
         adoptApplicationNetworks();
         return wanted.networks().stream()
@@ -118,7 +128,10 @@ public final class NetworkReconciler {
         return network;
     }
 
-    /** Removes the networks that the application has closed from the desired state, and adds those that it has opened. */
+    /**
+     * Synchronizes the desired state with the application: removes the networks that the application has closed, and
+     * adds the networks that it has opened.
+     */
     private void adoptApplicationNetworks() {
         if (!isShared) {
             return;
@@ -143,18 +156,25 @@ public final class NetworkReconciler {
         wanted = wanted.networks(desired);
     }
 
-    /** Returns the resources that are not up, with their reasons, in the order in which they were added. */
+    /**
+     * Returns the endpoints, services and ports that are not ready, with the reason for each, in the order in which
+     * they were added.
+     */
     public List<ReconcileLoop.Waiting> waiting() {
         return loop.waiting();
     }
 
-    /** Returns why an item is not up, or empty if it is up or not in the desired state. */
+    /**
+     * Returns the reason why an endpoint, service or port is not ready, or empty if it is ready or is not in the
+     * desired state.
+     */
     public Optional<String> pendingReason(StateDiff.Item item) {
         return Optional.ofNullable(networks.get(item.network())).flatMap(network -> network.pendingReason(item));
     }
 
     /**
-     * Changes the desired state. Blocks until obsolete items are removed; new items are created in the background.
+     * Changes the desired state. Blocks until obsolete resources are removed; new resources are created in the
+     * background.
      *
      * @param step derives the new state from the current one
      * @throws RejectedStateException if the new state cannot be applied; the previous state is restored
@@ -189,34 +209,37 @@ public final class NetworkReconciler {
         held.add(new Hold(network, user));
     }
 
-    /** Releases a hold, so that a later change can remove the network. */
+    /** Undoes a call to {@link #hold}, so that a later change can remove the network. */
     public void release(String network, String user) {
         held.remove(new Hold(network, user));
     }
 
     /**
-     * Adds back the held networks that a change would remove.
+     * Returns the new desired state, with any removed networks that are still in use added back.
      *
-     * @param after the result of applying the step to {@code before}
+     * @param after the result of applying {@code step} to {@code before}
      */
     private DesiredState withHeld(DesiredState before, DesiredState after, UnaryOperator<DesiredState> step) {
         DesiredState whole = after;
         for (DesiredNetwork network : before.networks()) {
             Optional<String> user = after.network(network.name()).isEmpty() ? holder(network) : Optional.empty();
             if (user.isPresent()) {
-                // The step's changes to the network's services and ports still apply.
+                // Keep the network, but still apply the requested changes to its services and ports.
                 DesiredNetwork stays = step.apply(before.retaining(network.name()))
                         .network(network.name())
                         .orElse(network.endpoints(List.of()));
                 whole = whole.with(stays.origin(network.origin()));
-                log.accept("network " + network.name() + " stays: " + user.get() + " need"
+                log.accept("network " + network.name() + " is retained: " + user.get() + " need"
                         + (user.get().endsWith("s") ? "" : "s") + " it");
             }
         }
         return whole;
     }
 
-    /** Returns who still uses a network that the desired state would drop. */
+    /**
+     * Returns the name of a user (such as Docker or the application) that still needs the network, or empty if the
+     * network can be removed.
+     */
     private Optional<String> holder(DesiredNetwork network) {
         return held.stream()
                 .filter(each -> each.network().equalsIgnoreCase(network.name()))
@@ -228,9 +251,9 @@ public final class NetworkReconciler {
     }
 
     /**
-     * Applies a command's change, and blocks until each new item has been attempted once.
+     * Applies a change requested by a command, and blocks until one attempt has been made to create each new resource.
      *
-     * @param undo undoes the step if an item fails permanently
+     * @param undo reverts {@code step} if creating a resource fails permanently
      * @throws RejectedStateException if the change is rejected or fails permanently
      */
     public void applyCommand(UnaryOperator<DesiredState> step, UnaryOperator<DesiredState> undo) throws IOException {
@@ -264,7 +287,8 @@ public final class NetworkReconciler {
     }
 
     /**
-     * Joins the given networks that the node has not joined yet, in one batch that takes no longer than joining one.
+     * Joins each of the given networks that the node has not joined yet. The networks are joined concurrently, so this
+     * takes about as long as joining one.
      */
     private void open(List<DesiredNetwork> some) {
         List<DesiredNetwork> missing = some.stream()

@@ -10,11 +10,11 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The diff between two desired states. Items in none of the lists are not affected.
+ * The diff between two desired states. Resources that appear in none of the lists are unchanged.
  *
- * @param removed the items that are only in the old state
- * @param added the items that are only in the new state
- * @param changed the items that must be recreated, because they or their network have changed
+ * @param removed the resources that exist only in the old state
+ * @param added the resources that exist only in the new state
+ * @param changed the resources that must be recreated, because they or their network have changed
  */
 public record StateDiff(List<Item> removed, List<Item> added, List<Item> changed) {
     public StateDiff {
@@ -23,7 +23,7 @@ public record StateDiff(List<Item> removed, List<Item> added, List<Item> changed
         changed = List.copyOf(changed);
     }
 
-    /** The kinds of item in a desired state. */
+    /** The types of resource in a desired state. */
     public enum Kind {
         NETWORK,
         REMOTE,
@@ -33,9 +33,9 @@ public record StateDiff(List<Item> removed, List<Item> added, List<Item> changed
     }
 
     /**
-     * Identifies an item in a desired state.
+     * Identifies a network, endpoint, service or published port in a desired state.
      *
-     * @param network the name of the item's network, or its own name if the item is a network
+     * @param network the name of the resource's network, or the resource's own name if it is a network
      */
     public record Item(Kind kind, String network, String name) {
         static Item of(DesiredNetwork network) {
@@ -85,12 +85,12 @@ public record StateDiff(List<Item> removed, List<Item> added, List<Item> changed
         return items;
     }
 
-    /** Returns the items to tear down: those removed or changed. */
+    /** Returns the resources to tear down, which are those that were removed or changed. */
     Set<Item> toRemove() {
         return union(removed, changed);
     }
 
-    /** Returns the items to create: those added or changed. */
+    /** Returns the resources to create, which are those that were added or changed. */
     Set<Item> toCreate() {
         return union(added, changed);
     }

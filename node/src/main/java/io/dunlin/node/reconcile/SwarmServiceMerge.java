@@ -11,8 +11,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Merges the swarm's services and published ports into the desired networks. They override items of the same name from
- * the file or from commands. The node joins every network with published services, even if it has no endpoint there.
+ * Merges the swarm's services and published ports into the desired networks. They override services and ports with the
+ * same name that were defined by the configuration file or by commands. The node joins every network that has a service
+ * with published ports, even if it has no endpoint in that network.
  *
  * @param services the swarm's services, keyed by network name
  */
@@ -37,7 +38,8 @@ record SwarmServiceMerge(Map<String, List<OfferedService>> services) {
             if (!isForPorts) {
                 all.add(now);
             } else if (!network.endpoints().isEmpty()) {
-                all.add(now.origin(Origin.COMMAND)); // retained for its endpoints
+                // the network has no published ports left, but is kept because it still has endpoints
+                all.add(now.origin(Origin.COMMAND));
             }
         }
         services.forEach((name, offered) -> {

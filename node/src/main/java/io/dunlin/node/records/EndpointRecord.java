@@ -42,21 +42,27 @@ public record EndpointRecord(
         String reservation) {
     public static final String TABLE = "endpoint";
 
-    /** The maximum number of addresses. It keeps the row to about a kilobyte, so that it fits in one gossip packet. */
+    /**
+     * The maximum number of addresses per endpoint. The limit keeps the encoded record to about a kilobyte, so that it
+     * fits in one gossip packet.
+     */
     public static final int MAX_ADDRESSES = 48;
 
     private static final int WITHOUT_ROLE = 1;
     private static final int WITH_ROLE = 2;
     private static final int WITH_ADDITIONAL_SERVICES = 3;
 
-    /** The maximum number of additional services with which the row still fits in one gossip packet. */
+    /**
+     * The maximum number of additional services per endpoint. The limit ensures that the encoded record fits in one
+     * gossip packet.
+     */
     public static final int MAX_ADDITIONAL_SERVICES = 8;
 
     private static final int VNI_BYTES = 3;
     private static final int MAC_BYTES = 6;
     private static final int DRAIN_BYTES = 4;
 
-    /** The index of a state is its number on the wire, so states may only be appended. */
+    /** The backend states, indexed by their wire encoding. New states must be appended. */
     private static final List<State> STATES = List.of(State.HEALTHY, State.DRAINING, State.UNHEALTHY);
 
     public EndpointRecord {
@@ -73,12 +79,15 @@ public record EndpointRecord(
         }
     }
 
-    /** Creates a record with at most one service and no reservation. */
+    /**
+     * Creates a record for an endpoint that is a backend of at most one service and does not use an address
+     * reservation.
+     */
     public EndpointRecord(Vni vni, long mac, List<IpAddress> addresses, @Nullable ServiceRole role) {
         this(vni, mac, addresses, role, List.of(), "");
     }
 
-    /** Returns a copy that is a backend of different services. */
+    /** Returns a copy of this record with the given backend role and additional services. */
     public EndpointRecord withServices(@Nullable ServiceRole role, List<String> additionalServices) {
         return new EndpointRecord(vni, mac, addresses, role, additionalServices, reservation);
     }
@@ -163,7 +172,12 @@ public record EndpointRecord(
         return name;
     }
 
-    /** @param isNewerVersion whether the record has a newer version, whose unknown states are treated as unhealthy */
+    /**
+     * Reads the endpoint's backend role, or returns null if the endpoint is not a backend.
+     *
+     * @param isNewerVersion whether the record has a newer format version than this node supports, in which case an
+     *     unknown backend state is treated as unhealthy
+     */
     private static @Nullable ServiceRole readRole(RecordReader in, boolean isNewerVersion) {
         String service = in.text();
         if (service.isEmpty()) {

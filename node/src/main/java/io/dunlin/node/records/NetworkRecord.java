@@ -28,7 +28,7 @@ public record NetworkRecord(
         Vni vni, List<Cidr> subnets, boolean isEncrypted, boolean isInternal, String owner, long sinceMillis) {
     public static final String TABLE = "network";
 
-    /** Orders records by age, identically on every node. */
+    /** Orders network definitions from oldest to newest. The order is the same on every node. */
     static final Comparator<NetworkRecord> OLDEST_FIRST =
             Comparator.comparingLong(NetworkRecord::sinceMillis).thenComparing(NetworkRecord::owner);
 
@@ -59,8 +59,8 @@ public record NetworkRecord(
     }
 
     /**
-     * Returns the requested specification with this network's VNI, subnets and encryption. The result is internal if
-     * either one is.
+     * Returns the requested specification, completed with this network's VNI, subnets and encryption setting. The
+     * resulting network is internal if either the request or this definition is internal.
      */
     public NetworkSpec complete(NetworkSpec requested) {
         boolean isClosed = requested.isInternal() || isInternal;

@@ -34,7 +34,7 @@ public record NodeRecord(int port, List<IpAddress> vteps, int discriminator) {
         }
     }
 
-    /** Creates the record of a node that does not respond to probes. */
+    /** Creates the record of a node that does not respond to data-path probes. */
     public NodeRecord(int port, List<IpAddress> vteps) {
         this(port, vteps, 0);
     }

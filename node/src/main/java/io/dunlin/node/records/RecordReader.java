@@ -34,12 +34,12 @@ public final class RecordReader {
         return value;
     }
 
-    /** Reads a one-byte count and then 1 to {@code most} addresses. */
+    /** Reads a one-byte count, followed by 1 to {@code max} addresses. */
     public List<IpAddress> addresses(int max) {
         return addresses(1, max);
     }
 
-    /** Reads a one-byte count and then {@code least} to {@code most} addresses. */
+    /** Reads a one-byte count, followed by {@code min} to {@code max} addresses. */
     public List<IpAddress> addresses(int min, int max) {
         int count = (int) number(1);
         if (count < min || count > max) {
@@ -53,7 +53,7 @@ public final class RecordReader {
         return addresses;
     }
 
-    /** Reads a one-byte count and then 1 to {@code most} subnets. */
+    /** Reads a one-byte count, followed by 1 to {@code max} subnets. */
     List<Cidr> subnets(int max) {
         int count = (int) number(1);
         if (count < 1 || count > max) {
@@ -74,8 +74,8 @@ public final class RecordReader {
     }
 
     /**
-     * Reads a one-byte length and then a string. It must be valid UTF-8, because it would otherwise change when it is
-     * encoded again.
+     * Reads a string with a one-byte length prefix. Invalid UTF-8 is treated as malformed, because it would not survive
+     * re-encoding unchanged.
      */
     public String text() {
         int length = (int) number(1);

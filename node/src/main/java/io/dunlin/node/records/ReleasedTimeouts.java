@@ -4,9 +4,9 @@ import io.dunlin.lb.FlowTimeouts;
 import java.time.Duration;
 
 /**
- * Keeps the default flow timeouts compatible with the first release. Nodes compare a service's timeouts before they
- * join in announcing it, so the defaults of all releases must be equal on the wire. The current defaults are therefore
- * encoded as the first release's values and vice versa, and decoding swaps them back.
+ * Keeps the encoding of the default flow timeouts compatible with the first release. A node announces an existing
+ * service only if its own timeouts match, so the defaults of all releases must have the same wire encoding. When
+ * encoding, the current defaults and the first release's defaults are therefore swapped, and decoding swaps them back.
  */
 final class ReleasedTimeouts {
     private static final Duration HALF_CLOSED = Duration.ofMinutes(2);
@@ -14,7 +14,7 @@ final class ReleasedTimeouts {
 
     private ReleasedTimeouts() {}
 
-    /** Swaps the current defaults with those of the first release. */
+    /** Replaces each timeout that equals the current default with the first release's default, and vice versa. */
     static FlowTimeouts swap(FlowTimeouts timeouts) {
         return new FlowTimeouts(
                 timeouts.established(),

@@ -3,8 +3,8 @@ package io.dunlin.node.records;
 import io.dunlin.vxlan.wire.Vni;
 
 /**
- * The keys of rows that belong to a network: the VNI, a slash, and a name without slashes. The rows of one network
- * therefore sort together.
+ * Builds and parses the gossip table keys of endpoints and services. A key consists of the VNI, a slash, and a name
+ * without slashes, so the keys of one network sort together.
  */
 public final class RowKey {
     private static final char SLASH = '/';

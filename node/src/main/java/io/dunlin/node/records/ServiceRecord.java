@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 public record ServiceRecord(Vni vni, ServiceSpec spec, String creator, long sinceMillis) {
     public static final String TABLE = "service";
 
-    /** Orders records by age, identically on every node. */
+    /** Orders service definitions from oldest to newest. The order is the same on every node. */
     public static final Comparator<ServiceRecord> OLDEST_FIRST =
             Comparator.comparingLong(ServiceRecord::sinceMillis).thenComparing(ServiceRecord::creator);
 
@@ -52,15 +52,15 @@ public record ServiceRecord(Vni vni, ServiceSpec spec, String creator, long sinc
     private static final int MILLIS_BYTES = 4;
     private static final int MAX_VIPS = 2;
 
-    /** The index of a strategy is its number on the wire, so strategies may only be appended. */
+    /** The load-balancing strategies, indexed by their wire encoding. New strategies must be appended. */
     private static final List<Strategy> STRATEGIES =
             List.of(Strategy.ROUND_ROBIN, Strategy.LEAST_FLOWS, Strategy.CLIENT_HASH);
 
-    /** The index of a kind plus one is its number on the wire, so kinds may only be appended. */
+    /** The health check types. The wire encoding of a type is its index plus one, so new types must be appended. */
     private static final List<HealthCheck.Kind> CHECKS =
             List.of(HealthCheck.Kind.TCP_CONNECT, HealthCheck.Kind.UDP_ECHO);
 
-    /** Returns the key of the gossip row. */
+    /** Returns the key under which this service is stored in the gossip table. */
     public String key() {
         return RowKey.of(vni, spec.name());
     }

@@ -53,7 +53,11 @@ final class EndpointClaims {
         return RowKey.name(claim.key());
     }
 
-    /** @param changed the set to which the services whose backends may have changed are added */
+    /**
+     * Adds an endpoint to the indexes.
+     *
+     * @param changed the set that collects the names of services whose backends may have changed
+     */
     void add(Claim claim, long nowNanos, Set<NameInNetwork> changed) {
         if (!LegalName.isLegal(text(claim))) {
             return;
@@ -70,7 +74,10 @@ final class EndpointClaims {
         }
     }
 
-    /** Tracks an endpoint's drain deadline, which is measured from when the drain is first seen. */
+    /**
+     * Tracks an endpoint's drain deadline. The drain timeout starts when this node first sees that the endpoint is
+     * draining.
+     */
     private void noteDrain(Claim claim, ServiceRole role, long nowNanos) {
         var drained = new Drained(claim.owner(), claim.key());
         Drain before = drains.get(drained);
@@ -81,7 +88,11 @@ final class EndpointClaims {
         }
     }
 
-    /** @param changed the set to which the services whose backends may have changed are added */
+    /**
+     * Removes an endpoint from the indexes.
+     *
+     * @param changed the set that collects the names of services whose backends may have changed
+     */
     void leave(Claim claim, Set<NameInNetwork> changed) {
         NameInNetwork name = nameOf(claim);
         remove(byName, name, claim);
@@ -142,14 +153,18 @@ final class EndpointClaims {
         return names;
     }
 
-    /** @param network the network's view of which addresses are assignable */
+    /**
+     * Returns the backends of a service.
+     *
+     * @param network reports which addresses are assignable in the service's network
+     */
     List<Backend> backendsOf(NameInNetwork service, GossipedPeers.Addresses network) {
         Predicate<Backend> isDistinct = Backend.distinct();
         var all = new ArrayList<Backend>();
         for (Claim claim : byService.getOrDefault(service, new TreeSet<>(BY_NAME))) {
             Backend backend = backend(claim, network);
-            // After an endpoint has moved, its old node still announces it briefly, or for an hour if that node failed.
-            // The winning claim comes first.
+            // Skip duplicate backends. After an endpoint moves, its previous node keeps announcing it briefly (or for
+            // an hour if that node failed). The highest-priority announcement sorts first.
             if (backend != null && all.size() < Service.MAX_BACKENDS && isDistinct.test(backend)) {
                 all.add(backend);
             }
@@ -157,7 +172,10 @@ final class EndpointClaims {
         return all;
     }
 
-    /** Converts a claim to a backend, or returns null if it is not a usable one. */
+    /**
+     * Converts an announced endpoint to a load balancer backend, or returns null if the endpoint cannot be used as a
+     * backend.
+     */
     private @Nullable Backend backend(Claim claim, GossipedPeers.Addresses network) {
         ServiceRole role = claim.endpoint().role();
         List<IpAddress> addresses = reachable(claim, network);
@@ -171,8 +189,8 @@ final class EndpointClaims {
     }
 
     /**
-     * Returns the DNS entry for a name, with the addresses of all endpoints on live nodes that have it, or null if
-     * there are none.
+     * Returns the DNS entry for an endpoint name, containing the addresses of all endpoints with that name on live
+     * nodes. Returns null if there is no such endpoint.
      */
     @Nullable
     NamedEndpoint named(NameInNetwork name, GossipedPeers.Addresses network) {
@@ -189,13 +207,14 @@ final class EndpointClaims {
     }
 
     /**
-     * Describes the endpoints that share a name, with their nodes. Returns an empty list if the name is unique or they
-     * are all backends of one service.
+     * Returns the address and node of each endpoint with the given name, for a duplicate name warning. Returns an empty
+     * list if the name is unique, or if all these endpoints are backends of the same service.
      */
     List<String> unrelatedDuplicates(NameInNetwork name) {
         var services = new HashSet<String>();
         var locations =
-                // keyed by address, so an endpoint that is also static or has just moved counts once
+                // keyed by address, so that an endpoint is counted once even if it is also configured statically or has
+                // just moved
                 new TreeMap<IpAddress, String>();
         for (Claim claim : claimsOf(name)) {
             ServiceRole role = claim.endpoint().role();

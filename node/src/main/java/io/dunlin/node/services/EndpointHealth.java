@@ -25,7 +25,11 @@ public final class EndpointHealth implements HealthChecks.Target {
 
     private boolean isHealthy = true;
 
-    /** @param onChanged runs when the result of the health check changes */
+    /**
+     * Creates the state of an endpoint, which is initially healthy and not draining.
+     *
+     * @param onChanged runs when the result of the health check changes
+     */
     public EndpointHealth(Platform platform, EndpointSpec spec, Runnable onChanged) {
         this.platform = platform;
         this.spec = spec;
@@ -40,7 +44,7 @@ public final class EndpointHealth implements HealthChecks.Target {
         drain = null;
     }
 
-    /** Discards the last result, because the endpoint is no longer health-checked. */
+    /** Resets the endpoint to healthy, because it no longer has a health check. */
     public void reset() {
         isHealthy = true;
     }
@@ -49,7 +53,7 @@ public final class EndpointHealth implements HealthChecks.Target {
         return isHealthy;
     }
 
-    /** Returns the given role with the endpoint's current state. */
+    /** Returns a copy of the backend role with the endpoint's current state: healthy, unhealthy or draining. */
     public ServiceRole of(ServiceRole role) {
         return drain == null ? role.state(isHealthy ? State.HEALTHY : State.UNHEALTHY) : role.draining(drain);
     }

@@ -32,6 +32,8 @@ public final class HealthChecks {
     private final Map<Target, Check> checks = new HashMap<>();
 
     /**
+     * Creates a health check scheduler with no checks.
+     *
      * @param lock the node's lock
      * @param scheduler the scheduler for the probes, which {@link #stop} shuts down; see {@link #scheduler}
      * @param probeExecutor the executor for the blocking probes; see {@link #probeExecutor}
@@ -43,7 +45,10 @@ public final class HealthChecks {
         this.errors = errors;
     }
 
-    /** Returns a scheduler for the named node. Its thread starts with the first check. */
+    /**
+     * Returns a scheduler for the health checks of the named node. Its thread is started when the first check is
+     * scheduled.
+     */
     public static ScheduledExecutorService scheduler(String node) {
         ScheduledThreadPoolExecutor scheduler = Agent.thread("dunlin-health-" + node);
         scheduler.setRemoveOnCancelPolicy(true);
@@ -83,14 +88,14 @@ public final class HealthChecks {
         private final Future<?> schedule;
 
         /**
-         * The number of running and pending probes. A probe that becomes due while another is running follows it
-         * immediately; further ones are skipped.
+         * The number of running and pending probes, at most two. If a probe becomes due while another is running, it
+         * starts as soon as the running probe finishes; any further probes are skipped.
          */
         private final AtomicInteger due = new AtomicInteger();
 
         /**
-         * The number of consecutive failed probes. It starts one below the limit, so a failure of the first probe
-         * counts. Accessed by one thread at a time.
+         * The number of consecutive failed probes. It is initialized to one below the retry limit, so that the backend
+         * becomes unhealthy if its very first probe fails. Accessed by one thread at a time.
          */
         private int failures;
 
@@ -118,7 +123,7 @@ public final class HealthChecks {
             do {
                 try {
                     probeOnce();
-                    // a local failure, such as lack of memory, says nothing about the backend
+                    // a local error, such as running out of memory, does not count as a failed probe
                 } catch (RuntimeException | Error e) {
                     errors.record("health check", e);
                 }

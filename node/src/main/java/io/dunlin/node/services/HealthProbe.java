@@ -32,7 +32,7 @@ final class HealthProbe {
                 case UDP_ECHO -> echoes(to, timeout, inside);
             };
         } catch (IOException e) {
-            return false; // refused, timed out, or the namespace is gone: each counts as a failed probe
+            return false; // connection refused, a timeout and a deleted namespace all count as a failed probe
         }
     }
 

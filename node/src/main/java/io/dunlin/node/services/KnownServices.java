@@ -39,12 +39,16 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The services, backends and endpoint names of a node's networks, combined from local state and gossip. Changes are
- * recorded individually. {@link #publishPending} publishes a burst of them as one snapshot, and {@link #publishAndNotify} also notifies
- * the watchers. Because watchers may call the node, {@code settle} must be the last action under the lock. Guarded by
- * the node's lock, except that any thread may read the snapshots.
+ * recorded individually. {@link #publishPending} publishes all recorded changes as one snapshot, and
+ * {@link #publishAndNotify} also notifies the watchers. Because watchers may call back into the node,
+ * {@code publishAndNotify} must be the last action under the lock. Guarded by the node's lock, except that any thread
+ * may read the snapshots.
  */
 public final class KnownServices implements RowConsumer, GossipedPeers.EndpointWatcher {
-    /** The generation of local and static endpoints, which gives them precedence over all gossiped ones. */
+    /**
+     * The pseudo gossip generation assigned to local and static endpoints. It is lower than any real generation, so
+     * these endpoints take precedence over gossiped ones.
+     */
     private static final long LOCAL_GENERATION = -1;
 
     private final String self;
@@ -72,8 +76,10 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
     private final Set<NameInNetwork> changedEndpoints = new LinkedHashSet<>();
 
     /**
+     * Creates an empty service registry.
+     *
      * @param onPublished runs after the data path's services or backends have changed; must return quickly
-     * @param onChanged runs when services or their backends may have changed; it may modify them again
+     * @param onChanged runs when services or their backends may have changed; it may itself modify them
      */
     public KnownServices(
             String self,
@@ -93,17 +99,26 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
         this.directory = new AtomicReference<>(ServiceDirectory.of(table.getPlain()));
     }
 
-    /** Returns the service table for the data path, which is never older than the {@link #directory}. */
+    /**
+     * Returns the service table that the data path uses for load balancing. It is always at least as recent as the
+     * {@linkplain #directory service directory}.
+     */
     public AtomicReference<ServiceTable> table() {
         return table;
     }
 
-    /** Returns the DNS directory, which holds the same services together with their names. */
+    /**
+     * Returns the service directory that the DNS server uses. It holds the same services as the service table, together
+     * with their DNS names.
+     */
     public AtomicReference<ServiceDirectory> directory() {
         return directory;
     }
 
-    /** Returns the networks that have services, which the data path checks first. */
+    /**
+     * Returns the set of networks that have services. The data path checks this set before it looks up a packet in the
+     * service table.
+     */
     public ServedNetworks served() {
         return served;
     }
@@ -114,7 +129,10 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
 
     // Networks.
 
-    /** Registers a local network. The state already known for it takes effect with the next {@link #publishAndNotify}. */
+    /**
+     * Registers a network that this node has attached to. The services and endpoints already known in that network are
+     * published by the next {@link #publishAndNotify}.
+     */
     public void opened(Vni vni, ZoneSpec zone, GossipedPeers.Addresses addresses) {
         networks.put(vni, addresses);
         publish(directory.getPlain().with(edit -> edit.putZone(vni, zone)));
@@ -124,8 +142,8 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
     }
 
     /**
-     * Unregisters a local network and removes its services and names. Its watchers are removed by the next
-     * {@link #publishAndNotify}.
+     * Unregisters a network that this node is leaving, and removes its services and DNS names. The network's watchers
+     * are removed by the next {@link #publishAndNotify}.
      */
     public void closed(Vni vni) {
         networks.remove(vni);
@@ -276,7 +294,8 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
     // Publishing.
 
     /**
-     * Publishes the pending changes and notifies the watchers. Must be called last, because watchers may call the node.
+     * Publishes the pending changes and notifies the watchers. Must be the last action under the node's lock, because
+     * watchers may call back into the node.
      */
     public void publishAndNotify() {
         publishPending();
@@ -335,7 +354,8 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
     }
 
     /**
-     * Publishes the table before the directory, so that a name never resolves to a virtual IP that is not balanced yet.
+     * Publishes the service table before the service directory, so that DNS never returns a virtual IP that the data
+     * path does not load-balance yet.
      */
     private void publish(ServiceDirectory after) {
         table.setRelease(after.table());
@@ -378,8 +398,8 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
     }
 
     /**
-     * Warns about endpoints that share a name. Backends of one service are exempt, because they share one when all
-     * nodes use the same configuration file.
+     * Logs a warning if several endpoints have the same name. Backends of the same service are exempt, because they
+     * legitimately have the same name when all nodes use the same configuration file.
      */
     private void warnIfShared(NameInNetwork name) {
         List<String> locations = endpoints.unrelatedDuplicates(name);

@@ -45,7 +45,7 @@ public final class ServiceDefinitions {
     private final Map<Vip, TreeSet<Announcement>> byVip = new HashMap<>();
 
     /**
-     * Adds, replaces or removes a node's announcement under a key.
+     * Adds, replaces or removes the service announcement that a node has made under the given gossip table key.
      *
      * @param announcement the announcement, or null to remove it
      * @return the names of the services that may have changed
@@ -70,7 +70,9 @@ public final class ServiceDefinitions {
         return touched;
     }
 
-    /** Returns a node's announcement under a key, or null if there is none. */
+    /**
+     * Returns the service announcement that a node has made under the given gossip table key, or null if there is none.
+     */
     @Nullable
     Announcement announcement(String announcer, String key) {
         return rows.get(new Row(announcer, key));
@@ -95,8 +97,8 @@ public final class ServiceDefinitions {
     }
 
     /**
-     * Marks a name as changed, together with all services that claim one of its virtual IPs, because the winner of each
-     * such address may change.
+     * Marks a service as changed, together with all other services that claim one of its virtual IPs, because a
+     * different service may now own those addresses.
      */
     private void touch(NameInNetwork name, Set<NameInNetwork> touched) {
         touched.add(name);
@@ -146,7 +148,7 @@ public final class ServiceDefinitions {
         return record;
     }
 
-    /** Returns the service that has a virtual IP, or null if there is none. */
+    /** Returns the name of the service that owns the given virtual IP, or null if no service does. */
     @Nullable
     public NameInNetwork ownerOf(Vni vni, IpAddress address) {
         TreeSet<Announcement> all = byVip.get(new Vip(vni, address));

@@ -14,9 +14,10 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 
 /**
- * The service watchers and their pending notifications. A watcher may call the node; the resulting changes are
- * delivered after all watchers have received the earlier ones. An exception from a watcher is logged, and the others
- * are still notified. Guarded by the node's lock, except for closing a watch.
+ * The service watchers and their pending notifications. A watcher may call back into the node; any changes that it
+ * causes are delivered after all watchers have received the earlier changes. If a watcher throws, the exception is
+ * logged and the other watchers are still notified. Guarded by the node's lock, except that any thread may unregister a
+ * watcher.
  */
 public final class ServiceWatches {
     private final ErrorLog errors;
@@ -57,7 +58,11 @@ public final class ServiceWatches {
         watches.stream().filter(watch -> watch.vni.equals(vni)).forEach(closing::add);
     }
 
-    /** @param status returns the current status of a service at the time of each notification */
+    /**
+     * Delivers the pending notifications to the watchers.
+     *
+     * @param status looks up the current status of a service at the time of each notification
+     */
     void notifyWatchers(Function<NameInNetwork, Optional<ServiceStatus>> status) {
         if (isNotifying) {
             return; // a reentrant call from a watcher; the outer call delivers the new changes

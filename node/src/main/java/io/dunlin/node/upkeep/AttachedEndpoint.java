@@ -5,12 +5,12 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * The handle of an attached endpoint. Closing it keeps the addresses reserved for the next attachment, unless they now
- * belong to another endpoint.
+ * The handle of an attached endpoint. Closing the handle detaches the endpoint and keeps its addresses reserved for
+ * reattachment, unless they have since been allocated to another endpoint.
  *
  * @param suspend detaches the endpoint and keeps its addresses
  * @param end detaches the endpoint and releases its addresses
- * @param refusal returns why the endpoint has lost its addresses, or empty if it has not
+ * @param refusal supplies the reason why the endpoint's addresses were revoked, or empty if they are still valid
  */
 public record AttachedEndpoint(
         ResourceFactory.Handle suspend, ResourceFactory.Handle end, Supplier<Optional<String>> refusal)

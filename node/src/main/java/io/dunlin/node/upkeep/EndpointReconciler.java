@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class EndpointReconciler implements ResourceReconciler {
     /**
-     * The interval between namespace checks. Each costs two system calls, and a restarted workload is reachable within
-     * a second.
+     * The interval between checks of the workload's network namespace. Each check costs two system calls, and the
+     * interval is short enough for a restarted workload to be reachable within a second.
      */
     static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
@@ -24,13 +24,19 @@ public final class EndpointReconciler implements ResourceReconciler {
     private final Retries retries;
     private final Consumer<String> log;
 
-    /** The identity of the namespace that the endpoint is attached in, or empty while it is detached. */
+    /**
+     * The identity of the network namespace that the endpoint is attached to, or empty while the endpoint is detached.
+     */
     private Optional<Object> namespace = Optional.empty();
 
     private volatile ResourceFactory.@Nullable Handle attached;
     private volatile boolean isAbsent;
 
-    /** @param log receives a log line for each change */
+    /**
+     * Creates a reconciler for an endpoint.
+     *
+     * @param log receives a log line for each change
+     */
     public EndpointReconciler(EndpointSpec spec, ResourceFactory attachment, Consumer<String> log) {
         this(spec.name(), Workload.at(spec.place()), attachment, log);
     }
@@ -49,7 +55,7 @@ public final class EndpointReconciler implements ResourceReconciler {
             log.accept(name + " is detached: "
                     + (now.isEmpty() ? workload.missingReason() : "its namespace was recreated"));
             detach();
-            isAbsent = now.isEmpty(); // the absence has just been logged
+            isAbsent = now.isEmpty(); // the missing namespace has just been logged, so do not log it again below
         }
         if (now.isEmpty()) {
             if (!isAbsent) {

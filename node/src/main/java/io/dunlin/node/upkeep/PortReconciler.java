@@ -19,7 +19,7 @@ public final class PortReconciler implements ResourceReconciler {
     private volatile ResourceFactory.@Nullable Handle open;
 
     /**
-     * Creates the reconciler. The port is opened on the first pass.
+     * Creates the reconciler. The port is opened on the first reconciliation pass.
      *
      * @param name the port number and protocol
      * @param log receives a log line for each change

@@ -13,12 +13,14 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Runs each resource's reconciler on its own virtual thread, so that none blocks another. Thread-safe. */
+/**
+ * Runs each resource's reconciler on its own virtual thread, so that reconcilers do not block each other. Thread-safe.
+ */
 public final class ReconcileLoop implements AutoCloseable {
     private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
     /**
-     * A resource that is not up.
+     * An endpoint, service or port that is not ready yet.
      *
      * @param what the name under which the resource was registered with {@link ReconcileLoop}
      * @param why the human-readable reason
@@ -26,18 +28,19 @@ public final class ReconcileLoop implements AutoCloseable {
     public record Waiting(String what, String why) {}
 
     /**
-     * The progress of one resource. If the resource fails permanently, both futures complete exceptionally, but it is
-     * still retried.
+     * The reconciliation progress of one resource. If the resource fails permanently, both futures complete
+     * exceptionally, but reconciliation is still retried.
      *
-     * @param tried completes after the first pass
-     * @param settled completes when the resource is settled for the first time
+     * @param tried completes after the first reconciliation pass
+     * @param settled completes when the reconciler first reports that it has {@linkplain ResourceReconciler#isSettled
+     *     nothing more to do}
      */
     public record Progress(CompletableFuture<@Nullable Void> tried, CompletableFuture<@Nullable Void> settled) {}
 
-    /** The workers in registration order. */
+    /** The worker of each registered reconciler, in registration order. */
     private final Map<ResourceReconciler, Worker> workers = new LinkedHashMap<>();
 
-    private boolean isClosed; // guarded by keepers
+    private boolean isClosed; // guarded by workers
 
     /** Reconciles one resource repeatedly until it is stopped. */
     private static final class Worker {
@@ -46,10 +49,13 @@ public final class ReconcileLoop implements AutoCloseable {
         final Progress progress = new Progress(new CompletableFuture<>(), new CompletableFuture<>());
         final Thread thread;
 
-        /** Signals the stop. An interrupt alone is not enough, because the reconciler may consume it. */
+        /**
+         * Tells the worker to stop. An interrupt alone is not enough, because the reconciler may clear the interrupt
+         * status.
+         */
         final CountDownLatch closed = new CountDownLatch(1);
 
-        /** The exception that the last pass threw, or null if it returned normally. */
+        /** The exception thrown by the last reconciliation pass, or null if that pass succeeded. */
         volatile @Nullable Throwable failure;
 
         Worker(ResourceReconciler reconciler, String name) {
@@ -131,7 +137,7 @@ public final class ReconcileLoop implements AutoCloseable {
         }
     }
 
-    /** Returns the resources that are not up, with their reasons, in registration order. */
+    /** Returns the resources that are not ready, with the reason for each, in registration order. */
     public List<Waiting> waiting() {
         List<Worker> all;
         synchronized (workers) {
@@ -143,9 +149,10 @@ public final class ReconcileLoop implements AutoCloseable {
     }
 
     /**
-     * Waits without a timeout until all resources are settled.
+     * Waits indefinitely until every reconciler has reported that it has {@linkplain ResourceReconciler#isSettled
+     * nothing more to do}.
      *
-     * @throws RuntimeException as soon as one of them fails permanently
+     * @throws RuntimeException as soon as any resource fails permanently
      */
     public void awaitSettled() throws InterruptedException {
         List<CompletableFuture<@Nullable Void>> all;
@@ -176,8 +183,8 @@ public final class ReconcileLoop implements AutoCloseable {
     }
 
     /**
-     * Stops all reconcilers and releases waiting callers. Resources stay up until the node stops, which preserves their
-     * addresses for the next start.
+     * Stops all reconcilers and unblocks any waiting callers. The resources are left in place until the node stops, so
+     * that their addresses remain allocated across a restart.
      */
     @Override
     public void close() {

@@ -6,7 +6,7 @@ import java.util.Optional;
 /** Creates a resource on a node: an endpoint, a service or a published port. */
 @FunctionalInterface
 public interface ResourceFactory {
-    /** A handle that removes the created resource. */
+    /** A handle to a created resource. Closing the handle removes the resource. */
     @FunctionalInterface
     interface Handle {
         void close() throws IOException;

@@ -16,12 +16,15 @@ public interface ResourceReconciler {
      */
     Duration reconcile();
 
-    /** Returns whether nothing more can be done for now, because the resource is up or its workload is absent. */
+    /**
+     * Returns whether the reconciler currently has nothing more to do, because the resource is ready or its workload
+     * does not exist.
+     */
     boolean isSettled();
 
-    /** Returns a human-readable reason why the resource is not up, or empty if it is. Thread-safe. */
+    /** Returns a human-readable reason why the resource is not ready, or empty if it is ready. Thread-safe. */
     Optional<String> pendingReason();
 
-    /** Removes the resource if it is up. No further passes follow. */
+    /** Removes the resource if it has been created. {@link #reconcile} is not called again afterwards. */
     void remove();
 }

@@ -19,7 +19,11 @@ final class Retries {
     private @Nullable String loggedReason;
     private boolean hasFirstResult;
 
-    /** @param resourceName the resource's name in log lines, such as {@code endpoint web.1} */
+    /**
+     * Creates the retry state for one resource.
+     *
+     * @param resourceName the resource's name in log lines, such as {@code endpoint web.1}
+     */
     Retries(String resourceName, ResourceFactory attachment, Consumer<String> log) {
         this.resourceName = resourceName;
         this.attachment = attachment;
@@ -27,11 +31,11 @@ final class Retries {
     }
 
     /**
-     * Makes one attempt.
+     * Makes one attempt to create the resource.
      *
      * @return the resource's handle, or null if the attempt failed; {@link #backoff} then returns the retry delay
-     * @throws RuntimeException if the first conclusive attempt fails permanently. Later failures are all treated as
-     *     temporary, because the circumstances may have changed
+     * @throws RuntimeException on the first permanent failure, unless an earlier attempt has succeeded. All later
+     *     failures are treated as temporary, because the circumstances may have changed
      */
     ResourceFactory.@Nullable Handle attempt() {
         try {
@@ -46,8 +50,8 @@ final class Retries {
         } catch (RuntimeException e) {
             if (!hasFirstResult) {
                 hasFirstResult = true;
-                reason = String.valueOf(
-                        e.getMessage()); // A caller that waits reports it. Otherwise the next attempt logs it.
+                // Not logged here: a waiting caller reports the exception, or else the next attempt logs it.
+                reason = String.valueOf(e.getMessage());
                 throw e;
             }
             failed(e);
@@ -57,7 +61,7 @@ final class Retries {
 
     private void failed(Exception why) {
         String now = String.valueOf(why.getMessage());
-        // the resource was removed, or the node is shutting down
+        // An interrupt means that the resource was removed or the node is shutting down, so the failure is not logged.
         boolean isStopped = Thread.currentThread().isInterrupted();
         if (!now.equals(loggedReason) && !isStopped) {
             loggedReason = now;

@@ -10,13 +10,16 @@ import java.util.concurrent.TimeUnit;
  * thread until closed.
  */
 public final class RouteMonitor implements AutoCloseable {
-    /** The interval between checks. Each costs a thread and a few system calls in the workload's namespace. */
+    /**
+     * The interval between route checks. Each check starts a thread in the workload's network namespace and makes a few
+     * system calls.
+     */
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
 
     private final RouteRestorer restorer;
     private final CountDownLatch closed = new CountDownLatch(1);
 
-    /** Adds the routes that are missing. */
+    /** Re-adds any of the endpoint's routes that are missing. */
     @FunctionalInterface
     public interface RouteRestorer {
         void restore() throws IOException;

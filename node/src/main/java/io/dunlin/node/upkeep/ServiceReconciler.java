@@ -15,7 +15,11 @@ public final class ServiceReconciler implements ResourceReconciler {
     private final Consumer<String> log;
     private volatile ResourceFactory.@Nullable Handle offered;
 
-    /** @param log receives a log line for each change */
+    /**
+     * Creates a reconciler for a service.
+     *
+     * @param log receives a log line for each change
+     */
     public ServiceReconciler(String name, ResourceFactory attachment, Consumer<String> log) {
         this.name = "service " + name;
         this.retries = new Retries(this.name, attachment, log);

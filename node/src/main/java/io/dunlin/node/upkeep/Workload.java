@@ -29,12 +29,12 @@ interface Workload {
     }
 
     /**
-     * A workload whose namespace is identified by a file.
+     * A workload whose network namespace is identified by a file.
      *
      * <p>The kernel reuses the inode number of a deleted namespace (proc_alloc_inum in fs/proc/generic.c), so the
      * inode's modification time is compared too. That time is stable for a bind mount, as created by ip-netns(8), but
-     * not in /proc, where each lookup creates a new inode. Until it is mounted, the path is a regular file on the same
-     * device as its directory.
+     * not in /proc, where each lookup creates a new inode. Until the namespace is bind-mounted on it, the path is a
+     * regular file on the same device as its parent directory.
      */
     record InFile(Path path) implements Workload {
         private static final Path PROC = Path.of("/proc");
@@ -51,7 +51,7 @@ interface Workload {
                         && !Objects.equals(file.get("dev"), Files.getAttribute(directory, "unix:dev"));
                 return isMounted ? Optional.of(file) : Optional.empty();
             } catch (IOException e) {
-                return Optional.empty(); // deleted, possibly between the two lookups
+                return Optional.empty(); // the namespace file does not exist, or was deleted between the two lookups
             }
         }
 
@@ -63,7 +63,10 @@ interface Workload {
         }
     }
 
-    /** A workload in the current namespace of a process, which may switch namespaces. */
+    /**
+     * A workload identified by a process ID. It uses the current network namespace of that process, which may change
+     * over time.
+     */
     record InProcess(long pid) implements Workload {
         @Override
         public Optional<Object> identity() {

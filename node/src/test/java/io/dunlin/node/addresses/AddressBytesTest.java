@@ -246,6 +246,6 @@ class AddressBytesTest {
         assertThatThrownBy(() -> LedgerFormat.decode(later)).hasMessage("unsupported version 2: expected 1");
         byte[] damaged = whole.clone();
         damaged[60] ^= 1;
-        assertThatThrownBy(() -> LedgerFormat.decode(damaged)).hasMessage("truncated or damaged: checksum mismatch");
+        assertThatThrownBy(() -> LedgerFormat.decode(damaged)).hasMessage("truncated or corrupt: checksum mismatch");
     }
 }
