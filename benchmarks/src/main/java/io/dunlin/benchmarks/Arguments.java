@@ -31,7 +31,9 @@ record Arguments(RunLength form, @Nullable Path json, List<String> jvm, List<Str
 
     /** The length of each benchmark run. Each fork is a separate JVM, because JIT compilation varies between JVMs. */
     enum RunLength {
-        /** Just long enough for JIT compilation. The error estimate is meaningless. */
+        /**
+         * Runs just long enough for JIT compilation to take effect. The error estimate of such a run is meaningless.
+         */
         SHORT(1, 3, 200, 2, 200),
         LONG(5, 3, 1000, 5, 1000);
 

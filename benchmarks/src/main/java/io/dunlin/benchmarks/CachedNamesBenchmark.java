@@ -92,7 +92,7 @@ public class CachedNamesBenchmark {
         return Arrays.copyOf(query.array(), query.position());
     }
 
-    /** Answers each query with one address. */
+    /** An in-memory upstream DNS server that answers each query with one A record. */
     private static final class InMemory implements Exchange {
         private static final int EDNS_LENGTH = 11;
 

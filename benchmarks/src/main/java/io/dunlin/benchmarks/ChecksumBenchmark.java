@@ -16,14 +16,17 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 
 /**
- * Measures the partial sum of the Internet checksum over a batch's memory, in nanoseconds per call. Bytes divided by
- * nanoseconds gives GB/s.
+ * Measures the computation of a partial Internet checksum over packet buffer memory, in nanoseconds per call. Bytes
+ * divided by nanoseconds gives GB/s.
  * <pre>{@code benchmarks/run --long ChecksumBenchmark}</pre>
  */
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
 public class ChecksumBenchmark {
-    /** A one-slot batch of random bytes, so that the data is in the same kind of shared memory as real packets. */
+    /**
+     * Random input bytes. They are stored in a single-packet batch, so that they are in the same kind of shared memory
+     * as real packets.
+     */
     @State(Scope.Thread)
     public static class Packet {
         private PacketBatch batch;
@@ -58,7 +61,7 @@ public class ChecksumBenchmark {
         return InternetChecksum.sum(on.memory, on.at, length.bytes);
     }
 
-    /** Sums one segment of a TCP GSO packet: the IPv4 header, a TCP header with timestamps, and the payload. */
+    /** Checksums one segment of a TCP GSO packet: the IPv4 header, a TCP header with timestamps, and the payload. */
     @Benchmark
     public long segment(Packet on) {
         return InternetChecksum.sum(on.memory, on.at, 20)

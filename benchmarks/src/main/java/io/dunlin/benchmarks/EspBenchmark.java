@@ -105,7 +105,7 @@ public class EspBenchmark {
         return opened;
     }
 
-    /** Encrypts as many adjacent packets as a GSO packet has segments. */
+    /** Encrypts a batch of packets that are contiguous in memory, one for each segment of a full-size GSO packet. */
     @Benchmark
     @OperationsPerInvocation(BATCH)
     @MayAllocate(with = {"engine=jdk", "engine=bouncy"})

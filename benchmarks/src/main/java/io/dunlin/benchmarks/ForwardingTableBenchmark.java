@@ -17,10 +17,10 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 
 /**
- * Measures the forwarding table with up to a million entries, in nanoseconds per lookup or change. Each lookup picks a
+ * Measures the forwarding table with up to a million entries, in nanoseconds per lookup or update. Each lookup picks a
  * random address from the whole table, or from {@value #HOT} addresses to model the locality of real traffic
- * ({@code hot}). The addresses are either consecutive, as a pool allocates them, behind {@value #VTEPS} VTEPs, or the
- * worst case: scattered over a /64, each with its own MAC address ({@code scattered}).
+ * ({@code hot}). The routes point to {@value #VTEPS} VTEPs. By default the addresses are consecutive, as an address
+ * pool would allocate them. The worst case ({@code scattered}) spreads them over a /64, each with its own MAC address.
  * <pre>{@code benchmarks/run --long ForwardingTableBenchmark}</pre>
  */
 @State(Scope.Thread)
@@ -29,8 +29,8 @@ import org.openjdk.jmh.annotations.State;
 public class ForwardingTableBenchmark {
     private static final int VNI = 4096;
     /**
-     * The number of lookups before the keys repeat. It is the same for every table size, so that reading the keys has a
-     * constant cost.
+     * The length of the precomputed sequence of lookup keys. It is the same for every table size, so that the cost of
+     * reading the keys does not vary between runs.
      */
     private static final int LOOKUPS = 1 << 20;
 
@@ -38,7 +38,10 @@ public class ForwardingTableBenchmark {
     private static final int HOT = 1000;
 
     private static final long SUBNET = 0xfd00_0000_0000_0000L;
-    /** An odd multiplier, so that each number maps to a distinct address. */
+    /**
+     * The multiplier that scatters consecutive indexes over the /64. It is odd, so each index maps to a distinct
+     * address.
+     */
     private static final long SCATTER = 0x9E37_79B9_7F4A_7C15L;
 
     @Param({"10", "10000", "1000000"})
@@ -108,7 +111,7 @@ public class ForwardingTableBenchmark {
         return lookup(absent);
     }
 
-    /** Replaces one route, which creates a new table. */
+    /** Replaces one route, which creates a new version of the immutable forwarding table. */
     @Benchmark
     @MayAllocate
     public ForwardingTable change() {

@@ -12,9 +12,10 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 
 /**
- * Measures pools that are nearly empty, half full and nearly full, with randomly distributed free entries. One
- * benchmark reports nanoseconds for a random release plus an allocation, which keeps the utilization constant. The
- * other reports nanoseconds per allocation for {@value #BATCH} consecutive allocations, after as many untimed releases.
+ * Measures address and subnet pools that are nearly empty, half full and nearly full, with the free values distributed
+ * at random. One benchmark reports the nanoseconds for a random release plus an allocation, which keeps the utilization
+ * constant. The other releases {@value #BATCH} values without timing them, and reports the nanoseconds per allocation
+ * for allocating as many again.
  * <pre>{@code benchmarks/run --long IpamBenchmark}</pre>
  */
 @BenchmarkMode(Mode.AverageTime)
@@ -24,7 +25,7 @@ public class IpamBenchmark {
 
     public IpamBenchmark() {}
 
-    /** Randomly distributed pool entries that are released before each invocation. */
+    /** Benchmark state that releases a batch of randomly distributed addresses or subnets before each invocation. */
     @State(Scope.Thread)
     public static class Freed {
         private IpamPools pools;

@@ -19,12 +19,18 @@ import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 
-/** The partly allocated pools, with randomly distributed free entries, that {@link IpamBenchmark} operates on. */
+/**
+ * The benchmark state for {@link IpamBenchmark}: partially allocated pools whose free addresses or subnets are
+ * distributed at random.
+ */
 @State(Scope.Thread)
 public class IpamPools {
     private static final Subnet NET = Subnet.parse("10.0.0.0/8");
     private static final AddressPool SUBNETS = AddressPool.DEFAULT;
-    /** The number of subnets of fd00::/8 that counts as 100% utilization. */
+    /**
+     * The number of allocated subnets of fd00::/8 that this benchmark treats as 100% utilization, because the pool is
+     * too large to fill.
+     */
     private static final int IPV6_SUBNETS = 1 << 20;
 
     private static final AddressPool IPV6 = new AddressPool(Subnet.parse("fd00::/8"), 64);
@@ -52,7 +58,7 @@ public class IpamPools {
     private final Random random = new Random(1);
     private IpamState state;
     private Subnet net;
-    /** A random sample of the allocated entries. */
+    /** A random sample of the allocated addresses or subnets. */
     private int[] granted;
 
     private Requester[] requesters;
@@ -91,7 +97,8 @@ public class IpamPools {
         for (int i = 0; i < size / 100; i++) {
             swap(numbers, i, random.nextInt(i, size / 100 * percent));
         }
-        // The sample has the same size at every utilization, so that reading it has a constant cost.
+        // The sample has the same size at every utilization level, so that the cost of reading it does not vary between
+        // runs.
         granted = Arrays.copyOf(numbers, size / 100);
         requesters = Arrays.copyOf(requesters, Math.min(requesters.length, granted.length));
     }
@@ -146,7 +153,7 @@ public class IpamPools {
         };
     }
 
-    /** Returns a random index into the sample, such that {@code many} consecutive entries exist from there. */
+    /** Returns a random start index for {@code count} consecutive elements of the sample of allocated values. */
     int randomSlot(int count) {
         return random.nextInt(granted.length - count + 1);
     }
@@ -155,7 +162,10 @@ public class IpamPools {
         return release(granted[slot], slot);
     }
 
-    /** Allocates a new entry, most likely a different one, to the previous requester of the slot. */
+    /**
+     * Allocates a new address or subnet to replace the released one at the given sample index, using the same
+     * requester. The new value most likely differs from the old one.
+     */
     void grantAgain(int slot) {
         granted[slot] = grant(slot);
     }

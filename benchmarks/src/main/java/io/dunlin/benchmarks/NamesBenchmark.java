@@ -26,8 +26,9 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 
 /**
- * Measures DNS in a network with 10,000 services of 10 backends each, in nanoseconds per query or change. A query
- * includes copying the packet into the batch and building the response in place, with checksums.
+ * Measures the embedded DNS responder in a network with 10,000 services of 10 backends each, in nanoseconds per query
+ * or DNS zone update. A query includes copying the packet into the batch and building the response in place, with
+ * checksums.
  * <pre>{@code benchmarks/run --long NamesBenchmark}</pre>
  */
 @State(Scope.Thread)
@@ -36,7 +37,7 @@ import org.openjdk.jmh.annotations.TearDown;
 public class NamesBenchmark {
     private static final int SERVICES = 10_000;
     private static final int BACKENDS = 10;
-    /** The number of queries before they repeat. */
+    /** The number of precomputed queries that the benchmark cycles through. */
     private static final int QUERIES = 1 << 12;
 
     private static final int MTU = 1450;
@@ -156,7 +157,7 @@ public class NamesBenchmark {
         return batch.isDropped(i);
     }
 
-    /** Updates one service and its endpoints, which creates a new zone. */
+    /** Updates one service and its endpoints, which creates a new version of the immutable DNS zone. */
     @Benchmark
     @MayAllocate
     public Zone change() {

@@ -27,8 +27,9 @@ final class ResultTable implements OutputFormat {
     private static final double NEGLIGIBLE_BYTES = 0.5;
 
     /**
-     * An upper bound on the bytes that JMH itself allocates per iteration. The profiler divides them among the
-     * operations, of which there are few on a busy machine.
+     * An upper bound on the bytes that JMH itself allocates per iteration. The profiler attributes these bytes to the
+     * benchmark's operations, which inflates the per-operation figure when a busy machine completes only a few
+     * operations.
      */
     private static final double HARNESS_BYTES = 16_384;
 
@@ -47,7 +48,7 @@ final class ResultTable implements OutputFormat {
         return output.toString().strip();
     }
 
-    /** Returns the benchmarks that allocated although they must not. */
+    /** Returns the benchmarks that allocated memory although they are required to be allocation-free. */
     List<String> allocating() {
         return allocating;
     }
@@ -82,7 +83,8 @@ final class ResultTable implements OutputFormat {
                 number(time.getScoreError(), "%.2f"),
                 number(bytes, "%.1f"));
         double operations = params.getMeasurement().getTime().convertTo(TimeUnit.NANOSECONDS) / time.getScore();
-        // Both tests fail if allocation was not measured (NaN).
+        // If allocation was not measured, bytes is NaN and both comparisons are false, so the benchmark counts as
+        // allocating.
         boolean isNegligible = bytes <= NEGLIGIBLE_BYTES || bytes * operations <= HARNESS_BYTES;
         if (!mayAllocate(params) && !isNegligible) {
             allocating.add((shown + " " + parameters).strip());

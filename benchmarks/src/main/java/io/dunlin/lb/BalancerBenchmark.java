@@ -148,7 +148,7 @@ public class BalancerBenchmark {
         return next;
     }
 
-    /** Toggles the health of one backend, which creates a new table. */
+    /** Toggles the health of one backend, which creates a new version of the immutable service table. */
     @Benchmark
     @MayAllocate
     public ServiceTable change() {

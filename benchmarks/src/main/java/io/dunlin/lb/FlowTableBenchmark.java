@@ -37,8 +37,8 @@ public class FlowTableBenchmark {
     private static final int SERVICE = 1;
     private static final int TARGET = 8080;
     /**
-     * The number of lookups before the keys repeat. It is the same for every table size, so that reading the keys has a
-     * constant cost.
+     * The length of the precomputed sequence of lookup keys. It is the same for every table size, so that the cost of
+     * reading the keys does not vary between runs.
      */
     private static final int LOOKUPS = 1 << 20;
 
@@ -65,7 +65,7 @@ public class FlowTableBenchmark {
     private int[] present;
     private int next;
 
-    /** The key object that Caffeine needs for every lookup. */
+    /** The flow key for the Caffeine cache, which needs a key object for every lookup. */
     private record FlowId(
             int vni, int protocol, long clientHigh, long clientLow, int clientPort, int service, int port) {}
 
@@ -129,7 +129,7 @@ public class FlowTableBenchmark {
         return present[next];
     }
 
-    /** Looks up the flow of a client's packet. */
+    /** Looks up the flow for a packet from a client to a service. */
     @Benchmark
     @MayAllocate(with = "table=caffeine")
     public int byService() {
@@ -151,7 +151,9 @@ public class FlowTableBenchmark {
         }
     }
 
-    /** Looks up a prefetched batch of client packets. Caffeine has no prefetching. */
+    /**
+     * Looks up the flows for a batch of client packets, after prefetching them. The Caffeine variant does not prefetch.
+     */
     @Benchmark
     @OperationsPerInvocation(BATCH)
     @MayAllocate(with = "table=caffeine")
@@ -175,13 +177,14 @@ public class FlowTableBenchmark {
         return sum;
     }
 
-    /** Looks up the flow of a backend's packet. */
+    /** Looks up the flow for a reply packet from a backend. */
     @Benchmark
     @MayAllocate(with = "table=caffeine")
     public int byBackend() {
         int n = drawn();
         if (isCaffeine) {
-            return stamp(cache.getIfPresent(id(n))); // In practice this would be a second cache of the same size.
+            // A real Caffeine-based flow table would need a second cache of the same size for this reverse lookup.
+            return stamp(cache.getIfPresent(id(n)));
         }
         set(n);
         FlowShard shard = flows.shard(key);

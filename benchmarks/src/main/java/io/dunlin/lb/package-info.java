@@ -1,6 +1,6 @@
 /**
- * Benchmarks of the flow table and the balancer. They share the package of those classes, because they need package-
- * private access.
+ * Benchmarks of the flow table and the load balancer. They are in the same package as those classes, because they need
+ * package-private access.
  */
 @NullMarked
 package io.dunlin.lb;

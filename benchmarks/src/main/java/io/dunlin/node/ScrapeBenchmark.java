@@ -42,7 +42,7 @@ public class ScrapeBenchmark {
     private OverlayNode node;
     private Exposition exposition;
 
-    /** Starts the node, and injects the records that it would learn through gossip. */
+    /** Starts the node, and injects the node and endpoint records that it would normally learn through gossip. */
     @Setup
     public void start() throws IOException {
         node = OverlayNode.start(NodeConfig.named("host0")

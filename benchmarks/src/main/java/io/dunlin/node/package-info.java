@@ -1,6 +1,6 @@
 /**
- * Benchmarks of whole nodes. They share the node's package, because injecting gossip records requires package-private
- * access.
+ * Benchmarks of a complete overlay node. They are in the same package as the node, because injecting gossip records
+ * requires package-private access.
  */
 @NullMarked
 package io.dunlin.node;

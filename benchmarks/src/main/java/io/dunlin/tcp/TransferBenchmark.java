@@ -78,7 +78,7 @@ public class TransferBenchmark {
             InternetChecksum.complete(memory(), transport, transport + TcpHeader.CHECKSUM, filled.start(index) + bytes);
         }
 
-        /** Delivers the pending packets and returns their number. */
+        /** Delivers the packets in transit to the given TCP stack, and returns how many were delivered. */
         int deliver(TcpStack to) {
             PacketBatch batch = filled;
             filled = taken;

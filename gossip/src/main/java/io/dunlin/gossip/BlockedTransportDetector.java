@@ -90,7 +90,8 @@ final class BlockedTransportDetector {
 
     private Watched watched(InetSocketAddress address) {
         if (members.size() >= MAX_WATCHED && !members.containsKey(address)) {
-            members.clear(); // failures this widespread are not caused by a firewall
+            // bound the map: failures of this many members are not caused by a firewall, so discard the history
+            members.clear();
         }
         return members.computeIfAbsent(address, _ -> new Watched());
     }

@@ -22,7 +22,10 @@ final class BroadcastQueue {
      * spread the furthest.
      */
     static final int MAX_QUEUED = 1 << 14;
-    /** The number of oversized updates that are skipped in favor of smaller ones before a packet is considered full. */
+    /**
+     * The maximum number of queued updates to skip because they do not fit in the remaining space of a packet. After
+     * that many, the packet is considered full.
+     */
     private static final int MAX_SKIPPED = 8;
 
     private static final int SWEEP_THRESHOLD = 64;
@@ -151,8 +154,8 @@ final class BroadcastQueue {
     }
 
     /**
-     * Purges replaced updates once they outnumber the valid ones. Lazy removal alone could leave them at the old end of
-     * a tier for a long time.
+     * Purges superseded updates once they outnumber the valid ones. With lazy removal alone they could stay queued for
+     * a long time, because the newest updates are always dequeued first.
      */
     private void sweep() {
         if (replaced > byMember.size() + SWEEP_THRESHOLD) {

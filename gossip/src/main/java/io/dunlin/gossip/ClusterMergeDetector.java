@@ -6,10 +6,13 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Detects that two clusters are merging: a member that has had peers exchanges state with another that has peers, and
- * their member lists are disjoint. This happens when an address moves from a machine in one cluster to a machine in the
- * other. Only a label or a key can prevent it, because two partitions of one cluster that have forgotten each other
- * look the same when they meet at a seed, and those must merge.
+ * Detects that two separate clusters are merging. The sign is a state exchange between two members that both have (or
+ * had) peers and whose member lists are disjoint. This happens when an IP address is reassigned from a machine in one
+ * cluster to a machine in the other.
+ *
+ * <p>The merge is only reported. Two partitions of one cluster that have purged each other's members look exactly the
+ * same when they reconnect through a seed, and those must merge. Only distinct cluster labels or encryption keys keep
+ * clusters apart.
  */
 final class ClusterMergeDetector {
     /**
@@ -34,7 +37,10 @@ final class ClusterMergeDetector {
         this.nextReportNanos = clock.nanoTime() + STARTUP_PERIOD.toNanos();
     }
 
-    /** Inspects a peer's member list before it is merged. */
+    /**
+     * Reports a cluster merge if a peer's member list is disjoint from the local one. Called before the peer's list is
+     * merged into the member table.
+     */
     void inspect(List<NodeState> remoteMembers) {
         hasHadOthers |= table.size() > 1;
         boolean isDisjoint = hasHadOthers

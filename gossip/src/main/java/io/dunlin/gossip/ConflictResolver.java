@@ -72,7 +72,10 @@ final class ConflictResolver {
         }
     }
 
-    /** Sends a member's current state to a peer that accused an older incarnation of that member. */
+    /**
+     * Sends a member's current alive message to a peer that reported an older incarnation of that member as suspect or
+     * dead.
+     */
     void correctAccuser(String accuser, NodeState known) {
         NodeState to = table.get(accuser);
         if (to != null && MemberTable.isLive(to) && !roster.isSelf(accuser)) {

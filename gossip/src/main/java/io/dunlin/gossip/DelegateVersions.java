@@ -32,7 +32,8 @@ final class DelegateVersions {
     }
 
     /**
-     * Returns the version closest to {@code spoken} that all alive members support, or {@code spoken} if there is none.
+     * Returns the delegate version closest to {@code current} that all alive members support, or {@code current} if
+     * they have no version in common.
      */
     static int common(int current, List<NodeState> ours, List<NodeState> theirs) {
         int min = 0;
@@ -60,8 +61,9 @@ final class DelegateVersions {
     }
 
     /**
-     * Returns the member list to send to a peer. Members that accept any version are listed with the local version,
-     * which they will adopt as soon as they learn of the constraint.
+     * Returns the member list to send to a peer in a push/pull exchange. Members that accept any delegate version are
+     * listed with the local member's delegate version, because they will switch to that version as soon as they learn
+     * that the cluster requires it.
      */
     static List<NodeState> normalize(int current, List<NodeState> members) {
         boolean isAlike = members.stream().noneMatch(member -> differs(current, member.versions()));

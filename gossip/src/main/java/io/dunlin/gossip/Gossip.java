@@ -199,7 +199,10 @@ public final class Gossip implements AutoCloseable {
         return address;
     }
 
-    /** Converts seeds to socket addresses. Host names are resolved later, on every connection attempt. */
+    /**
+     * Converts the seeds to socket addresses without resolving host names. Host names are resolved on every connection
+     * attempt.
+     */
     private static List<InetSocketAddress> addresses(List<HostPort> seeds) {
         return seeds.stream().map(HostPort::address).toList();
     }
@@ -264,7 +267,8 @@ public final class Gossip implements AutoCloseable {
     }
 
     /**
-     * Exchanges the full state with each of the given members, and makes them the seeds in place of the previous ones.
+     * Joins a cluster by exchanging the full state (push/pull) with each of the given members. These members replace
+     * the previously configured seeds.
      */
     public CompletableFuture<Joined> join(List<HostPort> members) {
         if (members.isEmpty() || members.size() > GossipConfig.MAX_SEEDS) {
@@ -291,11 +295,11 @@ public final class Gossip implements AutoCloseable {
     }
 
     /**
-     * Rotates the encryption keys: replaces the keys of the previous call, and announces their fingerprints to the
-     * cluster. Traffic to a member that announces one of these keys is encrypted with the newest shared key. Traffic to
-     * all other members, and to unknown peers, uses the key ring's primary key. Members need not receive a new key at
-     * the same time. However, a key should be removed only after every member has had its successor for longer than the
-     * gossip propagation time.
+     * Rotates the encryption keys: replaces the keys installed by the previous call, and announces the fingerprints of
+     * the new keys to the cluster. Traffic to a member that announces one of these keys is encrypted with the newest
+     * key that both members have. Traffic to all other members, and to unknown peers, uses the key ring's primary key.
+     * Members need not receive a new key at the same time. However, an old key should be removed only after every
+     * member has had the next key for longer than the gossip propagation time.
      *
      * @param newestFirst the keys, 16, 24 or 32 bytes each; they are copied. All members must have the same keys,
      *     except during a rotation
@@ -311,8 +315,8 @@ public final class Gossip implements AutoCloseable {
     }
 
     /**
-     * Returns the number of packets and stream messages that this member has encrypted with the newest rotating key, or
-     * 0 if there is no such key.
+     * Returns the number of packets and stream messages that this member has encrypted with the newest key passed to
+     * {@link #turnKeys}, or 0 if there is no such key.
      */
     public long sealedByNewestKey() {
         return keys == null ? 0 : keys.sealedByNewest();
@@ -358,8 +362,8 @@ public final class Gossip implements AutoCloseable {
     }
 
     /**
-     * Sends a user message to one member over a stream. The recipient accepts messages of up to one twentieth of its
-     * maximum heap size.
+     * Sends a user message to one member over TCP. The recipient accepts messages of up to one twentieth of its maximum
+     * heap size.
      */
     public CompletableFuture<Delivery> sendReliably(String name, Bytes data) {
         if (data.length() > StreamCodec.MAX_USER_MESSAGE) {

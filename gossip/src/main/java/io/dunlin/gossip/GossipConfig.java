@@ -55,13 +55,18 @@ public record GossipConfig(
         Bytes meta,
         int protocol,
         @Nullable TableLimits tables) {
-    /** The conventional memberlist port. */
+    /** The default gossip port, the same as memberlist's. */
     public static final int DEFAULT_PORT = 7946;
 
+    /** The lowest supported memberlist protocol version. */
     public static final int MIN_PROTOCOL = 1;
+    /** The highest supported memberlist protocol version. */
     public static final int MAX_PROTOCOL = 5;
+    /** The protocol version that is sent by default, the same as memberlist's. */
     public static final int DEFAULT_PROTOCOL = 2;
+    /** The maximum length of the cluster label, in bytes of UTF-8. */
     public static final int MAX_LABEL = 255;
+    /** The maximum length of a member's metadata when encryption is enabled, in bytes. */
     public static final int MAX_META_ENCRYPTED = Message.MAX_META - KeyAnnouncement.MAX_LENGTH;
 
     /** The maximum number of seeds. The number is limited because seeds are retried periodically and indefinitely. */
@@ -111,6 +116,7 @@ public record GossipConfig(
         return !Character.isISOControl(c) && !Character.isWhitespace(c) && !Character.isSpaceChar(c);
     }
 
+    /** Returns the default configuration for a member with the given name: LAN profile, no seeds and no encryption. */
     public static GossipConfig named(String name) {
         return new GossipConfig(
                 name,
@@ -126,6 +132,7 @@ public record GossipConfig(
                 null);
     }
 
+    /** Returns a copy that binds the given address, written as {@code HOST:PORT} or {@code HOST}. */
     public GossipConfig listen(String address) {
         return new GossipConfig(
                 name,
@@ -141,6 +148,7 @@ public record GossipConfig(
                 tables);
     }
 
+    /** Returns a copy that advertises the given address to other members. The port defaults to the listen port. */
     public GossipConfig advertise(String address) {
         return new GossipConfig(
                 name,
@@ -175,6 +183,7 @@ public record GossipConfig(
                 name, listen, advertise, seeds, profile, label, keyRing, compression, meta, protocol, tables);
     }
 
+    /** Returns a copy that encrypts gossip traffic with the given key ring. */
     public GossipConfig encrypted(KeyRing keyRing) {
         return new GossipConfig(
                 name, listen, advertise, seeds, profile, label, keyRing, compression, meta, protocol, tables);
@@ -190,11 +199,13 @@ public record GossipConfig(
                 name, listen, advertise, seeds, profile, label, keyRing, compression, meta, protocol, tables);
     }
 
+    /** Returns a copy that sends messages in the given memberlist protocol version. */
     public GossipConfig protocol(int version) {
         return new GossipConfig(
                 name, listen, advertise, seeds, profile, label, keyRing, compression, meta, version, tables);
     }
 
+    /** Returns a copy with replicated tables enabled, subject to the given limits. */
     public GossipConfig tables(TableLimits limits) {
         return new GossipConfig(
                 name, listen, advertise, seeds, profile, label, keyRing, compression, meta, protocol, limits);

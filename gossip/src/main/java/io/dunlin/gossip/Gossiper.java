@@ -5,7 +5,7 @@ import io.dunlin.gossip.wire.Message.NodeState;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/** Sends pending updates to a few random members in every gossip interval. */
+/** Sends the queued membership updates to a few random members in every gossip interval. */
 final class Gossiper {
     private final Profile profile;
     private final Clock clock;
@@ -49,9 +49,9 @@ final class Gossiper {
     }
 
     /**
-     * Returns whether a member is a valid gossip target. Dead members remain targets until they are purged, so that
-     * they can refute their death. A leaving member skips them: it sends only a few packets, and after a mass failure
-     * none of those might reach a live member.
+     * Returns whether a member is a valid gossip target. Members declared dead remain targets until they are purged, so
+     * that they can refute a false declaration. While the local member is leaving, it skips dead members: it sends only
+     * a few more packets, and after a mass failure all of those could otherwise go to dead members.
      */
     private boolean isGossipTarget(NodeState state) {
         if (roster.isSelf(state.name())) {

@@ -15,7 +15,7 @@ final class GuardedClock implements Clock {
     /**
      * Wraps {@code clock}.
      *
-     * @param stopped returns true once tasks must not run
+     * @param stopped returns true once the protocol has stopped, after which tasks are skipped
      */
     GuardedClock(Clock clock, DropCounters drops, BooleanSupplier stopped) {
         this.clock = clock;
@@ -50,7 +50,7 @@ final class GuardedClock implements Clock {
         }
         try {
             task.run();
-            // running out of memory may be temporary and caused by other code
+            // VirtualMachineError is caught too, because an OutOfMemoryError may be transient and caused by other code
         } catch (RuntimeException | VirtualMachineError e) {
             drops.count(DropReason.FAILED, e.toString(), null);
         }

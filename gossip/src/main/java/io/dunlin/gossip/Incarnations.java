@@ -17,12 +17,16 @@ import java.time.Instant;
 final class Incarnations {
     /** The largest incarnation that the wire format can carry. */
     static final long MAX = 0xFFFF_FFFFL;
-    /** How far an incarnation may be ahead of the clock, in seconds (34 years). */
+    /**
+     * The maximum amount by which an incarnation number may exceed the value derived from the wall clock, in seconds
+     * (34 years).
+     */
     static final long ALLOWANCE = 1L << 30;
     /**
-     * How far an alive message may exceed the known incarnation, regardless of the clock. This admits refutations of a
-     * few accusations that the receiver missed. A receiver that missed more accepts the message when its clock catches
-     * up, one second later for each additional step.
+     * The amount by which the incarnation number in an alive message may always exceed the known one, regardless of the
+     * wall clock. Each refutation increments the number, so this margin covers a few refutations that the receiver
+     * missed. If the receiver missed more, it accepts the message once its clock has caught up, which takes one second
+     * per additional increment.
      */
     static final int STEPS = 16;
 
@@ -38,7 +42,7 @@ final class Incarnations {
         return Math.clamp(wallMillis / 1000 - EPOCH_SECONDS, 1, MAX);
     }
 
-    /** Returns the incarnation that overrides {@code said}, saturating at {@link #MAX}. */
+    /** Returns the next incarnation number after {@code said}, saturating at {@link #MAX}. */
     static long after(long said) {
         return Math.min(said + 1, MAX);
     }

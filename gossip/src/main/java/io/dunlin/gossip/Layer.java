@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * thread ({@link Clock}).
  */
 interface Layer {
-    /** Supplies the interface through which the layer sends messages. Called before any other method. */
+    /** Starts the layer, giving it the interface through which it sends messages. Called before any other method. */
     void start(Membership membership);
 
     /**
@@ -31,9 +31,10 @@ interface Layer {
     void gossip(@Nullable String to, int overhead, int space, Consumer<byte[]> out);
 
     /**
-     * Returns the state to send in a push/pull exchange, or an empty array for none.
+     * Returns the layer's state to send in a push/pull exchange, or an empty array if there is none.
      *
-     * @param to the members that the peer may be; empty if the peer is unknown
+     * @param to the candidate members for the peer's identity, which an inbound connection reveals only by IP address;
+     *     empty if the peer is unknown
      */
     byte[] localState(boolean join, List<Member> to);
 

@@ -11,7 +11,10 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The narrow view of the protocol's components through which a layer sends messages. */
+/**
+ * Implements the membership operations that an application layer (tables or user messages) uses to look up members and
+ * send messages.
+ */
 final class LayerMembership implements Layer.Membership {
     private final ProtocolConfig config;
     private final Clock clock;

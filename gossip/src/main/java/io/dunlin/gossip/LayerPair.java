@@ -7,8 +7,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Multiplexes tables and user messages over one membership. Table messages go to the table layer, and all others to the
- * application.
+ * Multiplexes replicated tables and user messages over one membership protocol instance. Table messages go to the table
+ * layer, and all other messages to the application.
  */
 record LayerPair(Layer tables, UserMessages messages) implements Layer {
     @Override

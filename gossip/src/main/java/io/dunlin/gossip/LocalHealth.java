@@ -12,7 +12,10 @@ final class LocalHealth {
     private final int max;
     private volatile int score;
 
-    /** Creates a score that ranges from 0 to {@code awarenessMax} − 1. A value of 1 disables the mechanism. */
+    /**
+     * Creates a health score that ranges from 0 to {@code awarenessMax} − 1. If {@code awarenessMax} is 1, the score is
+     * always 0.
+     */
     LocalHealth(int awarenessMax) {
         this.max = awarenessMax - 1;
     }

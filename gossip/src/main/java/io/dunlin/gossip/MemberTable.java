@@ -26,7 +26,10 @@ final class MemberTable {
     /** The maximum number of members. The table must be bounded because any sender can invent member names. */
     static final int MAX_MEMBERS = 1 << 17;
 
-    /** The heap required per member, in bytes. An entry takes at most 1.5 KB, and typically a quarter of that. */
+    /**
+     * The heap size budgeted per member, in bytes, from which the member limit is derived. A member's state takes at
+     * most 1.5 KB, and typically a quarter of that.
+     */
     private static final int HEAP_PER_MEMBER = 4096;
 
     private static final int INITIAL_CAPACITY = 16;
@@ -41,11 +44,11 @@ final class MemberTable {
 
     private int size;
     /**
-     * An open-addressing hash index by name, at most half full. Each slot holds the index of a state plus 1, or 0 if
-     * empty.
+     * An open-addressing hash table keyed by member name, at most half full. Each slot holds an index into
+     * {@link #states} plus 1, or 0 if the slot is empty.
      */
     private int[] slots = new int[INITIAL_CAPACITY * 2];
-    /** The indexes of the states, in probe order. */
+    /** The indexes into {@link #states}, in the order in which the members are probed. */
     private int[] order = new int[INITIAL_CAPACITY];
 
     private int cursor;
@@ -83,7 +86,7 @@ final class MemberTable {
         return slots[slot] == 0 ? null : states[slots[slot] - 1];
     }
 
-    /** Returns a view of the states that is valid until the table next changes. */
+    /** Returns a view of all member states. The view is valid until the table is next modified. */
     List<NodeState> states() {
         NodeState[] now = states;
         int length = size;
@@ -100,7 +103,10 @@ final class MemberTable {
         };
     }
 
-    /** Returns the time at which a member died or left, or {@code nowNanos} for any other member. */
+    /**
+     * Returns the time at which the named member failed or left, in nanoseconds, or {@code nowNanos} if it has not
+     * departed.
+     */
     long goneSince(String name, long nowNanos) {
         return goneSince.getOrDefault(name, nowNanos);
     }
@@ -142,7 +148,7 @@ final class MemberTable {
     }
 
     /**
-     * Returns the next member in probe order that {@code wanted} accepts, or null if there is none. The order is
+     * Returns the next member in probe order that matches {@code filter}, or null if there is none. The order is
      * shuffled after each round, so members are probed about equally often but at unpredictable times.
      */
     @Nullable
@@ -160,7 +166,7 @@ final class MemberTable {
         return null;
     }
 
-    /** Returns up to {@code count} distinct members that {@code wanted} accepts, chosen uniformly at random. */
+    /** Returns up to {@code count} distinct members that match {@code filter}, chosen uniformly at random. */
     List<NodeState> random(int count, Predicate<NodeState> filter) {
         var chosen = new ArrayList<NodeState>(count);
         // Random sampling succeeds quickly if most members match; otherwise fall back to a full scan.
@@ -224,7 +230,10 @@ final class MemberTable {
         snapshot = null;
     }
 
-    /** Returns the members in their public form. The snapshot is built lazily, at most once per change. */
+    /**
+     * Returns an immutable snapshot of the members as {@link Member} objects. The snapshot is built lazily, at most
+     * once per modification of the table.
+     */
     Snapshot snapshot() {
         Snapshot ready = snapshot;
         return ready != null ? ready : makeSnapshot();
@@ -273,7 +282,7 @@ final class MemberTable {
         array[j] = value;
     }
 
-    /** Returns the slot that holds {@code name}, or the empty slot where it would be inserted. */
+    /** Returns the hash table slot that holds {@code name}, or the empty slot where it would be inserted. */
     private int slot(String name) {
         int mask = slots.length - 1;
         int hash = name.hashCode() * 0x9E37_79B9;

@@ -16,19 +16,21 @@ import org.jspecify.annotations.Nullable;
 final class MergeRules {
     private MergeRules() {}
 
-    /** The action to take for an update. */
+    /** The action to take in response to a membership update. */
     enum Verdict {
         /** Ignore the update, because it is stale or already known. */
         IGNORE,
-        /** Mark the member as alive, with the details in the message. */
+        /** Mark the member as alive, with the address, metadata and versions from the alive message. */
         ALIVE,
         /** Mark the member as suspect. */
         SUSPECT,
         /** Record another confirmation of an existing suspicion. */
         CONFIRM,
-        /** Mark the member as dead, or as left if it sent the message itself. */
+        /** Mark the member as dead, or as having left gracefully if the dead message came from that member itself. */
         GONE,
-        /** Refute the update, because it is a false statement about the local member. */
+        /**
+         * Refute the update with a higher incarnation number, because it is incorrect and concerns the local member.
+         */
         REFUTE,
         /** Report that another process is using the name of a live member. */
         CONFLICT
@@ -76,7 +78,8 @@ final class MergeRules {
         }
         return switch (known.state()) {
             case ALIVE, SUSPECT -> self ? Verdict.REFUTE : Verdict.GONE;
-            // A member that was declared dead announces that it is leaving, which frees its name immediately.
+            // Accept a leave announcement from a member that was already declared dead, so that its name can be reused
+            // immediately.
             case DEAD ->
                 !self && dead.from().equals(dead.node()) && dead.incarnation() > known.incarnation()
                         ? Verdict.GONE

@@ -5,8 +5,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Receives the events of a {@link Protocol}, after its {@link Layer} has. All methods are called on the protocol
- * thread.
+ * Receives the events of a {@link Protocol}. The protocol's {@link Layer} is notified first. All methods are called on
+ * the protocol thread.
  */
 interface Observer {
     /** Called when a member joins, including the local one. */
@@ -16,8 +16,8 @@ interface Observer {
     default void updated(Member member) {}
 
     /**
-     * Called when this member or another one suspects a member. {@link #gone} follows unless the suspicion is refuted
-     * in time.
+     * Called when a member becomes suspect, through a local probe or a peer's report. {@link #gone} is called later
+     * unless the member refutes the suspicion in time.
      */
     default void suspected(Member member) {}
 

@@ -14,16 +14,17 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rows of one generation of one owner, as of a version.
+ * The table rows written by one member (their owner) in one generation, that is, since the owner last started.
  *
- * <p>An owner numbers its changes across all tables from 1, so a single version describes how much of them is known.
- * Only ranges that continue that version are applied ({@link #accepts}). Hence no row at or below {@link #version} is
- * ever added, and a late message cannot resurrect a removed row. A range contains only the entries that survived until
- * a later version, so partway through a series of ranges the rows match no single version. They are consistent again
- * when the last range has arrived ({@link #isSettled}).
+ * <p>The owner gives each row update the next version number, starting at 1 and counting across all tables, so a single
+ * version describes how up to date a replica is. A range of updates is applied only if it leaves no gap after that
+ * version ({@link #accepts}). Hence no row at or below {@link #version} is ever added, and a delayed message cannot
+ * resurrect a removed row. A range omits updates that a later version has overwritten, so partway through a series of
+ * ranges the rows match no single version. They are consistent again when the last range has arrived
+ * ({@link #isSettled}).
  *
  * <p>Rows are indexed by key, and by version in a sorted list. The list costs 4 bytes per row and one memory move per
- * change (20 µs for 100,000 rows); a tree would cost 60 bytes per row and a sparse log 12. Confined to the protocol
+ * update (20 µs for 100,000 rows); a tree would cost 60 bytes per row and a sparse log 12. Confined to the protocol
  * thread.
  */
 final class OwnerRows {
@@ -51,7 +52,7 @@ final class OwnerRows {
         }
     }
 
-    /** Receives each row that is added, replaced or removed. */
+    /** A callback that is invoked for each table row that is added, replaced or removed. */
     interface Changes {
         void changed(@Nullable Row before, @Nullable Row after);
     }
@@ -78,7 +79,7 @@ final class OwnerRows {
         return version >= asOf;
     }
 
-    /** Returns the version up to which all changes are known. */
+    /** Returns the version up to which all of the owner's row updates have been applied. */
     long version() {
         return version;
     }
@@ -111,12 +112,12 @@ final class OwnerRows {
         return new OwnerDigest(owner, generation, version, isSettled() ? Math.max(hash & Long.MAX_VALUE, 1) : 0);
     }
 
-    /** Returns the request for the changes that follow the known version. */
+    /** Returns a fetch request for the row updates after the locally known version. */
     Want want() {
         return new Want(owner, generation, version, removalsKnown());
     }
 
-    /** Applies a change made by the owner itself. A null value removes the row. */
+    /** Applies a local write, assigning it the next version. A null value removes the row. */
     void write(String table, String key, @Nullable Bytes value, long nowNanos, Changes changes) {
         put(new Entry(table, key, version + 1, value), nowNanos, changes);
         version++;
@@ -127,7 +128,10 @@ final class OwnerRows {
         return Math.max(version, removalsKnown);
     }
 
-    /** Returns whether {@code range} continues the known version without skipping an unknown removal. */
+    /**
+     * Returns whether a range of row updates can be applied: it must belong to this generation, extend the known
+     * version without a gap, and not omit a removal that this replica has missed.
+     */
     boolean accepts(RowRange range) {
         return range.generation() == generation
                 && range.from() <= version
@@ -135,7 +139,7 @@ final class OwnerRows {
                 && (version == 0 || range.horizon() <= removalsKnown());
     }
 
-    /** Applies a range received from a peer. The range must be {@linkplain #accepts acceptable}. */
+    /** Applies a range of row updates received from a peer. {@link #accepts} must return true for the range. */
     void apply(RowRange range, long nowNanos, Changes changes) {
         for (Entry entry : range.entries()) {
             if (entry.version() > version) {
@@ -145,7 +149,7 @@ final class OwnerRows {
         if (range.from() < range.horizon()) {
             horizon = Math.max(horizon, Math.min(range.horizon(), range.to()));
         }
-        // Version 0 has no rows, so none of its removals can be missing.
+        // A replica at version 0 is empty, so it cannot hold a row whose removal it has missed.
         removalsKnown = Math.min(version == 0 ? Long.MAX_VALUE : removalsKnown(), range.asOf());
         version = range.to();
         asOf = Math.max(asOf, range.asOf());
@@ -208,11 +212,11 @@ final class OwnerRows {
     }
 
     /**
-     * Returns as many of the requested changes as fit. The range starts at version 0 if {@code want} refers to an older
-     * generation, or has missed removals whose tombstones were discarded.
+     * Returns as many of the requested row updates as fit in {@code space}. The range starts at version 0 (a full
+     * transfer) if the requester has an older generation, or has missed removals whose tombstones were discarded.
      *
-     * @param space the space for entries, in bytes; at least one entry is always included
-     * @return the range, or null if the requester is up to date or these rows are in the middle of a transfer
+     * @param space the space available for the encoded updates, in bytes; at least one update is always included
+     * @return the range, or null if the requester is up to date or this replica is itself in the middle of a transfer
      */
     @Nullable
     RowRange range(Want want, int space) {
@@ -299,7 +303,7 @@ final class OwnerRows {
         return mix(mix(key) ^ content);
     }
 
-    /** The finalizer of SplitMix64. */
+    /** Mixes the bits of {@code value} with the SplitMix64 finalizer. */
     static long mix(long value) {
         long z = (value ^ value >>> 30) * 0xbf58_476d_1ce4_e5b9L;
         z = (z ^ z >>> 27) * 0x94d0_49bb_1331_11ebL;

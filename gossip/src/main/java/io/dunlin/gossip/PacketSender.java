@@ -65,8 +65,8 @@ final class PacketSender {
     }
 
     /**
-     * Sends messages without piggybacked updates. Used for members that may be down, so that an update's few
-     * transmissions are not wasted.
+     * Sends messages without piggybacking membership updates. Used for members that may be down, because each update is
+     * transmitted only a few times and a transmission to such a member could be wasted.
      */
     void sendWithoutGossip(NodeState to, Message... messages) {
         var parts = new ArrayList<byte[]>();
@@ -77,8 +77,9 @@ final class PacketSender {
     }
 
     /**
-     * Sends a message to the named member at the given address without piggybacked updates. Otherwise a conversation
-     * with one member would use up transmissions meant for the whole cluster.
+     * Sends a message to the named member at the given address without piggybacking membership updates. Otherwise,
+     * heavy traffic to one member would use up the limited number of transmissions that must spread each update to the
+     * whole cluster.
      */
     void sendWithoutGossip(String name, InetSocketAddress to, Message message) {
         transport.send(to, codec.encode(List.of(MessageCodec.encode(message)), false, keys.of(name, to)));
@@ -107,7 +108,10 @@ final class PacketSender {
         transport.send(to, codec.encode(parts, crc, key));
     }
 
-    /** Sends a packet that contains only pending updates. Returns false if there are none. */
+    /**
+     * Sends a packet that contains only queued gossip updates. Returns false, and sends nothing, if no updates are
+     * queued.
+     */
     boolean sendGossip(NodeState to) {
         var parts = new ArrayList<byte[]>();
         fill(to.name(), parts, space);

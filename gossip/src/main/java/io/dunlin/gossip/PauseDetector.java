@@ -9,7 +9,10 @@ import io.dunlin.gossip.transport.Clock;
  * have been missed.
  */
 final class PauseDetector {
-    /** The divisor of the probe timeout that gives the scheduling delay tolerated before a pause is assumed. */
+    /**
+     * The process is assumed to have been paused if a task runs late by more than the probe timeout divided by this
+     * value.
+     */
     private static final int TOLERANCE_DIVISOR = 5;
 
     private final Clock clock;

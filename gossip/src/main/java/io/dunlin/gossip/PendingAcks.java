@@ -10,8 +10,8 @@ import java.util.random.RandomGenerator;
  */
 final class PendingAcks {
     /**
-     * The maximum number of pending pings. Waiters remove themselves when they time out; this limit bounds the work
-     * that peers can request until then.
+     * The maximum number of pings awaiting an ack. Each ping is removed when it times out; this limit bounds how many
+     * indirect pings peers can request within that time.
      */
     static final int MAX_PENDING = 2048;
 
@@ -24,7 +24,10 @@ final class PendingAcks {
 
     /** Receives the responses to a ping. */
     interface Waiter {
-        /** Called at most once, when the ack arrives. The sequence number is already unregistered. */
+        /**
+         * Called at most once, when the ack arrives. The ping has already been removed from the pending pings at that
+         * point.
+         */
         void ack();
 
         /** Called when a member asked for an indirect ping reports that it got no ack. May be called more than once. */
@@ -35,7 +38,7 @@ final class PendingAcks {
         return bySequence.size() >= MAX_PENDING;
     }
 
-    /** Registers a waiter and returns its new sequence number. */
+    /** Registers a waiter for the ack of a new ping, and returns the sequence number to use for that ping. */
     long expect(Waiter waiter) {
         long sequence = Integer.toUnsignedLong(++last);
         bySequence.put(sequence, waiter);

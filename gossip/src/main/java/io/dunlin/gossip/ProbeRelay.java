@@ -8,8 +8,8 @@ import io.dunlin.gossip.wire.Message.Nack;
 import io.dunlin.gossip.wire.Message.Ping;
 
 /**
- * Serves indirect ping requests: pings the target with a local sequence number, and reports the outcome to the
- * requester.
+ * Handles indirect ping requests: pings the target on the requester's behalf, using a local sequence number, and
+ * reports the outcome to the requester.
  */
 final class ProbeRelay {
     private final Clock clock;

@@ -80,7 +80,7 @@ final class Prober {
         }
     }
 
-    /** A single probe, from the first ping to the result. */
+    /** A single probe of one member, from the first ping until the probe succeeds or fails. */
     private final class Probe implements PendingAcks.Waiter {
         private final NodeState target;
         private final long sequence;
@@ -178,13 +178,13 @@ final class Prober {
         }
 
         /**
-         * Updates the local health score after a failed probe. This runs after a delay, because memberlist waits a full
-         * probe timeout before it sends a nack ({@code handleIndirectPing} in net.go), which with its default timing is
-         * just when the probe ends.
+         * Updates the local health score after a failed probe, based on the number of missing nacks. This runs after a
+         * delay so that late nacks are counted: memberlist waits a full probe timeout before it sends a nack
+         * ({@code handleIndirectPing} in net.go), so with its default timing the nack is sent just as the probe ends.
          */
         private void updateHealth() {
             acks.forget(sequence);
-            // If no nacks were expected, a local fault cannot be ruled out.
+            // If no nacks were expected, a local fault cannot be ruled out, so the health score worsens by one.
             health.degrade(nacksExpected > 0 ? Math.max(0, nacksExpected - nacks) : 1);
         }
     }

@@ -32,11 +32,11 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One member of a cluster. Assembles the components of SWIM and dispatches each message to the right one:
+ * The SWIM protocol instance of one member. Wires the components together and dispatches each incoming message:
  * <pre>
- *   alive, suspect, dead    Roster applies MergeRules; Suspicions times out; BroadcastQueue relays
- *   ping, ack, nack         Prober probes; ProbeRelay probes for others; PendingAcks matches responses
- *   push/pull               PushPuller; Rejoin uses it to reconnect to lost members
+ *   alive, suspect, dead    Roster (with MergeRules, Suspicions and BroadcastQueue)
+ *   ping, ack, nack         Prober, ProbeRelay (indirect pings) and PendingAcks
+ *   push/pull               PushPuller, which Rejoin also uses to reconnect to failed members
  *   user messages           Layer
  * </pre>
  * Confined to the thread of its {@link Clock}, except for methods that are documented as thread-safe.
@@ -142,7 +142,7 @@ final class Protocol {
         return conflicts;
     }
 
-    /** Dispatches membership events to {@link Rejoin}, the layer and the observer. */
+    /** Dispatches membership events to {@link Rejoin}, the application layer and the observer. */
     private final class EventDispatcher implements Observer {
         private final Layer layer;
         private final Observer observer;
@@ -262,7 +262,7 @@ final class Protocol {
         roster.updateMeta(keys == null ? meta : keys.announce(meta));
     }
 
-    /** Announces the fingerprints of the current keys. */
+    /** Announces the fingerprints of the current encryption keys to the cluster, as part of the member's metadata. */
     void announceKeys() {
         updateMeta(meta);
     }
@@ -291,7 +291,7 @@ final class Protocol {
         return health.score();
     }
 
-    /** Returns the interface for sending user messages. The layer receives the same instance. */
+    /** Returns the interface for sending user messages. The application layer is started with the same instance. */
     Layer.Membership membership() {
         return membership;
     }
@@ -301,7 +301,10 @@ final class Protocol {
         return table;
     }
 
-    /** Returns the rejoin component, so that simulations can check that its state is bounded. */
+    /**
+     * Returns the component that reconnects to failed members, so that simulations can check that its memory use is
+     * bounded.
+     */
     Rejoin rejoin() {
         return rejoin;
     }

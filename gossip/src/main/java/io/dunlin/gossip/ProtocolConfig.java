@@ -51,7 +51,9 @@ record ProtocolConfig(
     /** memberlist's default packet size, which fits in an Ethernet frame with space for tunnel headers. */
     static final int MAX_PACKET = 1400;
 
-    /** The smallest allowed {@code maxPacket}. A smaller packet could not carry the longest message. */
+    /**
+     * The lower bound for {@code maxPacket}, in bytes. A smaller packet could not carry the longest protocol message.
+     */
     private static final int MIN_MAX_PACKET = 1200;
 
     ProtocolConfig {

@@ -19,37 +19,43 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Exchanges the full state with one member at a time (push/pull), which repairs anything that gossip missed. Exchanges
- * happen periodically with a random member, on a join, and in an epidemic after a burst of updates. Gossip carries only
- * a few dozen updates per second and member, so it would take minutes to heal a partition between hundreds of members.
- * A member that has learned more than gossip can carry therefore starts back-to-back exchanges with random members,
- * until two in a row transfer almost nothing. Each round doubles the number of informed members, and the wire format
- * remains memberlist's.
+ * Exchanges the full cluster state with one member at a time (push/pull), which repairs anything that gossip missed.
+ * Exchanges happen periodically with a random member, on a join, and in rapid succession after a burst of updates.
+ *
+ * <p>The last case is called epidemic mode. Gossip carries only a few dozen updates per second per member, so it would
+ * take minutes to heal a partition between hundreds of members. A member that has received more updates than gossip can
+ * carry therefore starts back-to-back exchanges with random members, until two in a row transfer almost nothing. Each
+ * round doubles the number of up-to-date members, and the wire format is still memberlist's.
  */
 final class PushPuller {
-    /** The cluster size above which the interval grows with the cluster, to keep the load per member constant. */
+    /**
+     * The cluster size above which the push/pull interval grows with the cluster size, to keep the load per member
+     * constant.
+     */
     private static final int SCALE_FROM = 32;
     /**
-     * The minimum number of updates that starts an epidemic. In a large cluster the threshold is the cluster size
-     * divided by {@link #BULK_DIVISOR}. Gossip carries smaller bursts within seconds.
+     * The minimum number of membership updates in a burst that triggers back-to-back push/pull exchanges (epidemic
+     * mode). In a large cluster the threshold is the cluster size divided by {@link #BULK_DIVISOR}. Gossip alone
+     * spreads smaller bursts within seconds.
      */
     private static final int BULK = 32;
 
     private static final int BULK_DIVISOR = 32;
     /**
-     * The number of gossip intervals over which updates are counted. Gossip can keep up with updates that arrive more
-     * slowly.
+     * The length of the window in which membership updates are counted to detect a burst, in gossip intervals. Gossip
+     * can keep up with updates that arrive more slowly.
      */
     private static final int WINDOW = 10;
     /**
-     * An exchange that transfers fewer updates than this counts as idle, because a few updates are always in flight.
+     * A push/pull exchange that transfers fewer membership updates than this counts as idle. The threshold is not 1,
+     * because a few updates are always in flight.
      */
     private static final int IDLE_THRESHOLD = 4;
-    /** The number of consecutive idle exchanges that ends an epidemic. */
+    /** The number of consecutive idle exchanges after which back-to-back push/pull exchanges stop. */
     private static final int IDLE_EXCHANGES = 2;
     /**
-     * The maximum number of exchanges in an epidemic, twice what a cluster of 10,000 needs. Without a limit, updates
-     * that peers reject would keep it running forever.
+     * The maximum number of back-to-back push/pull exchanges after a burst of updates, twice what a cluster of 10,000
+     * members needs. Without a limit, updates that peers reject would keep the exchanges going forever.
      */
     private static final int MAX_EXCHANGES = 32;
 
@@ -66,7 +72,10 @@ final class PushPuller {
     private final ClusterMergeDetector merges;
     private final BlockedTransportDetector blockedTransports;
 
-    /** The change count up to which updates have been spread, or were too few to start an epidemic. */
+    /**
+     * The value of the membership change counter when the current burst detection window began. Earlier changes have
+     * already been spread by push/pull, or were too few to count as a burst.
+     */
     private long changesSpread;
 
     private int watched;
@@ -100,7 +109,10 @@ final class PushPuller {
         this.blockedTransports = blockedTransports;
     }
 
-    /** The result of an exchange: the number of updates transferred in both directions, or the error. */
+    /**
+     * The result of a push/pull exchange: the number of membership updates transferred in both directions, or an error
+     * message.
+     */
     record Exchange(int updates, @Nullable String error) {}
 
     void start() {
@@ -119,7 +131,7 @@ final class PushPuller {
         return profile.pushPullInterval().toNanos() * times;
     }
 
-    // ---- epidemic mode
+    // ---- back-to-back exchanges after a burst of updates (epidemic mode)
 
     private void watch() {
         clock.schedule(profile.gossipInterval().toNanos(), this::watch);
@@ -150,7 +162,7 @@ final class PushPuller {
         return Math.max(BULK, table.live() / BULK_DIVISOR);
     }
 
-    // ---- a single exchange
+    // ---- a single push/pull exchange
 
     private void withRandomMember(Consumer<Exchange> done) {
         List<NodeState> partner =
@@ -163,8 +175,8 @@ final class PushPuller {
     }
 
     /**
-     * Exchanges state with the peer at {@code address}. Uses the ring's primary key, which may be the only key that the
-     * peer has.
+     * Performs a push/pull exchange with the peer at {@code address} to join its cluster. The exchange is encrypted
+     * with the key ring's primary key, which may be the only key that the peer has.
      */
     void join(InetSocketAddress address, Consumer<Exchange> done) {
         exchange(address, List.of(), null, true, done);
@@ -229,7 +241,10 @@ final class PushPuller {
         };
     }
 
-    /** Responds to an exchange started by a peer. The response contains the local state from before the merge. */
+    /**
+     * Responds to a push/pull exchange started by a peer. The response contains the local state as it was before the
+     * peer's state was merged.
+     */
     byte[] answer(PushPull state, Sender from) {
         roster.negotiateDelegateVersion(state.nodes());
         byte[] reply = streams.encodeReply(localState(state.join(), callers(state, from)), from.key());
@@ -237,7 +252,10 @@ final class PushPuller {
         return reply;
     }
 
-    /** Returns the alive members in the peer's list whose IP address is the source of the request. */
+    /**
+     * Returns the members that may have sent a push/pull request: the alive members in the received list whose IP
+     * address equals the request's source address.
+     */
     private static List<NodeState> callers(PushPull state, Sender from) {
         InetAddress host = from.address().getAddress();
         return state.nodes().stream()

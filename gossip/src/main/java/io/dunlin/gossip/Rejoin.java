@@ -10,23 +10,26 @@ import java.util.Map;
 import java.util.random.RandomGenerator;
 
 /**
- * Reconnects the cluster after a partition. Periodically attempts a state exchange with one failed member, and with one
- * seed that is not a live member. Failed members are remembered for three days. Seeds are retried indefinitely, so
- * partitions that have forgotten each other meet again at a seed.
+ * Reconnects the cluster after a network partition. Periodically attempts a push/pull exchange with one failed member,
+ * and with one seed that is not a live member. Failed members are retried for three days. Seeds are retried
+ * indefinitely, so even partitions that have purged each other's members reconnect through a seed.
  *
  * <p>The cost is low at any cluster size: each member skips most rounds at random, so the cluster as a whole makes only
  * a few attempts per interval. After a partition in which at least half of the members are missing, every member tries
  * in every round.
  */
 final class Rejoin implements Observer {
-    /** The maximum number of remembered failed members. On overflow, the earliest failure is evicted. */
+    /**
+     * The maximum number of failed members to keep for reconnection attempts. On overflow, the member that failed first
+     * is evicted.
+     */
     static final int MAX_REMEMBERED = 1 << 14;
 
     static final Duration REMEMBERED_FOR = Duration.ofDays(3);
 
-    /** The minimum number of attempts per interval, summed over all members. */
+    /** The minimum expected number of reconnection attempts per round, summed over all members of the cluster. */
     private static final int ATTEMPTS = 8;
-    /** The number of rounds per push/pull interval. */
+    /** The number of reconnection rounds per push/pull interval. */
     private static final int ROUNDS = 3;
 
     private final Profile profile;
@@ -51,7 +54,7 @@ final class Rejoin implements Observer {
         clock.schedule(random.nextLong(intervalNanos()), this::runRound);
     }
 
-    /** Replaces the seeds to retry. */
+    /** Replaces the seed addresses used for reconnection attempts. */
     void seeds(List<InetSocketAddress> addresses) {
         seeds = addresses.stream().distinct().toList();
     }

@@ -7,10 +7,10 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The local copy of one owner's rows across its generations, together with updates that cannot be applied yet. An
- * update that arrives out of order is buffered until its predecessor arrives. When all rows must be transferred again,
- * for a new generation or after missed removals, they are staged next to the old rows and swapped in when complete.
- * Unchanged rows therefore do not disappear and reappear.
+ * The local replica of the table rows written by one member (their owner), together with row updates that cannot be
+ * applied yet. An update that arrives out of order is buffered until its predecessor arrives. When all rows must be
+ * transferred again, because the owner restarted or removals were missed, the new rows are staged next to the old ones
+ * and swapped in when the transfer is complete. Unchanged rows therefore do not disappear and reappear.
  */
 final class Replica {
     /** The maximum number of buffered out-of-order updates. Further updates are dropped and must be fetched. */
@@ -20,7 +20,7 @@ final class Replica {
     private OwnerRows rows;
     /** The staged rows that will replace {@link #rows}, or null if no full transfer is in progress. */
     private @Nullable OwnerRows next;
-    /** The buffered out-of-order ranges, keyed by start version, or null if there are none. */
+    /** The ranges of row updates that arrived out of order, keyed by start version, or null if there are none. */
     private @Nullable TreeMap<Long, RowRange> ahead;
 
     Replica(OwnerRows rows, TableLimits limits) {
@@ -28,7 +28,7 @@ final class Replica {
         this.limits = limits;
     }
 
-    /** Returns the visible rows. */
+    /** Returns the current rows, excluding any that are staged by an incomplete full transfer. */
     OwnerRows rows() {
         return rows;
     }
@@ -37,7 +37,7 @@ final class Replica {
         return rows.digest();
     }
 
-    /** Returns the request for the next missing changes. */
+    /** Returns a fetch request for the next row updates that this replica is missing. */
     Want want() {
         return next != null ? next.want() : rows.want();
     }
@@ -49,7 +49,7 @@ final class Replica {
                 || (rows.generation() == generation && rows.version() < version);
     }
 
-    /** Returns the number of stored rows, including staged ones. */
+    /** Returns the number of stored rows, including those staged by an incomplete full transfer. */
     int size() {
         return rows.size() + (next == null ? 0 : next.size());
     }
@@ -58,12 +58,17 @@ final class Replica {
         return rows.bytes() + (next == null ? 0 : next.bytes());
     }
 
-    /** Starts a full transfer of the owner's rows. */
+    /**
+     * Starts a full transfer of the owning member's rows. The current rows stay visible until the transfer is complete.
+     */
     void refetch() {
         next = new OwnerRows(rows.owner(), rows.generation(), limits);
     }
 
-    /** Returns the visible or staged rows that would accept {@code range}, or null if neither would. */
+    /**
+     * Returns the row set, current or staged, to which a range of row updates can be applied, or null if it applies to
+     * neither.
+     */
     @Nullable
     OwnerRows targetFor(RowRange range) {
         if (rows.accepts(range)) {
@@ -73,10 +78,10 @@ final class Replica {
     }
 
     /**
-     * Applies a range received from a peer.
+     * Applies a range of row updates received from a peer.
      *
-     * @param reset whether the range starts at version 0 although a later version was requested
-     * @return whether the range contained anything new
+     * @param reset whether the peer sent a full transfer (from version 0) in response to an incremental request
+     * @return whether the range contained any new updates
      */
     boolean apply(RowRange range, boolean reset, long nowNanos, OwnerRows.Changes changes) {
         OwnerRows latest = next != null ? next : rows;
@@ -97,7 +102,10 @@ final class Replica {
         return true;
     }
 
-    /** Replaces the visible rows with the staged rows if those are complete. Returns whether it did. */
+    /**
+     * Replaces the current rows with the staged rows if the full transfer is complete. Returns whether the rows were
+     * replaced.
+     */
     private boolean replaceIfComplete(long nowNanos, OwnerRows.Changes changes) {
         OwnerRows staged = next;
         if (staged == null || !staged.isSettled()) {

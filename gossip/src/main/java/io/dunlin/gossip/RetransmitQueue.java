@@ -14,10 +14,13 @@ import java.util.function.Consumer;
  * member has learned of it.
  */
 final class RetransmitQueue {
-    /** The minimum free space in a packet, in bytes, for which the queue is searched. */
+    /** The minimum free space in a packet, in bytes. With less space left, no further queued messages are tried. */
     private static final int MIN_SPACE = 32;
 
-    /** The maximum age of a message: three times as long as all its transmissions take under light load. */
+    /**
+     * The time after which a queued message expires. This is three times as long as all its transmissions take under
+     * light load.
+     */
     static final Duration MAX_AGE = Duration.ofSeconds(3);
 
     private final int capacity;
@@ -30,7 +33,7 @@ final class RetransmitQueue {
         this.capacity = capacity;
     }
 
-    @SuppressWarnings("ArrayRecordComponent") // never compared
+    @SuppressWarnings("ArrayRecordComponent") // instances are never compared, so the array component is harmless
     private record Pending(byte[] message, int times, long sinceNanos) {}
 
     boolean isEmpty() {
@@ -62,7 +65,7 @@ final class RetransmitQueue {
      *
      * @param overhead the framing bytes added to each message
      * @param limit the number of transmissions after which a message is discarded
-     * @return the remaining part of {@code space}, in bytes
+     * @return the free space left in the packet, in bytes
      */
     int take(int overhead, int space, int limit, long nowNanos, Consumer<byte[]> out) {
         while (tiers.size() > limit) {
@@ -85,7 +88,7 @@ final class RetransmitQueue {
                 }
             }
         }
-        // Requeue after the scan, so that no message is taken twice.
+        // Requeue only after the scan, so that no message is added to the same packet twice.
         for (Pending pending : taken.reversed()) {
             if (pending.times < limit) {
                 add(pending);

@@ -16,8 +16,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The local view of cluster membership, and the source of this member's announcements about itself. Every update from
- * gossip or push/pull enters here. The result of {@link MergeRules} is applied, relayed, and reported to the observer.
+ * Maintains the local view of cluster membership, and announces the local member's own state. Every membership update
+ * from gossip or push/pull passes through this class, which evaluates it with {@link MergeRules}, applies it, relays
+ * it, and reports it to the observer.
  */
 final class Roster {
     private final ProtocolConfig config;
@@ -85,7 +86,7 @@ final class Roster {
         return changes;
     }
 
-    /** Returns how many times each update is transmitted. */
+    /** Returns the retransmit limit: the number of times each membership update is transmitted. */
     int retransmitLimit() {
         return (int) (config.profile().retransmitMult() * Math.ceil(StrictMath.log10(table.live() + 1)));
     }
@@ -191,8 +192,8 @@ final class Roster {
     }
 
     /**
-     * Merges one member's state from a push/pull exchange. A member reported as dead is only suspected, because it may
-     * have refuted that in the meantime.
+     * Merges one member's state from a push/pull exchange. A member that the peer lists as dead is only marked as
+     * suspect, because the member may have refuted that state in the meantime.
      */
     void merge(NodeState remote, @Nullable InetSocketAddress from) {
         NodeState known = table.get(remote.name());
@@ -215,8 +216,8 @@ final class Roster {
     }
 
     /**
-     * Returns whether the remote state is already known. This is a fast path for most entries of a push/pull, which
-     * {@link MergeRules} would ignore at greater cost.
+     * Returns whether a member state received in a push/pull exchange contains nothing new. This is a fast path for the
+     * common case; {@link MergeRules} would also ignore such a state, but at greater cost.
      */
     private boolean isAlreadyKnown(NodeState remote, NodeState known) {
         return remote.state() == State.ALIVE
@@ -281,7 +282,9 @@ final class Roster {
         return leaving;
     }
 
-    /** Announces that this member is leaving. {@code told} runs when the announcement reaches its retransmit limit. */
+    /**
+     * Announces that this member is leaving. {@code onSent} runs when the announcement reaches its retransmit limit.
+     */
     void leave(Runnable onSent) {
         leaving = true;
         NodeState state = with(self(), incarnation, State.LEFT);
@@ -291,7 +294,10 @@ final class Roster {
         observer.gone(MemberTable.member(state));
     }
 
-    /** Refutes a false update about this member with a greater incarnation, and raises the local health score. */
+    /**
+     * Refutes an incorrect update about the local member by announcing a higher incarnation number. Also worsens the
+     * local health score.
+     */
     private void refute(long said) {
         health.degrade(1);
         incarnation = Incarnations.after(Math.max(incarnation, said));
@@ -400,7 +406,8 @@ final class Roster {
             changes++;
         }
         Member member = MemberTable.member(now);
-        if (isNew && !MemberTable.member(before).equals(member)) { // a change of keys is not reported to observers
+        // key fingerprints are stripped from the metadata, so a key rotation alone is not reported as an update
+        if (isNew && !MemberTable.member(before).equals(member)) {
             observer.updated(member);
         }
     }

@@ -8,20 +8,23 @@ public sealed interface RowChange {
     record Added(Row row) implements RowChange {}
 
     /**
-     * The owner changed the row's value, or rewrote the row in a new generation. {@code before} and {@code row} have
-     * the same key and owner.
+     * The member that owns the row changed its value, or wrote it again in a new generation (typically after a
+     * restart). {@code before} and {@code row} have the same key and owner.
      */
     record Updated(Row before, Row row) implements RowChange {}
 
     record Removed(Row row, Cause cause) implements RowChange {}
 
-    /** The reason why a row stopped being visible. */
+    /** The reason why a row was removed from the local view of the table. */
     enum Cause {
-        /** The owner removed the row, or restarted without it. */
+        /** The member that owns the row removed it, or restarted and did not write it again. */
         REMOVED,
-        /** The owner failed. If it was only partitioned, its rows reappear when it returns. */
+        /**
+         * The member that owns the row was declared dead. If it was only partitioned, its rows reappear when it
+         * rejoins.
+         */
         OWNER_FAILED,
-        /** The owner left the cluster. */
+        /** The member that owns the row left the cluster gracefully. */
         OWNER_LEFT
     }
 }

@@ -17,20 +17,27 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Fetches missing rows from a member that announced them, or from their owner. Only a few requests are outstanding at a
- * time, and at most one per owner. If a member does not respond or has no data, another one is tried.
+ * Fetches missing table rows from a member that announced them, or from the member that wrote them (their owner). Only
+ * a few requests are outstanding at a time, and at most one for each owner's rows. If a member does not respond or does
+ * not have the rows, another member is tried.
  */
 final class RowFetch {
     /** The maximum number of outstanding requests. */
     private static final int MAX_REQUESTS = 4;
 
-    /** The maximum number of owners per request. The response covers as many of them as fit. */
+    /**
+     * The maximum number of members whose rows are requested in one fetch request. The response includes the rows of as
+     * many of them as fit.
+     */
     private static final int MAX_WANTS = 256;
 
-    /** The maximum number of members remembered as sources of an owner's rows. */
+    /** The maximum number of candidate members to track as sources for one pending fetch. */
     private static final int MAX_HOLDERS = 4;
 
-    /** The number of unsuccessful requests after which an owner is abandoned until it is announced again. */
+    /**
+     * The number of unsuccessful requests after which a fetch is abandoned. It starts again when the rows are next
+     * announced.
+     */
     private static final int MAX_TRIES = 4;
 
     /** The time to wait for a response before trying another member. */
@@ -44,7 +51,7 @@ final class RowFetch {
 
     private static final Duration BUSY_PAUSE = Duration.ofMillis(200);
 
-    /** How long fetching is suspended for an owner whose rows exceeded the table limits. */
+    /** How long to stop fetching a member's rows after they were rejected for exceeding the table limits. */
     private static final Duration REFUSED_PAUSE = Duration.ofSeconds(30);
 
     private final TablePeers peers;
@@ -59,10 +66,10 @@ final class RowFetch {
 
     /** Receives the results of fetches. */
     interface Listener {
-        /** Applies a range of an owner's rows from a response. */
+        /** Applies a range of row updates from a fetch response. */
         TableStore.Applied apply(RowRange range, boolean reset);
 
-        /** Called when all announced changes of the owner have been fetched. */
+        /** Called when all announced row updates written by the member {@code owner} have been fetched. */
         void caughtUp(String owner);
     }
 
@@ -85,12 +92,12 @@ final class RowFetch {
     }
 
     /**
-     * Schedules a fetch for an owner whose rows are newer than the local replica.
+     * Schedules a fetch because a digest shows that the local replica of a member's rows is out of date.
      *
-     * @param holder a member that has the rows, or null if unknown
-     * @param announced whether the rows were announced as an update, which this member must announce in turn after
-     *     fetching them
-     * @param grace the time to wait before fetching, in case gossip delivers the rows
+     * @param holder a member that has the newer rows, or null if unknown
+     * @param announced whether the digest came in an announcement, in which case this member must also announce the
+     *     rows after fetching them
+     * @param grace the time to wait before fetching, in case gossip delivers the rows first
      */
     void want(OwnerDigest digest, @Nullable String holder, boolean announced, Duration grace) {
         long now = peers.nanoTime();
@@ -121,7 +128,7 @@ final class RowFetch {
         scheduleRequests(grace.toNanos());
     }
 
-    /** Returns whether fetches are pending for many owners. */
+    /** Returns whether there is a large backlog of pending fetches. */
     boolean isBusy() {
         return pending.size() > MAX_WANTS / 4;
     }
@@ -177,8 +184,8 @@ final class RowFetch {
     }
 
     /**
-     * Picks the member to fetch from: usually a known holder, but sometimes the owner, to spread the load of members
-     * that lack the same rows.
+     * Picks the member to fetch from. This is usually a member known to have the rows, but sometimes the member that
+     * wrote them, which spreads the load when many members need the same rows.
      */
     private @Nullable String pick(String owner, PendingFetch want) {
         boolean isOwnerLive = peers.isMember(owner);
@@ -230,7 +237,7 @@ final class RowFetch {
         }
     }
 
-    /** Handles a response. Unsolicited responses are ignored. */
+    /** Handles a fetch response. Unsolicited responses are ignored. */
     void rows(Rows rows) {
         boolean isLate = late.containsKey(rows.request());
         Request request = (isLate ? late : requests).get(rows.request());
@@ -259,7 +266,10 @@ final class RowFetch {
         sendRequests();
     }
 
-    /** Completes a request. If it made no progress, its holder is dropped so that another member is tried. */
+    /**
+     * Completes a fetch request. If the request made no progress, the queried member is removed from the candidate
+     * sources, so that the retry goes to another member.
+     */
     private void complete(Request request, boolean progress, long pauseNanos) {
         for (String owner : request.wants.keySet()) {
             PendingFetch want = pending.get(owner);

@@ -24,10 +24,13 @@ final class RowGossip {
     /** The window within which local changes are coalesced into one message. */
     private static final Duration COALESCE_WINDOW = Duration.ofMillis(2);
 
-    /** The minimum interval between announcements. */
+    /** The minimum interval between announcements that newer rows are available for fetching. */
     private static final Duration ANNOUNCE_INTERVAL = Duration.ofMillis(50);
 
-    /** The maximum number of update messages sent at once. Larger changes are announced instead. */
+    /**
+     * The maximum number of row update messages sent at once. If more would be needed, only the new version is
+     * announced, and peers fetch the rows.
+     */
     private static final int MAX_BURST = 16;
 
     /**
@@ -87,8 +90,8 @@ final class RowGossip {
     }
 
     /**
-     * Returns the update messages for local changes that have not been sent, or an empty list if they are too many or
-     * too large.
+     * Returns the update messages for the local row changes that have not been sent yet, or an empty list if the
+     * changes are too many or too large to gossip.
      */
     private List<byte[]> messages(OwnerRows local) {
         int space = peers.maxPacketMessage() - TableCodec.updateSize(local.owner());
@@ -109,14 +112,17 @@ final class RowGossip {
         return messages;
     }
 
-    /** Relays an update that was new to this member. */
+    /** Relays a row update that this member had not seen before. */
     void relay(byte[] update) {
         if (update.length <= peers.maxPacketMessage()) {
             disseminate(relayed, update);
         }
     }
 
-    /** Announces the version of the owner's rows that this member has. */
+    /**
+     * Announces which version of the rows written by the member {@code owner} is available locally, so that peers can
+     * fetch them.
+     */
     void announce(String owner) {
         if (toAnnounce.add(owner) && !announcing) {
             announcing = true;
@@ -156,7 +162,7 @@ final class RowGossip {
         queue.add(message, pushEagerly(message), peers.nanoTime());
     }
 
-    /** Pushes a message immediately to a few random members, and returns their number. */
+    /** Pushes a message immediately to a few random members, and returns the number of members it was sent to. */
     private int pushEagerly(byte[] message) {
         long now = peers.nanoTime();
         long earned = (now - eagerSince) * EAGER_RATE / Duration.ofSeconds(1).toNanos();
@@ -179,12 +185,12 @@ final class RowGossip {
     }
 
     /**
-     * Implements {@link Layer#gossip}. Local updates go first, but leave a third of the space for relayed updates if
-     * there are any.
+     * Fills a packet with queued row updates, for {@link Layer#gossip}. Locally originated messages go first, but a
+     * third of the space is reserved for relayed updates if any are queued.
      */
     void fill(int overhead, int space, Consumer<byte[]> out) {
-        // In a large cluster, use half of membership's retransmit limit: anti-entropy repairs any gaps within a second
-        // or two.
+        // In a large cluster, use half the retransmit limit of membership updates: anti-entropy repairs any gaps within
+        // a second or two.
         int limit = Math.max(2 * EAGER_FANOUT, peers.retransmitLimit() / 2);
         long now = peers.nanoTime();
         int others = relayed.isEmpty() ? 0 : space / 3;

@@ -10,16 +10,17 @@ import io.dunlin.gossip.table.TableMessage.Want;
 import java.util.ArrayList;
 
 /**
- * Serves fetch requests for rows. Each request gets one response that starts at the requester's version, so no
- * per-requester state is kept.
+ * Handles fetch requests for table rows. Each request gets one response that starts at the version given in the
+ * request, so no per-requester state is kept.
  */
 final class RowServer {
     /**
-     * The maximum number of responses in flight on streams. Further requesters are told to retry later or elsewhere.
+     * The maximum number of fetch responses being sent concurrently. Further requests get a busy response, so that the
+     * requester retries later or with another member.
      */
     private static final int MAX_SERVED = 8;
 
-    /** The space needed for the longest entry and its range header, in bytes. */
+    /** The space needed to encode the largest possible row update together with a range header, in bytes. */
     private static final int MIN_SPACE = TableCodec.MAX_VALUE + TableCodec.MAX_KEY + TableCodec.MAX_TABLE + 512;
 
     private final TablePeers peers;

@@ -5,22 +5,23 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * Computes how long a member stays suspect before it is declared dead, using Lifeguard's dynamic timeout. The timeout
- * starts at a multiple of SWIM's and falls logarithmically with the number of confirmations, reaching SWIM's at
- * {@code k} confirmations. It starts high because a lone accuser may itself be partitioned.
+ * Computes how long a member stays suspect before it is declared dead, using Lifeguard's dynamic suspicion timeout. The
+ * timeout starts at a multiple of the plain SWIM timeout and decreases logarithmically as other members confirm the
+ * suspicion, reaching the SWIM timeout at {@code k} confirmations. It starts high because a single member that reports
+ * a suspicion may itself be partitioned.
  */
 final class Suspicion {
     private final int k;
     private final long minNanos;
     private final long maxNanos;
     private final long startNanos;
-    /** The members that suspect this one. The first accuser does not count as a confirmation. */
+    /** The names of the members that reported this suspicion. The first report does not count as a confirmation. */
     private final Set<String> accusers = new HashSet<>();
 
     /**
      * Starts a suspicion.
      *
-     * @param accuser the name of the first accuser
+     * @param accuser the name of the member that first reported the suspicion
      * @param members the number of alive or suspect members
      */
     Suspicion(Profile profile, String accuser, int members, long nowNanos) {
@@ -34,14 +35,17 @@ final class Suspicion {
     }
 
     /**
-     * Returns SWIM's timeout in nanoseconds: long enough for gossip to carry the accusation to the suspect and its
-     * refutation back.
+     * Returns the minimum suspicion timeout, as defined by SWIM, in nanoseconds. It is long enough for gossip to carry
+     * the suspect message to the suspected member and the refutation back.
      */
     static long minimum(Duration probeInterval, int suspicionMult, int members) {
         return (long) (suspicionMult * Math.max(1, StrictMath.log10(Math.max(1, members))) * probeInterval.toNanos());
     }
 
-    /** Records an accusation. Returns whether it counts as a new confirmation, which must be relayed. */
+    /**
+     * Records that {@code accuser} also suspects the member. Returns whether this is a new confirmation, which must be
+     * relayed.
+     */
     boolean confirm(String accuser) {
         return confirmations() < k && accusers.add(accuser);
     }

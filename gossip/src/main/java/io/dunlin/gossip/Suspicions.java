@@ -41,7 +41,10 @@ final class Suspicions {
         arm(name, running, running.suspicion.deadlineNanos());
     }
 
-    /** Records an accusation. Returns whether it counts as a new confirmation, which must be relayed. */
+    /**
+     * Records that {@code accuser} also suspects the named member. Returns whether this is a new confirmation, which
+     * must be relayed.
+     */
     boolean confirm(String name, String accuser) {
         Running running = byName.get(name);
         if (running == null || !running.suspicion.confirm(accuser)) {
@@ -51,7 +54,7 @@ final class Suspicions {
         return true;
     }
 
-    /** Cancels the suspicion of a member that has refuted it, died or left. */
+    /** Cancels the suspicion timer of a member that has refuted the suspicion, been declared dead, or left. */
     void cancel(String name) {
         Running running = byName.remove(name);
         if (running != null) {
@@ -67,7 +70,8 @@ final class Suspicions {
 
     private void fire(String name, Running running) {
         if (pauses.wasPaused(running.dueNanos)) {
-            // After a local pause, the refutation may still be unread in the socket buffer.
+            // The local process was paused, so a refutation may still be unread in the socket buffer. Extend the
+            // deadline.
             arm(name, running, clock.nanoTime() + profile.probeInterval().toNanos());
             return;
         }

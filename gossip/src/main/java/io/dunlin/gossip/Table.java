@@ -59,22 +59,24 @@ public final class Table {
     }
 
     /**
-     * Returns the row with the given key, or null if there is none. If several members own such a row, every member
-     * returns the row of the longest-running owner.
+     * Returns the row with the given key, or null if there is none. If several members have written a row with this
+     * key, the row of the longest-running member is returned, so the result is the same on every member.
      */
     public @Nullable Row get(String key) {
         SortedSet<Row> rows = view.rows(key);
         return rows.isEmpty() ? null : rows.first();
     }
 
-    /** Returns a snapshot of all rows with the given key, longest-running owner first. */
+    /**
+     * Returns a snapshot of all rows with the given key, starting with the row written by the longest-running member.
+     */
     public SortedSet<Row> rows(String key) {
         return view.rows(key);
     }
 
     /**
-     * Returns a snapshot of all rows, ordered by key and then by longest-running owner. Taking the snapshot copies
-     * nothing.
+     * Returns a snapshot of all rows, ordered by key. Among rows with equal keys, the row written by the
+     * longest-running member comes first. Taking the snapshot does not copy the rows.
      */
     public SortedSet<Row> rows() {
         return view.rows();

@@ -29,7 +29,10 @@ import org.jspecify.annotations.Nullable;
 final class TableLayer implements Layer {
     private static final Duration PRUNE_INTERVAL = Duration.ofSeconds(10);
 
-    /** The minimum interval between new generations started in response to forged updates about this member. */
+    /**
+     * The minimum interval between generation increments. This member starts a new generation of its rows when it
+     * detects row updates forged in its name.
+     */
     private static final Duration MIN_GENERATION_INTERVAL = Duration.ofSeconds(1);
 
     private final String localName;
@@ -110,14 +113,14 @@ final class TableLayer implements Layer {
     }
 
     /**
-     * Returns a hash of the rows of all present members, which is equal on members that have converged. Confined to the
-     * protocol thread.
+     * Returns a hash of the table rows of all live members. Members whose replicas have converged return the same hash.
+     * Confined to the protocol thread.
      */
     long summary() {
         return store.summary();
     }
 
-    // ---- called by membership
+    // ---- called by the membership protocol
 
     @Override
     public void start(Membership membership) {
@@ -155,7 +158,7 @@ final class TableLayer implements Layer {
         });
         running = new Running(membership, peers, gossip, fetch, sync, new RowServer(peers, store));
         generationStartNanos = clock.nanoTime();
-        // Announce the new generation, which invalidates the rows of earlier ones.
+        // Announce the new generation, so that peers discard the rows that this member wrote before it restarted.
         gossip.localChanged();
         prune();
     }

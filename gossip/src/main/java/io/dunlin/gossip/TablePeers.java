@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class TablePeers {
     /**
-     * The number of random members sampled to find one that supports tables. If none does, one is chosen from the known
-     * table owners.
+     * The number of random members to sample when looking for one that supports tables. If none of them does, a member
+     * is chosen from those that have already sent table data.
      */
     private static final int TRIES = 16;
 
@@ -78,9 +78,9 @@ final class TablePeers {
     }
 
     /**
-     * Returns whether a member accepts table messages. Other members would pass them to their application, which logs
-     * them as errors. Members of version 0.1.0 do not advertise table support, so any member known to own table state
-     * also qualifies.
+     * Returns whether a member accepts table messages. A member without table support would pass them to its
+     * application, which logs them as errors. Members running Dunlin 0.1.0 do not advertise table support, so any
+     * member whose table data has been received also qualifies.
      */
     boolean supportsTables(Member member) {
         return DelegateVersions.supportsTables(member.versions()) || store.isPresent(member.name());

@@ -15,19 +15,22 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stores all rows known to a member, including its own, and decides which are visible: only the rows of present
- * members. The rows of a failed member are kept for a while and reappear when it returns. The store performs no I/O;
- * time and membership changes are passed in. Confined to the protocol thread, except for {@link #view}.
+ * Stores all table rows known to a member, including its own. Only rows written by live members are visible. The rows
+ * of a failed member are hidden and retained for a while, and reappear if it rejoins. The store performs no I/O; time
+ * and membership changes are passed in. Confined to the protocol thread, except for {@link #view}.
  */
 final class TableStore {
-    /** The maximum number of absent members whose rows are kept. */
+    /** The maximum number of absent (failed or not yet joined) members whose rows are retained. */
     static final int MAX_ABSENT = 16_384;
 
     private final String localName;
     private final TableLimits limits;
     private final Map<String, TableView> views = new ConcurrentHashMap<>();
     private final Map<String, OwnerState> owners = new HashMap<>();
-    /** The time at which each absent owner became absent, in nanoseconds, oldest first. */
+    /**
+     * The members whose rows are stored but hidden because they are not live, mapped to the time at which they became
+     * absent, in nanoseconds, oldest first.
+     */
     private final LinkedHashMap<String, Long> absent = new LinkedHashMap<>();
 
     private final long[] buckets = new long[TableMessage.BUCKETS];
@@ -35,11 +38,13 @@ final class TableStore {
     private long rows;
     private long bytes;
 
-    /** The state of one owner, across its generations. */
+    /** The replica of the rows written by one member, and whether that member is currently live. */
     private static final class OwnerState {
         Replica replica;
         boolean present;
-        /** The owner's contribution to the hash of its bucket. */
+        /**
+         * The hash of this member's row digest, which is one term of the sum that forms its anti-entropy bucket's hash.
+         */
         long share;
 
         OwnerState(Replica replica) {
@@ -51,11 +56,11 @@ final class TableStore {
         }
     }
 
-    /** The result of applying a range received from a peer. */
+    /** The result of applying a range of row updates received from a peer. */
     enum Applied {
         NEWS,
         KNOWN,
-        /** The range would exceed the table limits. */
+        /** The row updates were rejected because they would exceed the table limits. */
         REFUSED
     }
 
@@ -85,7 +90,10 @@ final class TableStore {
         return known == null ? null : known.replica;
     }
 
-    /** Returns whether the local replica of an owner's rows is behind the given generation and version. */
+    /**
+     * Returns whether the local replica of the rows written by the member {@code owner} is behind the given generation
+     * and version.
+     */
     boolean lacks(String owner, long generation, long version) {
         OwnerState known = owners.get(owner);
         return known == null || known.replica.lacks(generation, version);
@@ -102,8 +110,8 @@ final class TableStore {
     }
 
     /**
-     * Returns a random present owner other than the local member, or null if there is none. Takes time linear in the
-     * number of owners.
+     * Returns the name of a random live member that uses tables, excluding the local member, or null if there is none.
+     * Takes time linear in the number of members.
      */
     @Nullable
     String randomPresent(RandomGenerator random) {
@@ -117,7 +125,7 @@ final class TableStore {
         return found;
     }
 
-    /** Returns the number of stored rows, including hidden ones. */
+    /** Returns the number of stored rows, including the hidden rows of failed members. */
     long rows() {
         return rows;
     }
@@ -166,8 +174,8 @@ final class TableStore {
     }
 
     /**
-     * Rewrites all local rows in a new generation. Called when a peer reports a higher generation or version for this
-     * member than its own.
+     * Rewrites all local rows in a new generation, which overrides every earlier copy of them in the cluster. Called
+     * when a peer reports a higher generation or version of this member's rows than this member has written.
      */
     void supersede(long generation, long nowNanos) {
         Replica renewed = fresh(localName, generation);
@@ -184,7 +192,7 @@ final class TableStore {
         updateBucketHash(local);
     }
 
-    /** Applies a range received from a peer. See {@link Replica#apply} for {@code reset}. */
+    /** Applies a range of row updates received from a peer. See {@link Replica#apply} for {@code reset}. */
     Applied apply(RowRange range, boolean reset, long nowNanos) {
         if (range.owner().equals(localName)) {
             return Applied.KNOWN;
@@ -197,7 +205,7 @@ final class TableStore {
             return Applied.REFUSED;
         }
         if (known == null) {
-            // A replica always starts at version 0, whichever range arrives first.
+            // A new replica always starts at version 0, even if the first updates to arrive have later versions.
             known = new OwnerState(fresh(range.owner(), range.generation()));
             owners.put(range.owner(), known);
             markAbsent(known, nowNanos);
@@ -215,7 +223,10 @@ final class TableStore {
         return changed ? Applied.NEWS : Applied.KNOWN;
     }
 
-    /** Starts a full transfer of an owner's rows, because an authoritative digest contradicts the local replica. */
+    /**
+     * Starts a full transfer of the named member's rows, because a digest sent by that member itself does not match the
+     * local replica.
+     */
     void refetch(String name) {
         OwnerState known = owners.get(name);
         if (known != null && known != local) {
@@ -283,14 +294,17 @@ final class TableStore {
     }
 
     /**
-     * Notifies watchers that no more hidden rows of an absent member will reappear, because it has returned or has been
-     * purged.
+     * Notifies watchers that any rows of a failed member that are still hidden are permanently removed, because the
+     * member has rejoined without them or has been purged.
      */
     private void notifyForgotten(String name) {
         views.values().forEach(view -> view.forgot(name));
     }
 
-    /** Discards expired tombstones and the rows of members that did not return. Must be called periodically. */
+    /**
+     * Discards expired tombstones, and the rows of failed members that have not rejoined in time. Must be called
+     * periodically.
+     */
     void prune(long nowNanos) {
         for (OwnerState known : owners.values()) {
             known.replica.prune(nowNanos);
@@ -303,8 +317,8 @@ final class TableStore {
     }
 
     /**
-     * Returns whether the rows in {@code range} fit within the limits. Evicts the rows of absent members if necessary,
-     * longest absent first.
+     * Returns whether the rows in {@code range} fit within the table limits. If necessary, frees capacity by evicting
+     * the rows of members that are not live, starting with the member that has been absent the longest.
      */
     private boolean ensureCapacity(@Nullable OwnerState known, RowRange range) {
         OwnerRows held = known == null ? null : known.replica.targetFor(range);
@@ -358,7 +372,7 @@ final class TableStore {
         return (int) (OwnerRows.mix(name.hashCode()) >>> 58);
     }
 
-    /** Recomputes the owner's contribution to the hash of its bucket. */
+    /** Updates the hash of a member's anti-entropy bucket after the member's rows or liveness have changed. */
     private void updateBucketHash(OwnerState known) {
         long share = 0;
         if (known.present) {
@@ -370,7 +384,10 @@ final class TableStore {
         known.share = share;
     }
 
-    /** Returns, for each bucket, a hash of the digests of its present owners. */
+    /**
+     * Returns the hash of each anti-entropy bucket, which covers the row digests of the live members assigned to that
+     * bucket.
+     */
     List<Long> bucketHashes() {
         var hashes = new ArrayList<Long>(buckets.length);
         for (long bucket : buckets) {
@@ -379,7 +396,7 @@ final class TableStore {
         return hashes;
     }
 
-    /** Returns a hash of all buckets. */
+    /** Returns a single hash over all anti-entropy bucket hashes. */
     long summary() {
         long summary = 0;
         for (long bucket : buckets) {
@@ -388,7 +405,7 @@ final class TableStore {
         return summary;
     }
 
-    /** Returns a mask in which bit i is set if the hash of bucket i differs from the given one. */
+    /** Returns a bit mask in which bit i is set if the local hash of bucket i differs from {@code hashes.get(i)}. */
     long differing(List<Long> hashes) {
         long differing = 0;
         for (int i = 0; i < buckets.length; i++) {
@@ -400,8 +417,8 @@ final class TableStore {
     }
 
     /**
-     * Returns the digests of the present owners, grouped by bucket. Buckets whose bit is clear in {@code mask} are
-     * empty.
+     * Returns the row digests of the live members, grouped by anti-entropy bucket. The list for a bucket is empty if
+     * its bit is not set in {@code mask}.
      */
     List<List<OwnerDigest>> digests(long mask) {
         var digests = new ArrayList<List<OwnerDigest>>(buckets.length);

@@ -13,17 +13,18 @@ import java.util.HashSet;
 import java.util.List;
 
 /**
- * Anti-entropy for tables. Once a second, a member sends a random peer a summary hash of about 40 bytes; a push/pull
- * exchange carries 512 bytes of hashes for the same purpose. On a mismatch, the members compare the hashes of 64
- * buckets of owners, and then the digests in the buckets that differ. Every lost update is thus detected, and almost
- * nothing is sent when the replicas agree.
+ * Anti-entropy for the replicated tables. Once a second, a member sends a random peer a summary hash in a message of
+ * about 40 bytes; a push/pull exchange carries 512 bytes of hashes for the same purpose. Members are assigned to 64
+ * buckets by name. If the summaries differ, the two peers compare the bucket hashes, and then the per-member row
+ * digests in the buckets that differ. Every lost update is thus detected, and almost nothing is sent when the replicas
+ * agree.
  */
 final class TableSync {
     private static final Duration INTERVAL = Duration.ofSeconds(1);
 
     /**
-     * The delay before a comparison that follows a membership change, when peers may have updates that this member
-     * missed.
+     * The delay before an extra anti-entropy round after a member joins, when peers may have row updates that this
+     * member missed.
      */
     private static final Duration REJOIN_DELAY = Duration.ofMillis(200);
 
@@ -31,12 +32,14 @@ final class TableSync {
     private static final Duration GRACE = Duration.ofMillis(400);
 
     /**
-     * The delay before fetching an update that gossip will not deliver. It only keeps members from fetching
-     * simultaneously.
+     * The short delay before fetching a row update that gossip will not deliver. Its only purpose is to keep members
+     * from all fetching at the same moment.
      */
     private static final Duration IMMEDIATE_DELAY = Duration.ofMillis(20);
 
-    /** The largest version gap that gossip is still expected to close. */
+    /**
+     * The maximum number of versions by which a replica may lag and still be expected to catch up through gossip alone.
+     */
     private static final long MAX_GOSSIP_LAG = 16;
 
     private final TablePeers peers;
@@ -45,17 +48,23 @@ final class TableSync {
     private final Listener listener;
     private boolean soon;
 
-    /** Receives the findings of a comparison other than missing rows. */
+    /** Receives the discrepancies found by anti-entropy, other than missing rows. */
     interface Listener {
-        /** Applies an empty range that registers an owner or generation known only to the peer. */
+        /**
+         * Applies an empty range of row updates, which creates the local replica for a member or generation that only
+         * the peer knew of.
+         */
         void apply(RowRange range);
 
-        /** Called when a peer reports a generation or version of this member that it never had. */
+        /**
+         * Called when a peer reports a generation or version of the local member's rows that the local member never
+         * wrote.
+         */
         void superseded(long generation);
 
         /**
-         * Called when two digests of an owner have equal versions but different hashes. {@code fromOwner} is true if
-         * the owner itself sent the digest.
+         * Called when two digests of the rows written by the member {@code owner} have equal versions but different
+         * hashes. {@code fromOwner} is true if that member sent the digest itself.
          */
         void contradicted(String owner, boolean fromOwner);
     }
@@ -70,7 +79,7 @@ final class TableSync {
 
     private void compareRegularly() {
         try {
-            // Comparing is pointless while many fetches are still pending.
+            // Skip this anti-entropy round while many fetches are pending: the replicas are already known to differ.
             if (!fetch.isBusy()) {
                 compare();
             }
@@ -86,7 +95,7 @@ final class TableSync {
         }
     }
 
-    /** Schedules an early comparison, because returning members may have many updates. */
+    /** Schedules an early anti-entropy round, because a member that has rejoined may have many row updates. */
     void compareSoon() {
         if (!soon) {
             soon = true;

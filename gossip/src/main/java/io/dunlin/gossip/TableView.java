@@ -13,11 +13,11 @@ import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePSet;
 
 /**
- * The visible rows of one table, which are those of present members. Written on the protocol thread; readable from any
- * thread.
+ * The visible rows of one table, that is, the rows written by live members. Modified on the protocol thread; readable
+ * from any thread.
  *
- * <p>The rows form a persistent set. A change copies only the path to the row (17 nodes for 100,000 rows), and earlier
- * snapshots are unaffected.
+ * <p>The rows are stored in a persistent (immutable) tree. An update copies only the tree nodes from the root to the
+ * row (17 nodes for 100,000 rows), and earlier snapshots are unaffected.
  */
 final class TableView {
     private static final PrintableLog LOG = PrintableLog.of(TableView.class.getName());

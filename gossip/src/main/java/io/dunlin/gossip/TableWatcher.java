@@ -12,10 +12,11 @@ public interface TableWatcher {
     void changed(RowChange change);
 
     /**
-     * Called when no more of a failed member's rows, each reported earlier as {@link RowChange.Removed}, will reappear.
-     * Either the member has returned and all its current rows have been reported again, or it has left or has been
-     * absent for too long. This is useful for watchers that keep using a member's rows after it fails. Called on the
-     * same thread as {@link #changed}, in event order.
+     * Called when the removal of a failed member's rows becomes final. The rows were reported as
+     * {@link RowChange.Removed} when the member failed, and any that have not been reported again by now will not
+     * reappear. This happens when the member has rejoined and all its current rows have been reported, when it has
+     * left, or when it has been absent for too long. This is useful for watchers that keep using a member's rows after
+     * it fails. Called on the same thread as {@link #changed}, in event order.
      */
     default void forgot(String owner) {}
 }

@@ -19,7 +19,7 @@ public final class Tables {
         this.layer = new TableLayer(localName, clock, random, limits);
     }
 
-    /** Returns the layer to run on top of membership. */
+    /** Returns the protocol layer that replicates these tables on top of the membership protocol. */
     Layer layer() {
         return layer;
     }

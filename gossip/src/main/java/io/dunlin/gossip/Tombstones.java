@@ -6,9 +6,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers the removals of one owner's rows, so that a peer that was briefly away can receive them incrementally.
- * Tombstones are limited in number and age. A peer that was away for longer fetches all rows again, and infers the
- * removals from that.
+ * The tombstones for the rows that one member has removed, which let a briefly disconnected peer receive the removals
+ * incrementally. Tombstones are limited in number and age. A peer that was disconnected for longer fetches all rows
+ * again, and treats the missing ones as removed.
  */
 final class Tombstones {
     private final int maxCount;

@@ -19,7 +19,10 @@ import org.jspecify.annotations.Nullable;
  * required to do.
  */
 final class UserMessages implements Layer {
-    /** The maximum number of broadcasts in progress. Each one retains its payload. */
+    /**
+     * The maximum number of broadcasts in progress. The limit bounds memory use, because each broadcast retains its
+     * payload until it has been sent to every member.
+     */
     static final int MAX_BROADCASTS = 64;
 
     /** The number of packets per batch, small enough for the operating system to accept at once. */
@@ -50,7 +53,10 @@ final class UserMessages implements Layer {
         received.accept(Bytes.wrap(data));
     }
 
-    /** Reserves a slot for one {@link #broadcast}. Returns false if none is free. Thread-safe. */
+    /**
+     * Acquires a permit for one call of {@link #broadcast}. Returns false if too many broadcasts are in progress.
+     * Thread-safe.
+     */
     boolean reserveBroadcast() {
         if (broadcasts.incrementAndGet() <= MAX_BROADCASTS) {
             return true;

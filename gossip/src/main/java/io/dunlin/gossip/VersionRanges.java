@@ -7,8 +7,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Computes the protocol and delegate versions that all alive members support, and checks that every member, even a dead
- * one, uses one of them. State is exchanged with a peer only if this holds for both member lists together.
+ * Computes the ranges of protocol and delegate versions that all alive members support, and checks that every member,
+ * even a dead one, uses versions within those ranges. A peer's state is merged only if this check passes for the local
+ * and remote member lists combined.
  */
 final class VersionRanges {
     private int protocolMin;

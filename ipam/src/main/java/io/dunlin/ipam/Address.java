@@ -19,7 +19,7 @@ public record Address(long high, long low) implements Comparable<Address> {
 
     /** Matches all four octets without leading zeros, which some parsers read as octal (RFC 6943 section 3.1.1). */
     private static final Pattern IPV4_TEXT = Pattern.compile("(0|[1-9][0-9]{0,2})(\\.(0|[1-9][0-9]{0,2})){3}");
-    /** Matches the characters of an IPv6 literal without a zone. */
+    /** Matches the characters of an IPv6 literal without a scope ID. */
     private static final Pattern IPV6_TEXT = Pattern.compile("(?=.*:)[0-9a-fA-F:.]{2,45}");
 
     public static Address ofIpv4(int bits) {
@@ -40,16 +40,16 @@ public record Address(long high, long low) implements Comparable<Address> {
             try {
                 return new Result.Granted<>(of(InetAddress.ofLiteral(text)));
             } catch (IllegalArgumentException _) {
-                // rejected below, with the same message as any other invalid text
+                // fall through to the generic error below
             }
         }
         return Invalid.because("not an IP address: " + Invalid.quote(text) + " (like 10.0.0.2 or fd00::2)");
     }
 
     /**
-     * Parses an address literal that is expected to be valid.
+     * Parses an address literal, throwing an exception if it is invalid.
      *
-     * @throws IllegalArgumentException if {@link #read} rejects the text
+     * @throws IllegalArgumentException if {@link #read} rejects the string
      */
     public static Address parse(String text) {
         return read(text).orElseThrow();

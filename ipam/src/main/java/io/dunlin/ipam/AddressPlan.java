@@ -16,22 +16,25 @@ import org.jspecify.annotations.Nullable;
 public record AddressPlan(
         Subnet subnet, @Nullable Address gateway, @Nullable Subnet range) {
     /**
-     * The number of highest interface identifiers that RFC 2526 reserves for anycast. They are reserved only in a /64,
-     * where the loss is negligible.
+     * The number of addresses at the top of an IPv6 subnet that RFC 2526 reserves for anycast. They are excluded from
+     * allocation only in a /64, where the loss is negligible.
      */
     private static final long ANYCAST = 128;
 
-    /** The minimum IPv6 prefix length, which makes every host number fit in an unsigned long. */
+    /** The minimum IPv6 prefix length, which ensures that the host part of an address fits in an unsigned long. */
     static final int MIN_IPV6_PREFIX = 64;
 
+    /** Returns a plan with the default gateway, in which addresses are allocated from the whole subnet. */
     public static AddressPlan of(Subnet subnet) {
         return new AddressPlan(subnet, null, null);
     }
 
+    /** Returns a copy with the given gateway address. */
     public AddressPlan gateway(Address address) {
         return new AddressPlan(subnet, address, range);
     }
 
+    /** Returns a copy that restricts dynamic allocation to the given range within the subnet. */
     public AddressPlan range(Subnet part) {
         return new AddressPlan(subnet, gateway, part);
     }
@@ -83,8 +86,9 @@ public record AddressPlan(
     }
 
     /**
-     * Returns the first usable host number. It is 0 in subnets of one or two addresses (RFC 3021, RFC 6164). In larger
-     * ones, host 0 is the network address or the subnet-router anycast address.
+     * Returns the offset of the first usable address within the subnet. The offset is 0 in subnets of one or two
+     * addresses (RFC 3021, RFC 6164). In larger subnets it is 1, because offset 0 is the network address or the
+     * subnet-router anycast address.
      */
     long firstUsable() {
         return subnet.hostBits() <= 1 ? 0 : 1;

@@ -11,10 +11,15 @@ public record AddressPool(Subnet range, int subnetPrefix) {
     /** The default pool: 10.0.0.0/8, divided into 65,536 subnets of 254 usable addresses. */
     public static final AddressPool DEFAULT = new AddressPool(Subnet.parse("10.0.0.0/8"), 24);
 
-    /** The maximum number of bits in the index of a subnet within its pool. */
+    /**
+     * The maximum width of a subnet's index within its pool, in bits. A pool thus has at most 2<sup>60</sup> subnets.
+     */
     static final int MAX_BITS = 60;
 
-    /** Returns the number of bits in the index of a subnet. */
+    /**
+     * Returns the width of a subnet's index within this pool, in bits: the subnet prefix length minus the pool's prefix
+     * length.
+     */
     int bits() {
         return subnetPrefix - range.prefix();
     }

@@ -4,14 +4,17 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An inner node of a {@link CellTree}, whose mixed parts are child nodes. It caches its longest run of free cells until
- * a cell changes.
+ * An inner node of the {@link CellTree} allocation bitmap. It has a child node for each subrange that is partially
+ * allocated. The node caches the length of its longest free range until it is modified.
  */
 final class CellBranch extends CellNode {
     private static final CellNode[] NO_NODES = {};
     private final int shift;
     private CellNode[] nodes = NO_NODES;
-    /** The cached free runs of the whole node. Computed lazily, and reset to null when a cell changes. */
+    /**
+     * The cached lengths of this node's leading, longest and trailing free ranges. Computed lazily, and reset to null
+     * when the node is modified.
+     */
     private @Nullable FreeRuns cachedRuns;
 
     CellBranch(int shift) {
@@ -35,7 +38,7 @@ final class CellBranch extends CellNode {
         super.free(first, last);
     }
 
-    /** Creates a child node in which all cells are free. */
+    /** Creates a child node whose whole range is free. */
     private CellNode newPart() {
         return shift == 2 * PART_BITS ? new CellLeaf() : new CellBranch(shift - PART_BITS);
     }
@@ -72,7 +75,7 @@ final class CellBranch extends CellNode {
             return;
         }
         int first = Long.bitCount(mixed & lower(Long.numberOfTrailingZeros(parts)));
-        int count = Long.bitCount(parts); // the dropped parts are always adjacent in the array
+        int count = Long.bitCount(parts); // the child nodes to remove are always adjacent in the array
         var shorter = Arrays.copyOf(nodes, nodes.length - count);
         System.arraycopy(nodes, first + count, shorter, first, shorter.length - first);
         nodes = shorter;
@@ -119,7 +122,7 @@ final class CellBranch extends CellNode {
         runs.mixed(own.head(), own.longest(), own.tail());
     }
 
-    /** Returns the child nodes of the mixed parts. The array must not be modified. */
+    /** Returns the child nodes, one for each partially allocated subrange. The array must not be modified. */
     CellNode[] nodes() {
         return nodes;
     }

@@ -1,15 +1,17 @@
 package io.dunlin.ipam;
 
 /**
- * A leaf of a {@link CellTree}. Each part has 64 cells, and a mixed part is a word in which bit c is set if cell c is
- * taken. Up to {@value #MAX_PACKED} words are stored in a packed array. Beyond that, the array is indexed directly by
- * part, because shifting packed words took a third of the time in a nearly full pool (IpamBenchmark).
+ * A leaf of the {@link CellTree} allocation bitmap. It covers 64 subranges of 64 numbers each, and stores a 64-bit
+ * bitmap word for each subrange that is partially allocated. Up to {@value #MAX_PACKED} words are stored in a packed
+ * array. Beyond that, the array is indexed directly by subrange, because shifting packed words took a third of the time
+ * in a nearly full pool (IpamBenchmark).
  */
 final class CellLeaf extends CellNode {
     private static final int MAX_PACKED = 16;
     /**
-     * The number of words below which the array is packed again. The gap to the upper threshold keeps one toggling cell
-     * from causing repeated conversions.
+     * The number of bitmap words below which the directly indexed array is converted back to a packed array. It is
+     * lower than {@link #MAX_PACKED} (hysteresis), so that repeatedly allocating and releasing one number does not
+     * cause repeated conversions.
      */
     private static final int MIN_SPREAD = 8;
 
@@ -80,7 +82,7 @@ final class CellLeaf extends CellNode {
         }
     }
 
-    /** Returns the words of the given mixed parts as a packed array. */
+    /** Returns the bitmap words of the subranges selected by the mask {@code parts}, as a packed array. */
     private long[] packed(long parts) {
         var side = new long[Long.bitCount(parts)];
         int count = 0;
@@ -90,7 +92,7 @@ final class CellLeaf extends CellNode {
         return side;
     }
 
-    /** Converts packed words to an array that is indexed by part. */
+    /** Expands a packed array of bitmap words into an array that is indexed directly by subrange. */
     private static long[] spread(long[] packed, long parts) {
         var places = new long[PARTS];
         int count = 0;
@@ -140,7 +142,7 @@ final class CellLeaf extends CellNode {
         }
     }
 
-    /** Returns the words of all mixed parts as a packed array. */
+    /** Returns the bitmap words of all partially allocated subranges, as a packed array. */
     long[] words() {
         return packed(mixed);
     }

@@ -1,22 +1,26 @@
 package io.dunlin.ipam;
 
 /**
- * A node of a {@link CellTree} with 64 parts, each of which is entirely free, entirely taken, or mixed. Only mixed
- * parts are stored, in index order. Cell numbers are relative to the node and start at 0.
+ * A node of the {@link CellTree} allocation bitmap. The node's range of numbers (cells) is divided into 64 equal
+ * subranges (parts), each of which is entirely free, entirely allocated, or partially allocated (mixed). Only partially
+ * allocated subranges need storage, which is kept in index order. Numbers are relative to the start of the node.
  */
 abstract sealed class CellNode permits CellBranch, CellLeaf {
     static final int PARTS = 64;
     static final int PART_BITS = 6;
 
-    /** A mask in which bit p is set if every cell of part p is taken. */
+    /** A bit mask in which bit p is set if subrange p of this node is entirely allocated. */
     long full;
-    /** A mask in which bit p is set if part p has both taken and free cells. Disjoint from {@link #full}. */
+    /**
+     * A bit mask in which bit p is set if subrange p of this node is partially allocated. Disjoint from {@link #full}.
+     */
     long mixed;
 
-    /** Returns the right shift that converts a cell number to the index of its part. */
+    /** Returns the right shift that converts a number to the index of the subrange that contains it. */
     abstract int shift();
 
-    // Operations within one mixed part; cell numbers are relative to that part.
+    // The following methods operate on one partially allocated subrange; numbers are relative to the start of that
+    // subrange.
 
     abstract long nextFreeIn(int part, long from);
 
@@ -24,10 +28,13 @@ abstract sealed class CellNode permits CellBranch, CellLeaf {
 
     abstract long countIn(int part, long first, long last);
 
-    /** Allocates storage for a part that is about to become mixed, with all its cells taken or all free. */
+    /**
+     * Creates the storage for a subrange that is about to become partially allocated. The subrange starts out entirely
+     * allocated if {@code isTaken} is true, and entirely free otherwise.
+     */
     abstract void insert(int part, boolean isTaken);
 
-    /** Releases the storage of the given mixed parts. */
+    /** Releases the storage of the partially allocated subranges selected by the mask {@code parts}. */
     abstract void drop(long parts);
 
     abstract void takeIn(int part, long first, long last);
@@ -40,7 +47,7 @@ abstract sealed class CellNode permits CellBranch, CellLeaf {
 
     abstract void runsIn(int part, long first, long last, FreeRuns runs);
 
-    /** Returns the position of a mixed part among the stored parts. */
+    /** Returns the index of a partially allocated subrange in the packed storage array. */
     final int place(int part) {
         return Long.bitCount(mixed & lower(part));
     }
@@ -65,17 +72,17 @@ abstract sealed class CellNode permits CellBranch, CellLeaf {
         return (parts >>> part & 1) != 0;
     }
 
-    /** Returns a mask of the bits below {@code part}. */
+    /** Returns a mask of all bits below bit index {@code part}. */
     static long lower(int part) {
         return (1L << part) - 1;
     }
 
-    /** Returns a mask of the bits above {@code part}. */
+    /** Returns a mask of all bits above bit index {@code part}. */
     private static long upper(int part) {
         return -2L << part;
     }
 
-    /** Returns the first free cell at or after {@code from}, or {@link CellTree#NONE}. */
+    /** Returns the first free number at or after {@code from}, or {@link CellTree#NONE} if there is none. */
     final long nextFree(long from) {
         int part = part(from);
         if (has(mixed, part)) {
@@ -94,7 +101,7 @@ abstract sealed class CellNode permits CellBranch, CellLeaf {
         return number(first, has(mixed, first) ? nextFreeIn(first, 0) : 0);
     }
 
-    /** Returns the first taken cell at or after {@code from}, or {@link CellTree#NONE}. */
+    /** Returns the first allocated number at or after {@code from}, or {@link CellTree#NONE} if there is none. */
     final long nextTaken(long from) {
         int part = part(from);
         if (has(mixed, part)) {
@@ -202,7 +209,10 @@ abstract sealed class CellNode permits CellBranch, CellLeaf {
         full &= ~bit;
     }
 
-    /** Reports the cells from {@code first} to {@code last} to {@code runs}, in order. */
+    /**
+     * Feeds the free and allocated ranges between {@code first} and {@code last} to the accumulator {@code runs}, in
+     * ascending order.
+     */
     void runs(long first, long last, FreeRuns runs) {
         int from = part(first);
         int to = part(last);

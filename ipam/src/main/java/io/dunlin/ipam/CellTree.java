@@ -3,30 +3,34 @@ package io.dunlin.ipam;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A sparse bitmap that records which of up to 2<sup>64</sup> cells are taken. It is a tree with 64 parts per node. A
- * part that is entirely free or entirely taken costs two bits, so a full pool needs no more memory than an empty one,
- * and a pool of 2<sup>56</sup> cells needs memory only for the taken ones. Finding the next free or taken cell, and
- * taking or freeing a range of any length, cost a few word operations per level (4 levels for 2<sup>24</sup> cells).
+ * A sparse bitmap that records which of up to 2<sup>64</sup> numbers (cells) are allocated. It is a radix tree with a
+ * fan-out of 64. A subrange that is entirely free or entirely allocated costs two bits, so a full pool needs no more
+ * memory than an empty one, and a pool of 2<sup>56</sup> numbers needs memory only for the allocated ones. Finding the
+ * next free or allocated number, and allocating or freeing a range of any length, cost a few word operations per tree
+ * level (4 levels for 2<sup>24</sup> numbers).
  *
- * <p>docs/adr/0019 describes the rejected alternatives: a flat bitmap with summaries (too large for IPv6), sorted runs
- * in a balanced tree (40 bytes and a traversal per isolated address), and a hash map (50 bytes per address).
+ * <p>docs/adr/0019 describes the rejected alternatives: a flat bitmap with summaries (too large for IPv6), sorted
+ * ranges in a balanced tree (40 bytes and a traversal per isolated address), and a hash map (50 bytes per address).
  */
 final class CellTree {
-    /** The result of a search that found no cell. */
+    /** The sentinel that a search returns when no matching number exists. */
     static final long NONE = -1;
-    /** The largest cell number, unsigned. The value above it is {@link #NONE}. */
+    /**
+     * The largest number that the bitmap can hold, as an unsigned value. The next higher value is reserved for
+     * {@link #NONE}.
+     */
     static final long MAX_CELL = -2;
 
     private static final int MAX_BITS = 64;
 
     private final int rootShift;
-    /** The root, allocated lazily because most trees of small pools stay empty. */
+    /** The root node, created lazily because the bitmaps of most small pools stay empty. */
     private @Nullable CellBranch root;
 
     /**
-     * Creates a tree in which all cells are free.
+     * Creates a bitmap in which all numbers are free.
      *
-     * @param bits the number of bits in a cell number, 1 to 64
+     * @param bits the width of the numbers in bits, 1 to 64
      */
     CellTree(int bits) {
         this.rootShift = rootShift(bits);
@@ -37,13 +41,15 @@ final class CellTree {
         this.root = root;
     }
 
-    /** Returns the highest cell number that the root can hold. */
+    /** Returns the highest number that fits in the root node's range. */
     private long limit() {
         int bits = rootShift + CellNode.PART_BITS;
         return bits < MAX_BITS ? (1L << bits) - 1 : MAX_CELL;
     }
 
-    /** Returns the smallest root shift at which 64 parts cover all cell numbers of the given width. */
+    /**
+     * Returns the smallest shift for the root node at which its 64 subranges cover all numbers of the given bit width.
+     */
     static int rootShift(int bits) {
         if (bits < 1 || bits > MAX_BITS) {
             throw new IllegalArgumentException("invalid width of " + bits + " bits: expected 1 to " + MAX_BITS);
@@ -70,7 +76,10 @@ final class CellTree {
         return nextTaken(cell) == cell;
     }
 
-    /** Returns the first free cell from {@code first} to {@code last} within the tree's capacity, or {@link #NONE}. */
+    /**
+     * Returns the first free number from {@code first} to {@code last} that is within the bitmap's capacity, or
+     * {@link #NONE} if there is none.
+     */
     long nextFree(long first, long last) {
         if (!isWithin(first)) {
             return NONE;
@@ -79,7 +88,7 @@ final class CellTree {
         return Long.compareUnsigned(free, last) <= 0 ? free : NONE;
     }
 
-    /** Returns the first taken cell at or after {@code first}, or {@link #NONE}. */
+    /** Returns the first allocated number at or after {@code first}, or {@link #NONE} if there is none. */
     long nextTaken(long first) {
         return root != null && isWithin(first) ? root.nextTaken(first) : NONE;
     }
@@ -102,12 +111,12 @@ final class CellTree {
         free(cell, cell);
     }
 
-    /** Receives runs of consecutive taken cells. */
+    /** A callback that receives contiguous ranges of allocated numbers. */
     interface Runs {
         void run(long first, long last);
     }
 
-    /** Reports every run of taken cells, in ascending order. */
+    /** Passes each contiguous range of allocated numbers to the callback, in ascending order. */
     void takenRuns(Runs runs) {
         long first = nextTaken(0);
         while (first != NONE) {
@@ -125,14 +134,14 @@ final class CellTree {
         return Long.compareUnsigned(a, b) < 0 ? a : b;
     }
 
-    /** Returns the number of taken cells from {@code first} to {@code last}, as an unsigned value. */
+    /** Returns how many of the numbers from {@code first} to {@code last} are allocated, as an unsigned value. */
     long count(long first, long last) {
         return root != null && isWithin(first) ? root.count(first, min(last, limit())) : 0;
     }
 
     /**
-     * Returns the length of the longest run of free cells from {@code first} to {@code last}, as an unsigned value.
-     * Only subtrees that changed since the previous call are rescanned.
+     * Returns the length of the longest contiguous free range between {@code first} and {@code last}, as an unsigned
+     * value. Only subtrees that changed since the previous call are rescanned.
      */
     long longestFreeRun(long first, long last) {
         if (root == null) {

@@ -17,7 +17,10 @@ public sealed interface Command<T> {
     /** Allocates one IPv4 and one IPv6 subnet atomically. */
     record RequestSubnetPair(Requester requester, long nowMillis) implements Command<SubnetPair> {}
 
-    /** Allocates a specific subnet, which need not be in a pool. Its range is unavailable until it is released. */
+    /**
+     * Allocates a specific subnet, which need not be part of an address pool. No overlapping subnet can be allocated
+     * until this one is released.
+     */
     record ClaimSubnet(Requester requester, AddressPlan plan, long nowMillis) implements Command<Subnet> {}
 
     /** Releases a subnet that has no allocated addresses. */

@@ -3,11 +3,11 @@ package io.dunlin.ipam;
 import java.util.List;
 
 /**
- * Moves a pool's next-fit cursor past a share of its free numbers. The skipped numbers stay free, but are allocated
- * last.
+ * Advances a pool's next-fit allocation cursor past a percentage of its free numbers. The skipped numbers stay free,
+ * but are allocated last.
  */
 final class CursorSkip {
-    /** Counts are capped, which keeps the arithmetic signed even for an IPv6 /64. */
+    /** The cap on counts of free numbers, which prevents signed overflow even for an IPv6 /64. */
     private static final long MAX_COUNT = 1L << 32;
 
     private static final int PERCENT = 100;
@@ -21,7 +21,8 @@ final class CursorSkip {
             free = Math.min(MAX_COUNT, free + free(pool, segment.first(), segment.last()));
         }
         long left = free * percent / PERCENT;
-        while (left > 0) { // Two rounds at most: the rest of the current one, and the next.
+        // This loop runs at most twice: once to the end of the pool, and once more after the cursor wraps around.
+        while (left > 0) {
             for (Segment segment : segments) {
                 long ahead = segment.isRoundComplete() ? 0 : free(pool, segment.cursor(), segment.last());
                 if (ahead > left) {
@@ -35,7 +36,7 @@ final class CursorSkip {
         }
     }
 
-    /** Finds the n-th free number from the segment's cursor on, counting from 1, by binary search. */
+    /** Returns the n-th free number at or after the segment's cursor, counting from 1. Uses binary search. */
     private static long nthFree(NumberPool pool, Segment segment, long n) {
         long low = segment.cursor();
         long high = segment.last();

@@ -1,14 +1,20 @@
 package io.dunlin.ipam;
 
-/** Computes the longest run of free cells in a sequence of cells that is reported in order. Lengths are unsigned. */
+/**
+ * An accumulator that computes the longest contiguous free range of a bitmap, whose free and allocated ranges are fed
+ * to it in ascending order. Lengths are unsigned.
+ */
 final class FreeRuns {
     private static final long UNKNOWN = -1;
 
-    /** The length of the leading free run, or {@link #UNKNOWN} until a taken cell is reported. */
+    /**
+     * The length of the free range at the start of the input, or {@link #UNKNOWN} until the first allocated number has
+     * been seen.
+     */
     private long head = UNKNOWN;
 
     private long longest;
-    /** The length of the trailing free run so far. */
+    /** The length of the free range at the end of the input seen so far. */
     private long tail;
 
     void free(long count) {
@@ -21,7 +27,7 @@ final class FreeRuns {
     }
 
     /**
-     * Appends a block with at least one taken cell, given the lengths of its leading, longest and trailing free runs.
+     * Appends a partially allocated block, described by the lengths of its leading, longest and trailing free ranges.
      */
     void mixed(long first, long longestRun, long last) {
         tail += first;

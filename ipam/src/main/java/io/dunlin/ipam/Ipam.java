@@ -23,7 +23,9 @@ public final class Ipam {
     private final IpamState state;
     private final InstantSource clock;
     private final UsageListener listener;
-    /** The usage warnings raised by the request that holds the lock. */
+    /**
+     * The usage warnings raised by the current request. They are delivered to the listener after the lock is released.
+     */
     private final List<Warning> warnings;
 
     private Ipam(IpamState state, InstantSource clock, UsageListener listener, List<Warning> warnings) {
@@ -45,7 +47,8 @@ public final class Ipam {
     /**
      * Restores an allocator from the output of {@link #toBytes}.
      *
-     * @throws MalformedStateException if the bytes are not a valid state; see {@link IpamState#read}
+     * @throws MalformedStateException if the bytes are not a valid serialized allocator state; see
+     *     {@link IpamState#read}
      */
     public static Ipam read(byte[] bytes, InstantSource clock, UsageListener listener) throws MalformedStateException {
         var warnings = new ArrayList<Warning>();
@@ -63,7 +66,10 @@ public final class Ipam {
         return apply(now -> new Command.RequestSubnetPair(requester, now));
     }
 
-    /** Allocates a specific subnet, which need not be in a pool. Its range is unavailable until it is released. */
+    /**
+     * Allocates a specific subnet, which need not be part of an address pool. No overlapping subnet can be allocated
+     * until this one is released.
+     */
     public Result<Subnet> claimSubnet(Requester requester, AddressPlan plan) {
         return apply(now -> new Command.ClaimSubnet(requester, plan, now));
     }
@@ -117,7 +123,7 @@ public final class Ipam {
         return result;
     }
 
-    /** Returns the address plan of a subnet, or empty if the subnet is not allocated. */
+    /** Returns the gateway and allocation range of a subnet, or empty if the subnet is not allocated. */
     public Optional<AddressPlan> plan(Subnet subnet) {
         return locked(() -> state.plan(subnet));
     }
@@ -132,7 +138,7 @@ public final class Ipam {
         return locked(() -> state.usage(subnet, clock.millis()));
     }
 
-    /** Serializes the entire state for {@link #read}. */
+    /** Serializes the allocator's entire state. Use {@link #read} to restore it. */
     public byte[] toBytes() {
         return locked(state::toBytes);
     }

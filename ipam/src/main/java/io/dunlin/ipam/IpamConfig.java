@@ -11,17 +11,17 @@ import java.util.Optional;
  * The address pools and the allocation policy. {@link #refusal} rejects some configurations that Docker accepts
  * silently, such as overlapping pools.
  *
- * @param pools the pools from which subnets are allocated, in order; each is exhausted before the next one of its
- *     family is used
- * @param exclusions networks that are in use elsewhere, such as host routes and underlay networks. No subnet that
- *     overlaps one is allocated
+ * @param pools the pools from which subnets are allocated, in order; each pool is exhausted before the next pool of the
+ *     same address family is used
+ * @param exclusions networks that are in use elsewhere, such as host routes and underlay networks. Subnets that overlap
+ *     an excluded network are never allocated
  * @param policy how the next free subnet, address, VNI or port is chosen
- * @param quarantine how long a released value is withheld from other requesters, so that a new holder does not receive
- *     traffic of old flows. It is used in whole milliseconds, and zero disables it. A value above the longest idle
- *     connection timeout is safe, but keeps more addresses unavailable
+ * @param quarantine how long a released value cannot be allocated to another requester, so that the new user of an
+ *     address does not receive traffic from old flows. The duration is truncated to milliseconds, and zero disables the
+ *     quarantine. A duration above the longest idle connection timeout is safe, but keeps more addresses unavailable
  */
 public record IpamConfig(List<AddressPool> pools, List<Subnet> exclusions, Policy policy, Duration quarantine) {
-    /** The maximum number of pools. It is limited because every request scans them. */
+    /** The maximum number of address pools. The number is limited because every request scans the pools. */
     public static final int MAX_POOLS = 256;
 
     public static final int MAX_EXCLUSIONS = 65_536;
@@ -60,6 +60,7 @@ public record IpamConfig(List<AddressPool> pools, List<Subnet> exclusions, Polic
         return new IpamConfig(more, exclusions, policy, quarantine);
     }
 
+    /** Returns a copy with the given networks added to the excluded networks. */
     public IpamConfig exclude(Subnet... more) {
         var all = new ArrayList<>(exclusions);
         all.addAll(List.of(more));
@@ -70,6 +71,7 @@ public record IpamConfig(List<AddressPool> pools, List<Subnet> exclusions, Polic
         return new IpamConfig(pools, exclusions, other, quarantine);
     }
 
+    /** Returns a copy with the given quarantine period, which delays the reuse of released values. */
     public IpamConfig quarantine(Duration other) {
         return new IpamConfig(pools, exclusions, policy, other);
     }
@@ -79,8 +81,8 @@ public record IpamConfig(List<AddressPool> pools, List<Subnet> exclusions, Polic
     }
 
     /**
-     * Returns the reason why this configuration is invalid, or empty if it is valid. A pool that several exclusions
-     * together leave empty is detected only when the allocator is created.
+     * Returns the reason why this configuration is invalid, or empty if it is valid. A pool that is entirely covered by
+     * a combination of excluded networks is not detected here, but when the allocator is created.
      */
     public Optional<Refusal> refusal() {
         if (pools.isEmpty() || pools.size() > MAX_POOLS) {

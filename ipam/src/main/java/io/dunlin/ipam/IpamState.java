@@ -27,9 +27,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A deterministic state machine that records the holder of each subnet, address, VNI and port. The result of
- * {@link #apply} depends only on the preceding commands, so replicas that apply the same log agree and have identical
- * {@linkplain #toBytes serialized forms}. Not thread-safe; use {@link Ipam} for concurrent access.
+ * A deterministic state machine that records to which requester each subnet, address, VNI and port is allocated. The
+ * result of {@link #apply} depends only on the preceding commands, so replicas that apply the same log agree and have
+ * identical {@linkplain #toBytes serialized forms}. Not thread-safe; use {@link Ipam} for concurrent access.
  */
 public final class IpamState {
     private final IpamConfig config;
@@ -39,7 +39,8 @@ public final class IpamState {
     private final TreeMap<Subnet, SubnetAddresses> addresses = new TreeMap<>();
 
     /**
-     * The default gateway reservation for each number of host bits, shared by all subnets whose plan names no gateway.
+     * The bitmaps that reserve the default gateway address, keyed by the number of host bits. Subnets of the same size
+     * without an explicit gateway share one bitmap.
      */
     private final Map<Integer, CellTree> gateways = new HashMap<>();
 
@@ -81,8 +82,8 @@ public final class IpamState {
     }
 
     /**
-     * Creates a state in which everything is free. Fails if {@link IpamConfig#refusal} rejects the configuration, or if
-     * the exclusions leave a pool empty.
+     * Creates an allocator state in which nothing is allocated. Fails if {@link IpamConfig#refusal} rejects the
+     * configuration, or if the excluded networks cover an entire pool.
      */
     public static Result<IpamState> of(IpamConfig config, UsageListener listener) {
         Optional<Refusal> refusal = config.refusal();
@@ -272,9 +273,10 @@ public final class IpamState {
     }
 
     /**
-     * Skips a share of the free values in every pool: the subnets, VNIs and ports, and the addresses of the given
-     * subnets. Skipped values stay free and can be claimed, but {@link Policy#NEXT_FIT} allocates them last. Use this
-     * on a state restored from an old backup, whose next values may have been allocated since. It has no effect under
+     * Advances the allocation cursor of every pool past a percentage of its free values. This applies to the subnet,
+     * VNI and port pools, and to the addresses of the given subnets. Skipped values stay free and can be requested
+     * explicitly, but {@link Policy#NEXT_FIT} allocates them last. Use this after restoring an old backup, because the
+     * values that would be allocated next may have been handed out after the backup was taken. It has no effect under
      * {@link Policy#LOWEST_FIRST}.
      *
      * @param percent the percentage of each pool's free values to skip, from 0 to 99
@@ -294,7 +296,7 @@ public final class IpamState {
         }
     }
 
-    /** Returns the address plan of a subnet, or empty if the subnet is not allocated. */
+    /** Returns the gateway and allocation range of a subnet, or empty if the subnet is not allocated. */
     public Optional<AddressPlan> plan(Subnet subnet) {
         SubnetAddresses known = addresses.get(subnet);
         if (known != null) {
@@ -312,8 +314,9 @@ public final class IpamState {
     }
 
     /**
-     * Returns the usage of every pool at the given time. Like a command, this call expires quarantines and thus changes
-     * the state. Replicas must therefore call it at the same log position, or use {@link #usage()} instead.
+     * Returns the usage of every pool at the given time. Like a command, this call frees released values whose
+     * quarantine period has expired, and thus modifies the state. Replicas must therefore call it at the same log
+     * position, or use {@link #usage()} instead.
      */
     public List<Usage> usage(long nowMillis) {
         subnets.values().forEach(pools -> pools.pool().numbers().tick(nowMillis));
@@ -322,8 +325,8 @@ public final class IpamState {
     }
 
     /**
-     * Returns the address usage of a subnet at the given time, or empty if the subnet is not allocated. Expires
-     * quarantines as {@link #usage(long)} does.
+     * Returns the address usage of a subnet at the given time, or empty if the subnet is not allocated. Like
+     * {@link #usage(long)}, this call frees released addresses whose quarantine period has expired.
      */
     public Optional<Usage> usage(Subnet subnet, long nowMillis) {
         SubnetAddresses used = addresses.get(subnet);
@@ -333,7 +336,10 @@ public final class IpamState {
         return usage(subnet);
     }
 
-    /** Returns the address usage of a subnet as of its last command, or empty if the subnet is not allocated. */
+    /**
+     * Returns the address usage of a subnet as of the last command applied to that subnet, or empty if the subnet is
+     * not allocated.
+     */
     public Optional<Usage> usage(Subnet subnet) {
         return plan(subnet)
                 .map(plan -> addresses.getOrDefault(subnet, newAddresses(plan)))
@@ -342,8 +348,8 @@ public final class IpamState {
 
     /**
      * Returns the latest command timestamp in milliseconds, or {@link Long#MIN_VALUE} if there has been no command. If
-     * the clock of a restored state resumes from this value, quarantined values serve their remaining time, and their
-     * last holders can still reclaim them.
+     * the clock resumes from this value after a restore, released values stay in quarantine for the rest of their
+     * period, and the requesters that released them can still reclaim them.
      */
     public long latestMillis() {
         var pools = new ArrayList<ValuePool<?>>(numbers.values());
@@ -363,7 +369,7 @@ public final class IpamState {
         return Objects.requireNonNull(numbers.get(space));
     }
 
-    /** Returns the address pools that have been created, in subnet order. */
+    /** Returns the per-subnet address pools that have been created so far, sorted by subnet. */
     SequencedCollection<SubnetAddresses> addresses() {
         return addresses.sequencedValues();
     }

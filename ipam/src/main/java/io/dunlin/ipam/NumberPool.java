@@ -8,26 +8,27 @@ import java.util.List;
  * Allocates numbers, each to at most one requester at a time. This is the common core of the subnet, address, VNI and
  * port pools. Not thread-safe. The current time is passed in with each request.
  *
- * <p>A number is free, allocated, quarantined or reserved. One tree marks every number that is not free as
- * <em>taken</em>. Separate trees, empty when unused, distinguish the kinds of taken numbers. A full pool of anonymous
- * allocations therefore needs almost no memory, and a search consults only one tree. Numbers are unsigned and at most
+ * <p>A number is free, allocated, quarantined (recently released) or reserved. One sparse bitmap marks every number
+ * that is not free as <em>taken</em>. Separate bitmaps, which are empty when unused, record which of those numbers are
+ * reserved, quarantined, or allocated to a named requester. A full pool of anonymous allocations therefore needs almost
+ * no memory, and a search for a free number reads only one bitmap. Numbers are unsigned and at most
  * {@link CellTree#MAX_CELL}.
  */
 final class NumberPool {
-    /** The result of a request, and the number that it refers to. */
+    /** The result of an allocation or release request, and the number that the result refers to. */
     record Outcome(Kind kind, long number) {}
 
     enum Kind {
         GRANTED,
-        /** The requester already held the number. */
+        /** The number was already allocated to the same requester. */
         HELD,
         EXHAUSTED,
-        /** The index cannot store another requester's name. */
+        /** The index of requester names is full, so the allocation cannot be recorded. */
         INDEX_FULL,
         TAKEN,
         RESERVED,
         IN_QUARANTINE,
-        /** The requester holds a different number, which the outcome contains. */
+        /** A different number is already allocated to the requester; the outcome contains that number. */
         HOLDS_ANOTHER,
         NOT_HELD,
         RELEASED
@@ -44,8 +45,9 @@ final class NumberPool {
      * Creates a pool in which nothing is allocated.
      *
      * @param bits the number of bits in the largest number
-     * @param segments the ranges for dynamic allocation, in order of use; other numbers can only be claimed explicitly
-     * @param reserved the numbers that are never allocated. The tree is only read, so pools may share it
+     * @param segments the ranges for dynamic allocation, in order of use; numbers outside them can only be requested
+     *     explicitly
+     * @param reserved the numbers that are never allocated. This bitmap is never modified, so pools may share it
      */
     NumberPool(int bits, List<Segment> segments, CellTree reserved, Policy policy, long quarantineMillis) {
         this.policy = policy;
@@ -61,8 +63,8 @@ final class NumberPool {
     }
 
     /**
-     * Allocates the next free number. A named requester instead gets the number that it holds, or its last number if
-     * that is still quarantined.
+     * Allocates the next free number. If a named requester already has an allocation, that number is returned instead.
+     * If the number that it last released is still quarantined, that number is allocated to it again.
      */
     Outcome request(Requester requester, long nowMillis) {
         tick(nowMillis);
@@ -111,8 +113,8 @@ final class NumberPool {
     }
 
     /**
-     * Returns the next free number in the current next-fit round through all segments, or {@link CellTree#NONE} if the
-     * round is complete.
+     * Returns the next free number at or after the next-fit cursor, or {@link CellTree#NONE} if the cursor has reached
+     * the end of the last segment and must wrap around.
      */
     private long nextOfRound() {
         for (Segment segment : segments) {
@@ -174,7 +176,7 @@ final class NumberPool {
         return quarantine.contains(number) ? Kind.IN_QUARANTINE : Kind.TAKEN;
     }
 
-    /** Releases a number into quarantine, if the requester holds it. */
+    /** Releases a number if it is allocated to the requester. The number is quarantined before it can be reused. */
     Outcome release(long number, Requester requester, long nowMillis) {
         tick(nowMillis);
         if (!isHeld(number, requester)) {
@@ -197,7 +199,7 @@ final class NumberPool {
                 : index.find(requester.utf8()) == number;
     }
 
-    /** Returns the number that a named requester holds, or {@link CellTree#NONE}. */
+    /** Returns the number allocated to a named requester, or {@link CellTree#NONE} if there is none. */
     long heldBy(Requester requester) {
         return requester.isAnonymous() ? CellTree.NONE : index.find(requester.utf8());
     }
@@ -225,7 +227,7 @@ final class NumberPool {
         return reserved.isTaken(number);
     }
 
-    /** Returns whether every number in the range is allocated anonymously. */
+    /** Returns whether every number in the range is allocated without a requester name. */
     boolean isGrantedAnonymously(long first, long last) {
         return taken.nextFree(first, last) == CellTree.NONE
                 && reserved.count(first, last) == 0
@@ -233,7 +235,10 @@ final class NumberPool {
                 && index.count(first, last) == 0;
     }
 
-    /** Allocates a range of free numbers anonymously. The caller must release them with {@link #freeRange}. */
+    /**
+     * Allocates a range of free numbers without recording a requester name. The caller must release the range with
+     * {@link #freeRange}.
+     */
     void takeRange(long first, long last) {
         taken.take(first, last);
         use(first, last);
@@ -252,7 +257,7 @@ final class NumberPool {
         }
     }
 
-    /** Returns whether a request by {@code requester} would succeed. */
+    /** Returns whether an allocation request by {@code requester} would succeed. */
     boolean canAllocate(Requester requester, long nowMillis) {
         tick(nowMillis);
         byte[] name = requester.utf8();
@@ -284,7 +289,10 @@ final class NumberPool {
         return quarantine.millis();
     }
 
-    /** Returns how many numbers are allocated, both inside and outside the segments. */
+    /**
+     * Returns how many numbers are allocated, including explicitly requested numbers outside the dynamic allocation
+     * ranges.
+     */
     long granted() {
         return all(taken) - all(reserved) - all(quarantine.cells());
     }
@@ -306,12 +314,13 @@ final class NumberPool {
     }
 
     /**
-     * Restores the taken numbers and the cursors during deserialization. {@linkplain Quarantine Quarantine} entries and
-     * requesters are restored afterwards.
+     * Restores the allocation bitmap and the next-fit cursors during deserialization. The {@linkplain Quarantine
+     * quarantine} entries and requester names are restored afterwards.
      *
-     * @param first the lowest number that may be taken
-     * @param last the highest number that may be taken
-     * @throws IllegalArgumentException if a number outside that range is taken, or a reserved number is free
+     * @param first the lowest valid number
+     * @param last the highest valid number
+     * @throws IllegalArgumentException if the bitmap marks a number outside that range as in use, or a reserved number
+     *     as free
      */
     void restore(CellTree read, long[] cursors, long first, long last) {
         boolean isWithin = read.nextTaken(last + 1) == CellTree.NONE && (first == 0 || read.count(0, first - 1) == 0);
@@ -344,10 +353,10 @@ final class NumberPool {
     }
 
     /**
-     * Restores the holder of a number.
+     * Restores the assignment of a number to a named requester during deserialization.
      *
-     * @throws IllegalArgumentException if the number is not allocated or already has a holder, or the requester already
-     *     holds a number
+     * @throws IllegalArgumentException if the number is not allocated or already belongs to a named requester, or the
+     *     requester already has a number
      */
     void restore(long number, Requester requester) {
         byte[] name = requester.utf8();

@@ -1,6 +1,6 @@
 package io.dunlin.ipam;
 
-/** The kinds of numbers that are allocated in the same way as addresses. */
+/** The numeric resources that the allocator manages besides subnets and addresses: VNIs and transport ports. */
 public enum NumberSpace {
     /** VXLAN network identifiers. Dynamic allocation starts at 4096; lower values can only be claimed explicitly. */
     VNI("VNI", 4096, (1 << 24) - 1, (1 << 24) - 1),

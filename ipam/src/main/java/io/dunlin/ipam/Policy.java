@@ -4,7 +4,8 @@ package io.dunlin.ipam;
 public enum Policy {
     /**
      * Allocates the next free value after the previous allocation, wrapping around after the last pool, as Docker does.
-     * A released value is reused only after all others have been tried. Explicit claims do not move the cursor.
+     * A released value is reused only after the search has wrapped around. Requests for a specific value do not move
+     * the search cursor.
      */
     NEXT_FIT(0),
     /**

@@ -10,12 +10,13 @@ import java.nio.ByteBuffer;
 /**
  * The serialized form of the mutable state of a {@link NumberPool}. Sizes are in bytes.
  * <pre>
- * per segment: cursor (8), which is one past its last number if the current round has passed the segment
+ * per segment: next-fit cursor (8), which is one past the segment's last number if the search has passed it
  * latest timestamp (8)
- * taken numbers: the root node of the tree, see below
+ * allocation bitmap: the root node of the tree, see below
  * quarantine: count (4), each: first (8) │ last (8) │ expiry (8) │ requester
  * requesters: count (4), each in number order: number (8) │ requester
- * node: mask of full parts (8) │ mask of mixed parts (8) │ per mixed part: a node, or a bitmap (8) of its 64 numbers
+ * node: mask of fully allocated subranges (8) │ mask of partially allocated subranges (8) │
+ *       per partially allocated subrange: a child node, or a bitmap (8) of its 64 numbers
  * </pre>
  */
 final class PoolFormat {
@@ -42,7 +43,7 @@ final class PoolFormat {
         pool.index().writeTo(out);
     }
 
-    /** Writes a node recursively. The tree has at most 10 levels. */
+    /** Writes a node of the allocation bitmap recursively. The recursion is at most 10 levels deep. */
     private static void write(CellNode node, DataOutputStream out) throws IOException {
         out.writeLong(node.full);
         out.writeLong(node.mixed);
@@ -61,10 +62,10 @@ final class PoolFormat {
     }
 
     /**
-     * Reads the state into a pool in which nothing is allocated yet.
+     * Deserializes a pool's state into {@code pool}, which must have no allocations yet.
      *
-     * @param first the lowest number that may be taken
-     * @param last the highest number that may be taken, unsigned; one below {@code first} if the pool is empty
+     * @param first the lowest valid number
+     * @param last the highest valid number, unsigned; one below {@code first} if the pool is empty
      * @throws IllegalArgumentException if the state is inconsistent
      * @throws java.nio.BufferUnderflowException if the input is truncated
      */
@@ -94,14 +95,14 @@ final class PoolFormat {
         var branch = new CellBranch(shift);
         long full = in.getLong();
         long mixed = in.getLong();
-        check((full & mixed) == 0, "a part is marked both full and mixed");
+        check((full & mixed) == 0, "a bitmap subrange is marked as both fully and partially allocated");
         var nodes = new CellNode[Long.bitCount(mixed)];
         for (int i = 0; i < nodes.length; i++) {
             int below = shift - CellNode.PART_BITS;
             nodes[i] = below == CellNode.PART_BITS ? readLeaf(in) : readBranch(below, in);
             check(
                     nodes[i].full != -1 && (nodes[i].full | nodes[i].mixed) != 0,
-                    "a part marked as mixed is entirely free or taken");
+                    "a bitmap subrange marked as partially allocated is entirely free or entirely allocated");
         }
         branch.restore(full, mixed, nodes);
         return branch;
@@ -110,11 +111,13 @@ final class PoolFormat {
     private static CellLeaf readLeaf(ByteBuffer in) {
         long full = in.getLong();
         long mixed = in.getLong();
-        check((full & mixed) == 0, "a part is marked both full and mixed");
+        check((full & mixed) == 0, "a bitmap subrange is marked as both fully and partially allocated");
         var words = new long[Long.bitCount(mixed)];
         for (int i = 0; i < words.length; i++) {
             words[i] = in.getLong();
-            check(words[i] != 0 && words[i] != -1, "a part marked as mixed is entirely free or taken");
+            check(
+                    words[i] != 0 && words[i] != -1,
+                    "a bitmap subrange marked as partially allocated is entirely free or entirely allocated");
         }
         var leaf = new CellLeaf();
         leaf.restore(full, mixed, words);

@@ -7,11 +7,15 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds released cells until their quarantine expires. All cells wait equally long, so they form a FIFO queue. A named
- * requester may reclaim the cell that it released, because any lingering flows to that cell are its own.
+ * Delays the reuse of released numbers (addresses, subnets, VNIs or ports) until a quarantine period has expired. The
+ * period is the same for all numbers, so they form a FIFO queue. A named requester may reclaim the number that it
+ * released, because any lingering traffic to that number is its own.
  */
 final class Quarantine {
-    /** A range of cells released at the same time. Only anonymous entries span more than one cell. */
+    /**
+     * A range of numbers that were released at the same time. The range has more than one number only if the requester
+     * is anonymous.
+     */
     static final class Entry {
         final long first;
         long last;
@@ -29,7 +33,8 @@ final class Quarantine {
 
     private final long millis;
     /**
-     * The entries in expiry order. The last entry is never a reclaimed one, so the next entry may be merged into it.
+     * The quarantined ranges in expiry order. Reclaimed entries are always removed from the tail, so a new entry can
+     * safely be merged into the last one.
      */
     // small initial capacity, because most pools have an empty quarantine
     private final ArrayDeque<Entry> entries = new ArrayDeque<>(1);
@@ -70,14 +75,18 @@ final class Quarantine {
     }
 
     /**
-     * Returns the cell that the requester released last if it is still quarantined, or otherwise {@link CellTree#NONE}.
+     * Returns the number that the requester released most recently if it is still quarantined, or {@link CellTree#NONE}
+     * otherwise.
      */
     long of(Requester requester) {
         Entry entry = byRequester.get(requester);
         return entry == null ? CellTree.NONE : entry.first;
     }
 
-    /** Advances the time to {@code now}, and removes and returns the next expired entry, or null if there is none. */
+    /**
+     * Advances the time to {@code now}, then removes and returns the next entry whose quarantine period has expired.
+     * Returns null if there is none.
+     */
     @Nullable
     Entry next(long now) {
         nowMillis = Math.max(nowMillis, now);
@@ -97,7 +106,7 @@ final class Quarantine {
         add(new Entry(cell, cell, until, requester));
     }
 
-    /** Appends an entry, merging it into the previous one if possible. */
+    /** Appends a released range to the quarantine queue, merging it into the last entry if possible. */
     void add(Entry entry) {
         cells.take(entry.first, entry.last);
         Entry before = entries.peekLast();
@@ -118,7 +127,10 @@ final class Quarantine {
         entries.add(entry);
     }
 
-    /** Removes the cell that the requester released last from quarantine, so that the requester can reclaim it. */
+    /**
+     * Removes the requester's most recently released number from quarantine, so that the number can be allocated to
+     * that requester again.
+     */
     void reclaim(Requester requester) {
         Entry entry = byRequester.remove(requester);
         if (entry != null) {
@@ -130,20 +142,23 @@ final class Quarantine {
         }
     }
 
-    /** Returns the pending entries in expiry order. */
+    /** Returns the ranges that are still quarantined, in expiry order. */
     List<Entry> entries() {
         return entries.stream().filter(entry -> !entry.isReclaimed).toList();
     }
 
-    /** Sets the time during deserialization, before the entries are restored. */
+    /**
+     * Restores the latest timestamp during deserialization. Must be called before the quarantine entries are restored.
+     */
     void restoreTime(long now) {
         nowMillis = now;
     }
 
     /**
-     * Appends an entry during deserialization.
+     * Appends a quarantine entry during deserialization.
      *
-     * @throws IllegalArgumentException if the entry cannot validly follow the existing ones
+     * @throws IllegalArgumentException if the entry has already expired, is out of expiry order or repeats a named
+     *     requester, or if the quarantine is disabled
      */
     void restore(Entry entry) {
         Entry before = entries.peekLast();
@@ -156,6 +171,8 @@ final class Quarantine {
         if (!entry.requester.isAnonymous()) {
             byRequester.put(entry.requester, entry);
         }
-        entries.add(entry); // not merged: a requester's earlier entry also becomes anonymous, but stays separate
+        // do not merge adjacent anonymous entries: they can be separate in the saved state, because an entry becomes
+        // anonymous when its requester releases another number
+        entries.add(entry);
     }
 }

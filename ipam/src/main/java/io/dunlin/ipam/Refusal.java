@@ -1,6 +1,6 @@
 package io.dunlin.ipam;
 
-/** The reason why a request was refused. */
+/** The reason why an allocation request or a configuration was rejected. */
 public sealed interface Refusal {
     /** Returns a one-line, human-readable description. */
     String message();
@@ -56,7 +56,10 @@ public sealed interface Refusal {
         }
     }
 
-    /** The requester claimed a value while holding a different one, which it must release first. */
+    /**
+     * The requester asked for a specific value while a different value is allocated to it. The current value must be
+     * released first.
+     */
     record HoldsAnother(Requester requester, String holds, String wanted) implements Refusal {
         @Override
         public String message() {

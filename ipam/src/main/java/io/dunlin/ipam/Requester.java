@@ -5,8 +5,8 @@ import java.util.Arrays;
 
 /**
  * The identity on whose behalf a value is allocated. Requests are idempotent: repeating a request with the same name
- * returns the same value. A pool remembers a requester while it holds a value, and while the value it released last is
- * in quarantine; during that time it gets the same value back.
+ * returns the same value. A requester that has released its value also gets the same value back, as long as the value
+ * is still in quarantine.
  *
  * <p>Requesters are ordered by name. This keeps hash map lookups fast even if an attacker chooses names with colliding
  * hash codes.
@@ -25,7 +25,7 @@ public record Requester(String name) implements Comparable<Requester> {
     public static final Requester ANONYMOUS = new Requester("");
 
     public Requester {
-        // avoid encoding names that are short enough even at three bytes per character
+        // skip UTF-8 encoding if the name would be within the limit even at three bytes per character
         int length = name.length() * MAX_BYTES_PER_CHAR <= MAX_BYTES ? 0 : name.getBytes(StandardCharsets.UTF_8).length;
         if (length > MAX_BYTES) {
             throw new IllegalArgumentException("requester name of " + length + " bytes is too long (the maximum is "

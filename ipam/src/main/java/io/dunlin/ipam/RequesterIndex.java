@@ -13,14 +13,14 @@ import java.util.Objects;
 import java.util.TreeMap;
 
 /**
- * Maps each named requester to the single cell that it holds. This is a chained hash table whose entries are packed
- * into one byte array: {@code next (4) │ cell (8) │ length (1) │ name}. With sixteen million requesters and 20-byte
- * names, an entry takes about 50 bytes, compared with 150 in a {@code HashMap}.
+ * Maps the name of each requester to the single number allocated to it. This is a chained hash table whose entries are
+ * packed into one byte array: {@code next (4) │ number (8) │ length (1) │ name}. With sixteen million requesters and
+ * 20-byte names, an entry takes about 50 bytes, compared with 150 in a {@code HashMap}.
  *
  * <p>Names are untrusted, so an attacker can force any number of them into one bucket. A bucket therefore holds at most
- * {@value #MAX_CHAIN_LENGTH} entries, which ordinary names never reach, and further names overflow into a sorted tree. A
- * keyed hash would also work, but there is no source for the key, because the state must depend only on the commands
- * applied.
+ * {@value #MAX_CHAIN_LENGTH} entries, a limit that ordinary names never reach, and further names overflow into a sorted
+ * tree. A keyed hash would also work, but there is no source for a secret key, because the allocator's state must
+ * depend only on the commands applied.
  */
 final class RequesterIndex {
     private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
@@ -45,7 +45,10 @@ final class RequesterIndex {
     /** The maximum size of the entry array in bytes, including the gaps left by removed entries. */
     private static final int MAX_ENTRY_BYTES = Integer.MAX_VALUE - 64;
 
-    /** The size in bytes above which gaps are reused through free lists. Below it, compaction is cheaper. */
+    /**
+     * The size of the entry array, in bytes, above which the space of removed entries is reused through free lists. For
+     * smaller arrays, compaction is cheaper.
+     */
     private static final int FREE_LIST_THRESHOLD = 1 << 16;
 
     private static final byte[] NO_BYTES = {};
@@ -61,16 +64,18 @@ final class RequesterIndex {
     private int dead;
 
     /**
-     * The free lists of removed entries, indexed by name length. Each element is the offset of the first entry plus
-     * one. Without them, a large index with high churn would be compacted repeatedly.
+     * The free lists of removed hash table entries, indexed by name length. Each element is the offset of the list's
+     * first entry plus one. Without free lists, a large index with high churn would be compacted repeatedly.
      */
     private int[] reusable = NONE_REUSABLE;
 
-    /** The cells of requesters whose bucket was full. */
+    /** The overflow map from requester name to allocated number, for names whose hash bucket was full. */
     private NavigableMap<byte[], Long> overflow = Collections.emptyNavigableMap();
 
     private int size;
-    /** The cells that have a named holder, which anonymous requesters must not release. */
+    /**
+     * The numbers that are allocated to named requesters, and that an anonymous requester therefore must not release.
+     */
     private final CellTree cells;
 
     RequesterIndex(int bits) {
@@ -89,7 +94,7 @@ final class RequesterIndex {
         return cells.count(first, last);
     }
 
-    /** Returns the cell that the requester holds, or {@link CellTree#NONE}. */
+    /** Returns the number allocated to the named requester, or {@link CellTree#NONE} if there is none. */
     long find(byte[] name) {
         for (int entry = first(bucketOf(name)); entry != NO_ENTRY; entry = next(entry)) {
             if (isNamed(entry, name)) {
@@ -103,7 +108,10 @@ final class RequesterIndex {
         return (long) end - dead + NAME_AT + name.length <= MAX_ENTRY_BYTES;
     }
 
-    /** Adds an entry. The requester must hold no cell, and the cell must have no holder. */
+    /**
+     * Records that a number is allocated to the named requester. Neither the name nor the number may already be in the
+     * index.
+     */
     void put(byte[] name, long cell) {
         if (2L * (size + 1) > buckets.length) {
             grow();
@@ -115,7 +123,8 @@ final class RequesterIndex {
             }
             overflow.put(name.clone(), cell);
         } else {
-            int entry = append(name, cell); // may compact, which moves all other entries
+            // may compact the entry array, which changes the offsets of all other entries
+            int entry = append(name, cell);
             link(bucket, entry);
         }
         size++;
@@ -289,7 +298,10 @@ final class RequesterIndex {
         reusable = NONE_REUSABLE;
     }
 
-    /** Writes all requesters in cell order: cell (8 bytes), name length (1), name. */
+    /**
+     * Writes all entries, sorted by allocated number. Each is written as number (8 bytes), name length (1 byte) and
+     * name.
+     */
     void writeTo(DataOutputStream out) throws IOException {
         var names = new ArrayList<>(overflow.keySet());
         var byCell = new long[size];
@@ -303,7 +315,8 @@ final class RequesterIndex {
             }
         }
         Arrays.sort(byCell);
-        // the offset of each entry or, if negative, the complement of its index among the overflow names
+        // for each number in sorted order: the offset of its entry or, if negative, the bitwise complement of its index
+        // in the list of overflow names
         var where = new int[size];
         for (int i = 0; i < names.size(); i++) {
             long cell = Objects.requireNonNull(overflow.get(names.get(i)));

@@ -1,8 +1,8 @@
 package io.dunlin.ipam;
 
 /**
- * A contiguous range of a {@link NumberPool}, whose numbers are allocated before those of the next segment. All numbers
- * are unsigned.
+ * A contiguous range of numbers in a {@link NumberPool}. A pool allocates from its segments in order. All numbers are
+ * unsigned.
  */
 final class Segment {
     private static final int[] WARNINGS = {80, 95};
@@ -16,11 +16,11 @@ final class Segment {
     /** The count of numbers that are allocated or in quarantine. */
     private long used;
     /**
-     * The start of the next search under {@link Policy#NEXT_FIT}. It is one past the last number once the current round
-     * has passed this segment.
+     * The number at which the next search starts under {@link Policy#NEXT_FIT}. Once the search has passed this
+     * segment, the cursor stays one past the last number until the pool wraps around.
      */
     private long cursor;
-    /** The threshold of the last warning raised, in percent. Not part of the replicated state. */
+    /** The utilization threshold for which a warning was last raised, in percent. Not part of the replicated state. */
     private int warned;
 
     Segment(long first, long last) {
@@ -80,7 +80,7 @@ final class Segment {
         cursor = number;
     }
 
-    /** Returns whether the current round has passed all numbers of this segment. */
+    /** Returns whether the next-fit cursor has moved past the last number of this segment. */
     boolean isRoundComplete() {
         return cursor == last + 1;
     }
@@ -89,7 +89,10 @@ final class Segment {
         cursor = first;
     }
 
-    /** Ends the current round for this segment. Numbers that are freed later wait for the next round. */
+    /**
+     * Moves the next-fit cursor past the end of this segment. Numbers that are freed later are not allocated until the
+     * search wraps around.
+     */
     void endRound() {
         cursor = last + 1;
     }
@@ -99,7 +102,9 @@ final class Segment {
         return contains(number) || number == last + 1;
     }
 
-    /** Restores the usage and the cursor during deserialization, without raising a warning. */
+    /**
+     * Restores the used count and the next-fit cursor during deserialization, without raising a utilization warning.
+     */
     void restore(long usedNumbers, long cursorAt) {
         used = usedNumbers;
         cursor = cursorAt;
@@ -139,8 +144,8 @@ final class Segment {
     }
 
     /**
-     * Returns whether usage is at least {@code percent}. For sizes from 2<sup>56</sup>, the insignificant low bits are
-     * dropped to avoid overflow.
+     * Returns whether utilization is at least {@code percent}. For sizes of 2<sup>56</sup> or more, the low 8 bits are
+     * discarded to avoid overflow.
      */
     private boolean isUsed(int percent) {
         return used != 0

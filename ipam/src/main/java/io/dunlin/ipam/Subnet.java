@@ -55,9 +55,9 @@ public record Subnet(Address base, int prefix) implements Comparable<Subnet> {
     }
 
     /**
-     * Parses a subnet that is expected to be valid.
+     * Parses a subnet in CIDR notation, throwing an exception if it is invalid.
      *
-     * @throws IllegalArgumentException if {@link #read} rejects the text
+     * @throws IllegalArgumentException if {@link #read} rejects the string
      */
     public static Subnet parse(String text) {
         return read(text).orElseThrow();
@@ -94,12 +94,18 @@ public record Subnet(Address base, int prefix) implements Comparable<Subnet> {
         return last(base, prefix);
     }
 
-    /** Returns the address with the given unsigned host number. The number is not checked against the subnet's size. */
+    /**
+     * Returns the address at the given unsigned offset from the base address. The offset is not checked against the
+     * subnet's size.
+     */
     Address address(long host) {
         return new Address(base.high(), base.low() | host);
     }
 
-    /** Returns the host number of an address in this subnet. The subnet must have at most 64 host bits. */
+    /**
+     * Returns the offset of an address from this subnet's base address, that is, its host part. The subnet must have at
+     * most 64 host bits.
+     */
     long hostOf(Address address) {
         return address.low() ^ base.low();
     }

@@ -3,7 +3,7 @@ package io.dunlin.ipam;
 import io.dunlin.ipam.Refusal.Invalid;
 import java.util.List;
 
-/** The address pool of one subnet, indexed by host number. */
+/** The pool of addresses in one subnet. Each address is identified by its offset from the subnet's base address. */
 final class SubnetAddresses implements ValuePool.Mapping<Address> {
     private final AddressPlan plan;
     private final ValuePool<Address> addresses;
@@ -21,7 +21,7 @@ final class SubnetAddresses implements ValuePool.Mapping<Address> {
                 new ValuePool<>(new NumberPool(bits(plan), List.of(segment), gateway, policy, quarantineMillis), this);
     }
 
-    /** Returns a tree that reserves the host number of the gateway. */
+    /** Returns a bitmap in which only the gateway address is marked, for use as the pool's reserved set. */
     static CellTree gateway(AddressPlan plan) {
         var gateway = new CellTree(bits(plan));
         long host = plan.gatewayHost();

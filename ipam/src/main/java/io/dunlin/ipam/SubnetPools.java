@@ -14,13 +14,13 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * The subnet pools of one address family. Their subnets are numbered consecutively across pools, so a single
- * {@link NumberPool} serves them all. A claimed subnet that is not one of the pools' subnets, because it has a
- * different size or lies outside them, is tracked separately as an "other" subnet. It blocks every pool subnet that it
- * overlaps.
+ * The address pools of one address family, from which subnets are allocated. The subnets are numbered consecutively
+ * across pools, so a single {@link NumberPool} tracks them all. An explicitly requested subnet that has a different
+ * prefix length or lies outside the pools is tracked separately (in {@code others}). Pool subnets that overlap such a
+ * subnet cannot be allocated.
  */
 final class SubnetPools implements ValuePool.Mapping<Subnet> {
-    /** A pool and the range of numbers assigned to its subnets. */
+    /** An address pool and the range of indexes assigned to its subnets. */
     private record NumberedPool(AddressPool pool, Segment segment) {
         Subnet subnet(long number) {
             return pool.subnet(number - segment.first());
@@ -31,7 +31,7 @@ final class SubnetPools implements ValuePool.Mapping<Subnet> {
         }
     }
 
-    /** The range of numbers of the pool subnets that a subnet overlaps. */
+    /** The index range of the pool subnets that overlap a given subnet. */
     private record Overlap(long first, long last) {}
 
     private final Family family;
@@ -74,7 +74,7 @@ final class SubnetPools implements ValuePool.Mapping<Subnet> {
                 });
     }
 
-    /** Returns a refusal if the exclusions leave a pool without any subnets. */
+    /** Returns an error if the excluded networks leave a pool without any allocatable subnets, or empty otherwise. */
     Optional<Refusal> refusal() {
         return numberedPools.stream()
                 .filter(numbered -> numbered.segment().size() == 0)
@@ -177,7 +177,8 @@ final class SubnetPools implements ValuePool.Mapping<Subnet> {
                             : new Overlaps(wanted, with, "the allocated subnet"));
         }
         for (Overlap range : overlaps) {
-            // otherwise the pool subnet is shared, and already blocked
+            // skip a pool subnet that is already unavailable because it contains an excluded network or another small
+            // subnet
             if (numbers.nextTaken(range.first()) != range.first()) {
                 numbers.takeRange(range.first(), range.last());
             }
@@ -190,8 +191,8 @@ final class SubnetPools implements ValuePool.Mapping<Subnet> {
     }
 
     /**
-     * Returns whether a pool subnet that is larger than {@code wanted} is already blocked by an exclusion or by another
-     * small subnet.
+     * Returns whether the pool subnet with the given index is larger than {@code wanted} and is already unavailable
+     * because it contains an excluded network or another explicitly requested subnet.
      */
     private boolean isShared(long number, Subnet wanted) {
         Subnet whole = valueOf(number);
@@ -227,7 +228,7 @@ final class SubnetPools implements ValuePool.Mapping<Subnet> {
         }
     }
 
-    /** Returns, for each pool, the numbers of its subnets that overlap {@code subnet}. */
+    /** Returns, for each pool that overlaps {@code subnet}, the index range of the overlapping pool subnets. */
     private List<Overlap> overlaps(Subnet subnet) {
         var overlaps = new ArrayList<Overlap>();
         for (NumberedPool numbered : numberedPools) {
@@ -271,7 +272,10 @@ final class SubnetPools implements ValuePool.Mapping<Subnet> {
                         && subnets.numbers().isGranted(numbered.numberOf(subnet.base())));
     }
 
-    /** Returns the allocated subnets that are not pool subnets, in address order. */
+    /**
+     * Returns the explicitly requested subnets that lie outside the pools or have a different prefix length, in address
+     * order.
+     */
     Map<Subnet, Requester> others() {
         return Collections.unmodifiableMap(others.all());
     }
@@ -282,7 +286,8 @@ final class SubnetPools implements ValuePool.Mapping<Subnet> {
     }
 
     /**
-     * Restores a subnet that is not a pool subnet during deserialization. The pools must have been restored first.
+     * Restores, during deserialization, an explicitly requested subnet that lies outside the pools or has a different
+     * prefix length. The pools must have been restored first.
      *
      * @throws IllegalArgumentException if the subnet could not have been allocated
      */

@@ -10,14 +10,17 @@ import java.util.List;
  * @param <T> the type of the values
  */
 final class ValuePool<T> {
-    /** Maps numbers to values, and names the pool. Names are built on demand, because there may be a million pools. */
+    /**
+     * Maps the pool's numbers to values, and supplies the pool's display name. Names are built on demand instead of
+     * being stored, because there may be a million pools.
+     */
     interface Mapping<T> {
         T valueOf(long number);
 
-        /** Returns the name of the whole pool, for refusals. */
+        /** Returns the display name of the whole pool, for error messages. */
         String name();
 
-        /** Returns the name of a segment, for usage reports and warnings. */
+        /** Returns the display name of one allocation range of the pool, for usage reports and warnings. */
         String nameOf(Segment segment);
     }
 
@@ -89,7 +92,7 @@ final class ValuePool<T> {
                 numbers.longestFreeRun(segment));
     }
 
-    /** Notifies the listener of each segment that has crossed a usage threshold. */
+    /** Notifies the listener of each allocation range whose utilization has crossed a warning threshold. */
     void warn(UsageListener listener) {
         for (Segment segment : numbers.segments()) {
             int percent = segment.warning();

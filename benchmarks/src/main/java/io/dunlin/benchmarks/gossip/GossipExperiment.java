@@ -26,7 +26,10 @@ final class GossipExperiment {
         Swarm run() throws IOException, InterruptedException;
     }
 
-    /** The result of one round. Times are in milliseconds after the kill, with one entry per killed member. */
+    /**
+     * The result of one round of the experiment. Detection times are in milliseconds since the members were killed,
+     * with one element per killed member.
+     */
     private record Result(
             List<Long> first,
             List<Long> all,

@@ -14,15 +14,16 @@ import java.io.InputStreamReader;
 import java.util.ArrayList;
 
 /**
- * Runs many members in one JVM, with the same event output and command as the Go program that they are compared with
- * (gossip/src/test/go/agent.go). The command {@code stop N} stops a member without a leave announcement.
+ * Runs many gossip members in one JVM. It prints the same events and accepts the same command as the Go memberlist
+ * program used for comparison (gossip/src/test/go/agent.go). The command {@code stop N} stops member N without a leave
+ * announcement.
  */
 final class GossipSwarm {
     private static final int THREADS = 2;
 
     private GossipSwarm() {}
 
-    /** Runs the members. The argument is their number. */
+    /** Runs the gossip members. The only argument is the number of members. */
     public static void main(String[] arguments) throws IOException {
         var members = new ArrayList<Gossip>();
         try (var threads = GossipThreads.start(THREADS);

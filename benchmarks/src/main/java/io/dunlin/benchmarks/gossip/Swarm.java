@@ -13,14 +13,15 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** A cluster of agents in one or many processes, and the events that they have reported. */
+/** A cluster of gossip agents in one or many processes, and the membership events that the agents have reported. */
 final class Swarm implements AutoCloseable {
     private static final Pattern AGENT = Pattern.compile("\"agent\":\"(\\w+)\"");
     private static final Pattern KIND = Pattern.compile("\"ev\":\"(\\w+)\"");
     private static final Pattern NAME = Pattern.compile("\"name\":\"(\\w+)\"");
     private static final Pattern ADDRESS = Pattern.compile("\"addr\":\"([^\"]+)\"");
     private static final Pattern TIME = Pattern.compile("\"t\":(\\d+)");
-    private static final int CLOCK_TICKS = 100; // Per second. This is USER_HZ on all common Linux architectures.
+    // Clock ticks per second. This is USER_HZ on all common Linux architectures.
+    private static final int CLOCK_TICKS = 100;
 
     private final List<Process> processes = new ArrayList<>();
     private final List<Event> events = new ArrayList<>();
@@ -92,8 +93,9 @@ final class Swarm implements AutoCloseable {
     }
 
     /**
-     * Waits until {@code number} distinct pairs of reporter and subject have produced an event of the given kind, or
-     * until {@code millis} have passed. Returns the number of pairs seen.
+     * Waits until {@code number} distinct events of the given kind have been reported, or until {@code millis} have
+     * passed. Events are distinct if they differ in the reporting agent or in the member that they are about. Returns
+     * the number of distinct events seen.
      */
     synchronized long await(String kind, long number, long millis) throws InterruptedException {
         long end = System.currentTimeMillis() + millis;

@@ -95,7 +95,10 @@ public final class IpamExperiment {
                 .orElseThrow();
     }
 
-    /** Measures the worst case for a tree of full and free ranges: isolated free addresses among allocated ones. */
+    /**
+     * Measures the worst case for the sparse allocation bitmap: a fragmented pool with isolated free addresses among
+     * allocated ones.
+     */
     private void holes() {
         long before = used();
         IpamState state = openNet();
@@ -118,7 +121,10 @@ public final class IpamExperiment {
         keep(state);
     }
 
-    /** Measures a million subnets of fd00::/8, and addresses that hosts chose at random in a /64. */
+    /**
+     * Measures two sparse IPv6 cases: a million subnets allocated from fd00::/8, and explicitly requested addresses
+     * scattered at random over a /64.
+     */
     private void sparse() {
         long before = used();
         IpamState state = open();
@@ -149,8 +155,9 @@ public final class IpamExperiment {
     }
 
     /**
-     * Returns the minimum heap usage over several collections. Only one in four collections removes all garbage, and
-     * after any of them a thread may be given a two-megabyte allocation buffer.
+     * Returns the minimum heap usage over several garbage collections. A single reading is unreliable: only one
+     * collection in four removes all garbage, and after any collection a thread may be given a 2 MB thread-local
+     * allocation buffer.
      */
     private static long used() {
         long min = Long.MAX_VALUE;
@@ -167,7 +174,9 @@ public final class IpamExperiment {
         System.out.printf("| %s | %s | %.0f | %,d | %.3f |%n", what, label, nanos, bytes, (double) bytes / count);
     }
 
-    /** Keeps the state reachable, so that it is not collected before it is measured. */
+    /**
+     * Keeps the allocator state reachable, so that it is not garbage collected before its memory use has been measured.
+     */
     private static void keep(IpamState state) {
         if (state.usage().isEmpty()) {
             throw new IllegalStateException("no pools");

@@ -36,7 +36,8 @@ final class NarrowPath implements AutoCloseable {
     private static final String RECEIVER = "10.0.0.3";
 
     /**
-     * The socat address, which selects CUBIC regardless of the system default. Option 13 of level 6 is TCP_CONGESTION.
+     * The socat address specification for the Linux sender. It selects CUBIC regardless of the system default, by
+     * setting socket option 13 (TCP_CONGESTION) at level 6 (IPPROTO_TCP).
      */
     private static final String LINUX_SENDER =
             "TCP4:" + RECEIVER + ":" + PORT + ",setsockopt-string=6:13:cubic,linger=0";
@@ -49,7 +50,7 @@ final class NarrowPath implements AutoCloseable {
     /**
      * Builds the topology.
      *
-     * @param lab the lab, which the caller closes when the program exits
+     * @param lab the set of network namespaces to build it in, which the caller closes when the program exits
      */
     NarrowPath(NamespaceLab lab) throws IOException {
         this.lab = lab;
@@ -86,7 +87,10 @@ final class NarrowPath implements AutoCloseable {
         return NetworkNamespace.of(lab.path(name));
     }
 
-    /** Connects the hosts with the given link, until the returned relay is closed. */
+    /**
+     * Starts a relay that connects the two hosts with the given link characteristics. The hosts stay connected until
+     * the returned relay is closed.
+     */
     LossyRelay link(LossyRelay.Faults faults, LossyRelay.Link link, long seed) throws IOException {
         return LossyRelay.start(
                 namespace("relay"),

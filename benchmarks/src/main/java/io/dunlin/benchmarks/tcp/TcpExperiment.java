@@ -11,8 +11,8 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 
 /**
- * Compares Dunlin's TCP with Linux's on the same path, both separately and in competition. Run by
- * {@code benchmarks/lab/narrow}.
+ * Compares Dunlin's TCP stack with the Linux kernel's over the same network path, both separately and competing for
+ * bandwidth. Run by {@code benchmarks/lab/narrow}.
  */
 final class TcpExperiment {
     private static final LossyRelay.Link LINK = LossyRelay.Link.of(100, Duration.ofMillis(10));

@@ -25,8 +25,8 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 
 /**
- * Measures the inbound and outbound paths without system calls, in nanoseconds per packet. The traffic is 1,000-byte
- * UDP packets between a local and a remote endpoint, processed singly and in batches of {@value #BATCH}.
+ * Measures the inbound and outbound data paths without system calls, in nanoseconds per packet. The traffic is
+ * 1,000-byte UDP packets between a local and a remote endpoint, processed singly and in batches of {@value #BATCH}.
  * <pre>{@code benchmarks/run --long PathBenchmark}</pre>
  */
 @State(Scope.Thread)

@@ -6,9 +6,9 @@ import io.dunlin.vxlan.io.Signal;
 import io.dunlin.vxlan.packet.PacketBatch;
 
 /**
- * A device that receives the same packet repeatedly and discards everything sent to it. It must always be used with the
- * same batch, into which it writes the bytes only once, because no stage modifies them. The benchmark therefore
- * measures the path and not the copy.
+ * A fake packet device that receives the same packet repeatedly and discards everything sent to it. The packet's bytes
+ * are copied into the batch only once, which works because the data path does not modify them. The benchmark therefore
+ * measures the data path and not the copying. The device must always be used with the same batch.
  */
 final class ReplayDevice implements PacketDevice {
     private static final int TCP_CHECKSUM = 16;

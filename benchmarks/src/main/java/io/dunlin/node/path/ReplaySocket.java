@@ -7,8 +7,8 @@ import io.dunlin.vxlan.wire.IpAddress;
 import java.net.InetSocketAddress;
 
 /**
- * The socket counterpart of {@link ReplayDevice}: it receives the same datagrams repeatedly and discards everything
- * sent to it. Several datagrams per receive simulate UDP GRO.
+ * A fake UDP socket that receives the same datagrams repeatedly and discards everything sent to it, like
+ * {@link ReplayDevice}. It simulates UDP GRO by returning several datagrams per receive call.
  */
 final class ReplaySocket implements UdpBatchSocket {
     /**
@@ -28,7 +28,7 @@ final class ReplaySocket implements UdpBatchSocket {
     /**
      * Creates a socket that replays the given concatenated datagrams.
      *
-     * @param size the length of each datagram but the last
+     * @param size the length of every datagram except the last, in bytes
      */
     ReplaySocket(byte[] datagrams, int size, IpAddress peer) {
         this.datagrams = datagrams;

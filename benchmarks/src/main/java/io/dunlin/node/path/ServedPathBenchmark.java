@@ -34,9 +34,9 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 
 /**
- * Measures the inbound and outbound paths of a network with a service, without system calls, in nanoseconds per packet.
- * The traffic is 64-byte UDP packets to the VIP and the backend's replies, each from a randomly chosen flow, processed
- * singly and in batches of {@value #BATCH}.
+ * Measures the inbound and outbound data paths of a network with a load-balanced service, without system calls, in
+ * nanoseconds per packet. The traffic is 64-byte UDP packets to the VIP and the backend's replies, each from a randomly
+ * chosen flow, processed singly and in batches of {@value #BATCH}.
  * <pre>{@code benchmarks/run --long ServedPathBenchmark}</pre>
  */
 @State(Scope.Thread)
@@ -57,7 +57,7 @@ public class ServedPathBenchmark {
     private static final int UDP_SOURCE = 20;
     private static final int UDP_DESTINATION = 22;
     private static final int FRAME = 8 + 14;
-    /** The number of packets before the flows repeat. */
+    /** The length of the precomputed random sequence of flows that the benchmark cycles through. */
     private static final int DRAWN = 1 << 20;
 
     @Param({"1000", "1000000"})
@@ -178,7 +178,7 @@ public class ServedPathBenchmark {
         return inbound.run(table, null, nowNanos++);
     }
 
-    /** The device shared by all clients. */
+    /** A fake packet device that generates the packets of all clients. */
     private final class Clients implements PacketDevice {
         private byte[][] packets = {};
 
@@ -230,7 +230,7 @@ public class ServedPathBenchmark {
         public void close() {}
     }
 
-    /** The socket on which the backend's replies arrive. */
+    /** A fake UDP socket that generates the backend's replies. */
     private final class Backends implements UdpBatchSocket {
         private byte[][] datagrams = {};
 

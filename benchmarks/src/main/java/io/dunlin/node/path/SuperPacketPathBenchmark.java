@@ -23,9 +23,9 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 
 /**
- * Measures bulk transfer through the inbound and outbound paths without system calls, in nanoseconds per GSO packet.
- * Outbound, a TCP GSO packet is split into {@value #SEGMENTS} segments of {@value #SEGMENT} bytes. Inbound, as many
- * datagrams arrive in one receive and are coalesced.
+ * Measures bulk transfer through the inbound and outbound data paths without system calls, in nanoseconds per GSO
+ * packet. Outbound, a TCP GSO packet is split into {@value #SEGMENTS} segments of {@value #SEGMENT} bytes. Inbound, the
+ * same number of datagrams arrive in one receive call and are coalesced.
  * <pre>{@code benchmarks/run --long SuperPacketPathBenchmark}</pre>
  */
 @State(Scope.Thread)

@@ -1,6 +1,6 @@
 /**
- * Benchmarks of the inbound and outbound paths. They share the paths' package, because they need package-private
- * access.
+ * Benchmarks of the inbound and outbound data paths. They are in the same package as the data path classes, because
+ * they need package-private access.
  */
 @NullMarked
 package io.dunlin.node.path;

@@ -4,8 +4,8 @@ import io.dunlin.gossip.wire.PrintableText;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A substitute for logging an exception whose message, or the message of one of its causes, contains unprintable
- * characters.
+ * A sanitized copy of an exception, which is logged in place of the original if the message of the original or of one
+ * of its causes contains unprintable characters.
  */
 final class PrintableFailure extends Exception {
     private static final long serialVersionUID = 1;
@@ -42,7 +42,10 @@ final class PrintableFailure extends Exception {
         return PrintableText.of(text).equals(text);
     }
 
-    /** Returns the first line of the stack trace, which starts with the class name of the original exception. */
+    /**
+     * Returns the sanitized {@code toString()} of the original exception, so that the stack trace starts with the
+     * original class name.
+     */
     @Override
     @SuppressWarnings("OverrideThrowableToString")
     public String toString() {

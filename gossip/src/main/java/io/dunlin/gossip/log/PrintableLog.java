@@ -6,8 +6,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The logger used by members and nodes. Many logged values come from other machines or from files, so every value is
- * made {@linkplain PrintableText printable} here, regardless of the embedding application and the logging backend.
+ * A logger that sanitizes its arguments, used by gossip members and overlay nodes. Many logged values come from other
+ * machines or from files, so every value is made {@linkplain PrintableText printable} here, regardless of the embedding
+ * application and the logging backend.
  *
  * <p>Messages use the SLF4J format: {@code {}} is a placeholder for the next value, and the last value may be an
  * exception.

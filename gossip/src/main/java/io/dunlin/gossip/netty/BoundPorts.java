@@ -12,7 +12,7 @@ import java.nio.channels.DatagramChannel;
 import java.nio.channels.ServerSocketChannel;
 import org.jspecify.annotations.Nullable;
 
-/** A UDP and a TCP socket bound to one address and the same port. */
+/** A UDP socket and a TCP server socket that are bound to the same address and port. */
 record BoundPorts(DatagramChannel packets, ServerSocketChannel streams, InetSocketAddress address) {
     /**
      * The requested UDP receive buffer size, enough for 1,400 full packets. The operating system may impose a lower

@@ -143,7 +143,8 @@ final class InboundStream extends ChannelInboundHandlerAdapter implements PeerSt
         byte[] answer = receiver.call(peer, message);
         if (answer == null) {
             context.close();
-        } else if (!answers.reserve(answer.length)) { // a peer that does not read holds this memory until the deadline
+            // responses are charged to a budget, because a peer that never reads pins this memory until the deadline
+        } else if (!answers.reserve(answer.length)) {
             refuse(TransportCounter.STREAMS_REFUSED_NO_MEMORY);
         } else {
             answerLength = answer.length;
@@ -178,7 +179,8 @@ final class InboundStream extends ChannelInboundHandlerAdapter implements PeerSt
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable failure) {
-        if (!(failure instanceof IOException)) { // I/O errors are caused by the peer
+        // I/O errors are caused by the peer, so only other exceptions are reported as bugs
+        if (!(failure instanceof IOException)) {
             faults.report("a stream", failure);
         }
         context.close();

@@ -11,7 +11,7 @@ import java.util.function.IntFunction;
  * a failure. Confined to the event loop.
  */
 final class MessageCollector {
-    /** An upper bound on the message size that exceeds any length the framer accepts. */
+    /** A hard limit on the message size, in bytes. It is larger than any message length that the framer accepts. */
     static final int MAX_MESSAGE = 48 << 20;
 
     private static final int INITIAL_CAPACITY = 2048;
@@ -50,8 +50,9 @@ final class MessageCollector {
     }
 
     /**
-     * Consumes {@code input}, which the caller still owns. The start of the message is read first, because its length
-     * prefix, if any, determines how much memory is needed.
+     * Appends the readable bytes of {@code input}; the caller remains responsible for releasing the buffer. The
+     * beginning of the message is read separately first, because its length prefix, if any, determines how much memory
+     * is needed.
      */
     Progress add(ByteBuf input) {
         Progress progress = Progress.INCOMPLETE;
@@ -93,7 +94,7 @@ final class MessageCollector {
         int maxCapacity = Math.max(needed, messageLength < 0 ? MAX_MESSAGE : messageLength);
         int capacity =
                 Math.clamp(2L * bytes.length, Math.min(maxCapacity, Math.max(needed, INITIAL_CAPACITY)), maxCapacity);
-        // the initial buffer is not charged to the budget
+        // the initial buffer is not counted against the memory budget
         long more = capacity <= INITIAL_CAPACITY ? 0 : capacity - reserved;
         if (!memory.reserve(more)) {
             return false;

@@ -9,8 +9,8 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 
 /**
- * Resolves host names asynchronously. The JDK's resolver blocks in native code for as long as the DNS servers take, so
- * each lookup runs on its own platform thread. There are no more threads than calls in progress.
+ * Resolves host names asynchronously. The JDK's resolver blocks in native code until the DNS servers respond, so each
+ * lookup runs on its own platform thread. At most one thread is started per outbound connection.
  */
 final class NameLookup {
     private final Class<? extends InetAddress> preferred;

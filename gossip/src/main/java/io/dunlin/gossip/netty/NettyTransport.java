@@ -56,8 +56,8 @@ public final class NettyTransport implements Transport {
     private static final int MAX_PACKETS_PER_READ = 16;
 
     /**
-     * The maximum number of reads from one stream per event loop iteration. This is enough for most messages, and keeps
-     * a continuous sender from delaying packets.
+     * The maximum number of reads from one TCP stream per event loop iteration. This is enough for most messages, and
+     * prevents a peer that sends continuously from delaying the handling of UDP packets.
      */
     private static final int MAX_READS_PER_ITERATION = 4;
 

@@ -15,8 +15,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A stream opened by this member. It carries one request and at most one response. The caller is notified exactly once,
- * however the call ends.
+ * An outbound TCP connection that carries one request and at most one response. The caller is notified exactly once,
+ * whether the call succeeds, fails or times out.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // failures are observed when the channel closes, or in the write listener
 final class OutboundCall extends ChannelInboundHandlerAdapter {
@@ -147,8 +147,8 @@ final class OutboundCall extends ChannelInboundHandlerAdapter {
     }
 
     /**
-     * Returns the operating system's error message. It is taken from the cause, because Netty appends the address,
-     * which the caller already reports.
+     * Returns the operating system's error message for a failure. The message is taken from the exception's cause,
+     * because Netty's wrapper appends the remote address, which the caller already reports.
      */
     private static String reason(Throwable failure) {
         Throwable own = failure.getCause() == null ? failure : failure.getCause();

@@ -9,19 +9,21 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks inbound streams, and decides which one to evict when stream slots or memory run out. An attacker could open
- * many streams and never complete them, so a new stream is not rejected merely because all slots are taken. A stream is
- * evicted in favor of an address that uses less than half as much as its own address does. A stream that has been
- * incomplete for {@value #GRACE_SECONDS} s is evicted in favor of any address that uses at most as much. Genuine members send
- * their messages promptly. When many connect at once, each uses about the same amount, so they are served in arrival
- * order.
+ * Tracks inbound TCP streams, and decides which one to evict when the connection limit or the memory limit is reached.
+ * An attacker could open many streams and never complete them, so a new stream is not rejected merely because a limit
+ * has been reached.
+ *
+ * <p>Usage is totaled per source IP address. A stream may be evicted if its address uses more than twice as much as the
+ * requesting address. A stream that has been incomplete for {@value #GRACE_SECONDS} s may be evicted if its address
+ * uses at least as much as the requesting address. Legitimate members send their messages promptly. When many connect
+ * at once, each uses about the same amount, so they are handled in arrival order.
  *
  * <p>Confined to the event loop.
  */
 final class PeerStreams {
     /**
-     * The time after which an incomplete stream is overdue. A member needs less to send its message, even over a slow
-     * link.
+     * The time after which a stream with an incomplete message is overdue and can be evicted more easily, in seconds. A
+     * legitimate member sends its message in less time, even over a slow link.
      */
     static final int GRACE_SECONDS = 2;
 
@@ -45,7 +47,10 @@ final class PeerStreams {
         /** Returns the memory that the complete message is known to need, in bytes. */
         long needed();
 
-        /** Closes the stream to free a slot or memory. The stream must release its memory immediately. */
+        /**
+         * Closes the stream to free a connection slot or memory for another stream. The stream must release its memory
+         * immediately.
+         */
         void evict(boolean forMemory);
     }
 
@@ -77,7 +82,7 @@ final class PeerStreams {
         return true;
     }
 
-    /** Frees the slot of a stream. Idempotent. */
+    /** Removes a stream, so that it does not count toward the connection limits. Idempotent. */
     void remove(Stream stream) {
         streams.remove(stream);
     }
@@ -133,11 +138,11 @@ final class PeerStreams {
     }
 
     /**
-     * Returns the oldest evictable stream of the address with the highest usage, or null if no stream may be evicted
-     * for {@code asking}.
+     * Returns the oldest evictable stream of the IP address with the highest usage, or null if no stream may be evicted
+     * in favor of {@code requester}.
      *
-     * @param own the amount that {@code asking} would use
-     * @param forMemory true if usage is measured in bytes, false if in slots
+     * @param own the number of bytes or connections that {@code requester} would use
+     * @param forMemory true if usage is measured in bytes, false if in connections
      */
     @SuppressWarnings("ReferenceEquality") // streams are compared by identity
     private @Nullable Stream findVictim(Stream requester, long own, boolean forMemory, long now) {

@@ -4,9 +4,10 @@ import io.dunlin.gossip.wire.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The latest change to a row by its owner.
+ * The latest update of a table row, as replicated between members.
  *
- * @param version the sequence number of the change among all of the owner's changes in all tables, starting at 1
+ * @param version the sequence number of the update among all row updates by the same member, across all tables,
+ *     starting at 1
  * @param value the new value, or null if the row was removed
  */
 public record Entry(

@@ -1,9 +1,9 @@
 package io.dunlin.gossip.table;
 
 /**
- * A summary of the sender's replica of one owner's rows.
+ * A digest of the sender's replica of the table rows written by one member (their owner).
  *
- * @param version the version up to which the sender has all changes
+ * @param version the version up to which the sender has all of the owner's row updates
  * @param hash a hash of the rows as of {@code version}, equal on all members at that version; 0 if the sender is in the
  *     middle of a transfer
  */

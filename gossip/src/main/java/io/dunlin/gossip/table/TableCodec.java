@@ -40,10 +40,13 @@ public final class TableCodec {
     private static final int ROWS = 5;
     private static final int BUSY = 6;
 
-    /** The bytes that a {@link Rows} message needs besides its ranges: header, sender, request number and count. */
+    /** The fixed overhead of a {@link Rows} message, in bytes: header, sender name, request ID and range count. */
     private static final int ROWS_OVERHEAD = HEADER + stringSize(MAX_NAME) + 9 + 5;
 
-    /** The maximum sum of {@link #rangeSize} and {@link #entrySize} in one {@link Rows} message. */
+    /**
+     * The maximum payload of one {@link Rows} message, in bytes, measured as the sum of {@link #rangeSize} and
+     * {@link #entrySize} over its contents.
+     */
     public static final int MAX_ROWS = MAX_MESSAGE - ROWS_OVERHEAD;
 
     private static final int REMOVED = 0;
@@ -65,7 +68,7 @@ public final class TableCodec {
                 && data[3] == MAGIC[3];
     }
 
-    /** Returns an upper bound on the encoded size of an entry, in bytes. */
+    /** Returns an upper bound on the encoded size of one row update, in bytes. */
     public static int entrySize(Entry entry) {
         int value = entry.value() == null
                 ? 0
@@ -77,12 +80,12 @@ public final class TableCodec {
                 + value;
     }
 
-    /** Returns an upper bound on the encoded size of a range without its entries, in bytes. */
+    /** Returns an upper bound on the encoded size of a {@link RowRange}, excluding its entries, in bytes. */
     public static int rangeSize(String owner) {
         return stringSize(utf8Length(owner)) + 5 * 9 + 3;
     }
 
-    /** Returns an upper bound on the encoded size of an update without its entries, in bytes. */
+    /** Returns an upper bound on the encoded size of an {@link Update} message, excluding its entries, in bytes. */
     public static int updateSize(String owner) {
         return HEADER + rangeSize(owner);
     }

@@ -9,17 +9,25 @@ import java.util.List;
  */
 public sealed interface TableMessage {
     /**
-     * The number of buckets into which owners are hashed by name. It is limited by the 64-bit mask in {@link Digests}.
+     * The number of anti-entropy buckets. Each member's rows are assigned to a bucket by a hash of the member's name.
+     * The number is limited by the 64-bit mask in {@link Digests}.
      */
     int BUCKETS = Long.SIZE;
 
-    /** An owner's changes, which every member relays. */
+    /**
+     * A gossiped batch of row updates written by one member. Each member relays the batch when it first receives it.
+     */
     record Update(RowRange range) implements TableMessage {}
 
-    /** A hash of all {@link Buckets}. */
+    /**
+     * The first message of an anti-entropy round: a single hash over all of the sender's bucket hashes (see
+     * {@link Buckets}).
+     */
     record Summary(String sender, long hash) implements TableMessage {}
 
-    /** For each bucket, a hash of the digests of its owners. */
+    /**
+     * The sender's anti-entropy bucket hashes. Each hash covers the row digests of the members assigned to that bucket.
+     */
     record Buckets(String sender, List<Long> hashes) implements TableMessage {
         public Buckets {
             hashes = List.copyOf(hashes);
@@ -27,11 +35,11 @@ public sealed interface TableMessage {
     }
 
     /**
-     * The sender's digests for a set of owners.
+     * Digests of the sender's replicas, one for each listed member's rows.
      *
-     * @param buckets a mask in which bit i means that the list is complete for bucket i, so the receiver should report
-     *     any owner that is missing from it. If 0, the digests are an announcement, and the receiver should fetch what
-     *     it lacks
+     * @param buckets a bit mask in which bit i means that the list is complete for anti-entropy bucket i, so the
+     *     receiver should respond with any digests of that bucket that are not listed. If 0, the message announces new
+     *     rows, and the receiver should fetch those it is missing
      */
     record Digests(String sender, long buckets, List<OwnerDigest> digests) implements TableMessage {
         public Digests {
@@ -39,7 +47,7 @@ public sealed interface TableMessage {
         }
     }
 
-    /** A request for changes. The response is {@link Rows} or {@link Busy} with the same request number. */
+    /** A request for row updates. The response is a {@link Rows} or {@link Busy} message with the same request ID. */
     record Fetch(String sender, long request, List<Want> wants) implements TableMessage {
         public Fetch {
             wants = List.copyOf(wants);
@@ -47,19 +55,19 @@ public sealed interface TableMessage {
     }
 
     /**
-     * The point from which an owner's changes are requested.
+     * The part of a fetch request that asks for the row updates written by one member after a given version.
      *
-     * @param since the version up to which the requester has the owner's changes
-     * @param removalsKnown the version up to which the requester knows all removals of the rows it holds; at least
-     *     {@code since}
+     * @param since the version up to which the requester already has that member's row updates
+     * @param removalsKnown the version up to which the requester has seen every removal that affects its replica; at
+     *     least {@code since}
      */
     record Want(String owner, long generation, long since, long removalsKnown) {}
 
     /**
-     * The response to a {@link Fetch}, with as many changes as fit in one message. The requester must fetch again for
-     * the rest. An owner is omitted if the sender has nothing newer or the message is full. A range that starts at 0
-     * although a later version was requested replaces all of the owner's rows, because the sender has discarded
-     * tombstones that the requester missed.
+     * The response to a {@link Fetch}, with as many row updates as fit in one message. The requester must fetch again
+     * for the rest. A member's rows are omitted if the sender has nothing newer or the message is full. If the sender
+     * has discarded tombstones that the requester missed, the range starts at version 0 regardless of the request, and
+     * replaces all of that member's rows.
      */
     record Rows(String sender, long request, List<RowRange> ranges) implements TableMessage {
         public Rows {

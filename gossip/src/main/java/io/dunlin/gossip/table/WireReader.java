@@ -52,7 +52,7 @@ final class WireReader {
     }
 
     /**
-     * Reads an element count, and checks that this many elements of at least {@code leastSize} bytes fit in the
+     * Reads an element count, and checks that this many elements of at least {@code minSize} bytes each fit in the
      * remaining input.
      */
     int count(int minSize) throws ProtocolException {

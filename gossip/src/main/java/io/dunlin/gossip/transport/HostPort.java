@@ -5,8 +5,8 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 
 /**
- * A host and port in their usual text form: {@code 10.0.0.1:7946}, {@code [fd00::1]:7946}, {@code seed.example:7946}.
- * The host is a name or an IP address, and is never resolved.
+ * A host and port, written as {@code 10.0.0.1:7946}, {@code [fd00::1]:7946} or {@code seed.example:7946}. The host is a
+ * host name or an IP address; this class never resolves it.
  *
  * @param port the port number, 0 to 65,535
  */
@@ -24,10 +24,10 @@ public record HostPort(String host, int port) {
     }
 
     /**
-     * Parses {@code HOST:PORT} or {@code HOST}.
+     * Parses a string of the form {@code HOST:PORT} or {@code HOST}.
      *
-     * @param defaultPort the port to use if the text has none
-     * @throws IllegalArgumentException if the text has neither form
+     * @param defaultPort the port to use if the string has none
+     * @throws IllegalArgumentException if the string has neither form
      */
     public static HostPort parse(String text, int defaultPort) {
         int colon = text.lastIndexOf(':');
@@ -59,8 +59,8 @@ public record HostPort(String host, int port) {
     }
 
     /**
-     * Returns whether {@code text} is an IPv6 literal. The zone is not validated, because the address may be meant for
-     * another host.
+     * Returns whether {@code text} is an IPv6 literal. The scope ID (the {@code %eth0} suffix) is not validated,
+     * because it may name an interface of another host.
      */
     private static boolean isIpv6(String text) {
         try {

@@ -80,7 +80,7 @@ final class MemoryTransport implements Transport {
                 : new CallResult.Reply(Bytes.wrap(reply));
     }
 
-    /** A pending call, which reports its result exactly once. */
+    /** An in-flight request, whose callback is invoked exactly once. */
     private final class Call {
         private final Consumer<CallResult> done;
         private Clock.@Nullable Timer timer;

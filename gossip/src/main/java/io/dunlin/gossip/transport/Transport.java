@@ -35,7 +35,7 @@ public interface Transport extends AutoCloseable {
     @Override
     void close();
 
-    /** The result of a call. */
+    /** The result of a request sent with {@link Transport#call}. */
     sealed interface CallResult {
         /** The request was handed to the peer's operating system, and no response was expected. */
         record Sent() implements CallResult {}
@@ -46,7 +46,7 @@ public interface Transport extends AutoCloseable {
         record Failed(String why) implements CallResult {}
     }
 
-    /** Receives incoming packets and calls. */
+    /** Receives incoming UDP packets and stream requests. */
     interface Receiver {
         /** Handles a packet. The receiver takes ownership of {@code packet}. */
         void packet(InetSocketAddress from, byte[] packet);
@@ -59,7 +59,8 @@ public interface Transport extends AutoCloseable {
         byte @Nullable [] call(InetSocketAddress from, byte[] message);
 
         /**
-         * Creates a framer for one stream. It is used by one thread at a time, which need not be the protocol thread.
+         * Creates a framer for one stream. The framer is used by one thread at a time, which need not be the protocol
+         * thread.
          */
         Framer newFramer();
     }

@@ -9,18 +9,26 @@ import org.jspecify.annotations.Nullable;
  */
 final class Compression {
     private static final int LZW = 0;
-    /** The maximum size of the envelope: type byte, map header, two field names, the algorithm and the length. */
+    /**
+     * The maximum size of the envelope around the compressed data, in bytes: type byte, map header, two field names,
+     * algorithm ID and length prefix.
+     */
     private static final int OVERHEAD = 17;
 
     private @Nullable LzwEncoder encoder;
     private @Nullable LzwDecoder decoder;
 
-    /** Returns {@code body} compressed in an envelope, or null if that would not be shorter. */
+    /**
+     * Compresses {@code body} and wraps it in a compression envelope. Returns null if the result would not be shorter
+     * than {@code body}.
+     */
     byte @Nullable [] shortened(byte[] body) {
         return compressed(body, new byte[body.length]);
     }
 
-    /** Returns {@code body} compressed in an envelope, even if that is longer. */
+    /**
+     * Compresses {@code body} and wraps it in a compression envelope, even if the result is longer than {@code body}.
+     */
     byte[] compressed(byte[] body) {
         byte[] envelope = compressed(body, new byte[OVERHEAD + LzwEncoder.maxLength(body.length)]);
         if (envelope == null) {

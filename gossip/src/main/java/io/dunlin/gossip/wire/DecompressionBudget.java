@@ -1,8 +1,9 @@
 package io.dunlin.gossip.wire;
 
 /**
- * A budget that limits the size of decompressed data. Bytes are charged before they are written and are never refunded,
- * so input that fails to decode cannot cost more than valid input.
+ * Limits the total size of decompressed data, to guard against decompression bombs. Bytes are deducted from the budget
+ * before they are written and are not returned if decoding fails, so invalid input cannot cause more work than valid
+ * input.
  */
 final class DecompressionBudget {
     private final int limit;

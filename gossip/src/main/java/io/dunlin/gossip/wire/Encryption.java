@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 final class Encryption {
     static final int PADDED = 0;
     static final int PLAIN = 1;
-    /** The maximum number of bytes added to the plaintext, indexed by version. */
+    /** The maximum encryption overhead in bytes, indexed by encryption version. */
     private static final int[] OVERHEAD = {45, 29};
 
     private static final String TRANSFORMATION = "AES/GCM/NoPadding";
@@ -114,7 +114,7 @@ final class Encryption {
                 if (primary == key) {
                     throw e;
                 }
-                key = primary; // the previous key was removed concurrently
+                key = primary; // the chosen key was removed concurrently, so retry with the current primary key
             }
         }
     }
@@ -165,8 +165,8 @@ final class Encryption {
     }
 
     /**
-     * Creates a cipher with an explicit provider. A cipher that selects its provider lazily becomes unusable if its
-     * first key has just been wiped.
+     * Creates a cipher with an explicit provider. With lazy provider selection, a cipher becomes permanently unusable
+     * if the first key passed to it has just been destroyed.
      */
     private static Cipher newCipher() {
         try {

@@ -7,9 +7,10 @@ import java.net.UnknownHostException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An IPv4 address that was received in its 16-byte form, which members that listen on the wildcard address use.
- * memberlist compares the raw bytes ({@code aliveNode} in state.go), so relaying the address in 4 bytes would cause a
- * name conflict. Within this library it equals the same address received in 4 bytes.
+ * An IPv4 address that was received in its 16-byte IPv4-mapped form, as sent by members that listen on the wildcard
+ * address. The form must be preserved: memberlist compares the raw bytes ({@code aliveNode} in state.go), so it would
+ * report a name conflict if the address were relayed in 4 bytes. Within this library, the 16-byte and 4-byte forms of
+ * an address are equal.
  */
 final class Ipv4MappedAddress extends InetSocketAddress {
     private static final long serialVersionUID = 1;

@@ -4,8 +4,9 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * The list of a member's rotating keys, appended to its metadata. Peers thus learn a member's keys together with the
- * member itself, and a restarted member overrides its earlier list:
+ * The IDs of a member's rotating encryption keys, appended to its gossip metadata. Because the IDs travel in the alive
+ * message, peers learn which keys a member has as soon as they learn of the member, and a restarted member overrides
+ * its earlier list:
  * <pre>
  * other metadata │ key IDs (8 each), newest first │ count (1) │ "DKey" (4)
  * </pre>
@@ -27,7 +28,10 @@ public final class KeyAnnouncement {
 
     private KeyAnnouncement() {}
 
-    /** Returns {@code meta} with the first {@link #MAX_KEYS} IDs appended, or unchanged if there are no IDs. */
+    /**
+     * Returns {@code meta} with an announcement of the first {@link #MAX_KEYS} key IDs appended, or {@code meta} itself
+     * if {@code ids} is empty.
+     */
     static Bytes append(Bytes meta, long[] ids) {
         if (ids.length == 0) {
             return meta;
@@ -54,7 +58,7 @@ public final class KeyAnnouncement {
         return false;
     }
 
-    /** Returns {@code meta} without its key announcement. */
+    /** Returns a member's metadata without the trailing list of key IDs. */
     public static Bytes strip(Bytes meta) {
         int count = count(meta);
         return count == 0

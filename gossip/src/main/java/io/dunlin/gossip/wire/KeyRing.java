@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class KeyRing implements Keys, AutoCloseable {
     /**
-     * The maximum number of keys. It is limited because a packet that cannot be decrypted costs one attempt per key.
+     * The maximum number of keys in a ring. The number is limited because every key is tried on a packet that cannot be
+     * decrypted.
      */
     public static final int MAX_KEYS = 16;
 
@@ -118,15 +119,15 @@ public final class KeyRing implements Keys, AutoCloseable {
     }
 
     /**
-     * Returns an immutable snapshot of the keys, primary first. A key that is removed later is wiped in the snapshot
-     * too.
+     * Returns an immutable snapshot of the key list, primary key first. The snapshot shares its key objects with the
+     * ring, so a key that is removed from the ring later is zeroed in the snapshot too.
      */
     @Override
     public List<Key> keys() {
         return keys;
     }
 
-    /** Wipes all keys. Encryption and decryption fail afterwards. */
+    /** Zeroes and removes all keys. Encryption and decryption fail afterwards. */
     @Override
     public synchronized void close() {
         List<Key> old = keys;
@@ -160,10 +161,10 @@ public final class KeyRing implements Keys, AutoCloseable {
         }
     }
 
-    /** The result of a change to the ring. */
+    /** The result of an operation on the key ring. */
     public enum Outcome {
         DONE,
-        /** The ring was already in the requested state. */
+        /** The key ring was already in the requested state, so nothing changed. */
         UNCHANGED,
         UNKNOWN_KEY,
         /** The key is the primary key, which cannot be removed because outgoing messages are encrypted with it. */
@@ -225,7 +226,10 @@ public final class KeyRing implements Keys, AutoCloseable {
             return "RAW";
         }
 
-        /** Returns a copy of the key material, or null once the key has been removed, which makes ciphers reject it. */
+        /**
+         * Returns a copy of the key material. Returns null once the key has been removed from its ring, so that ciphers
+         * reject the key.
+         */
         @Override
         public synchronized byte @Nullable [] getEncoded() {
             return bytes == null ? null : bytes.clone();

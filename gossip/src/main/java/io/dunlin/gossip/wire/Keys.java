@@ -2,9 +2,9 @@ package io.dunlin.gossip.wire;
 
 import java.util.List;
 
-/** The keys with which a member encrypts and decrypts. Thread-safe. */
+/** The keys that a member uses to encrypt and decrypt gossip traffic. Thread-safe. */
 public sealed interface Keys permits KeyRing, TurningKeys {
-    /** Returns the key that encrypts messages for which no more specific key applies. */
+    /** Returns the default encryption key, which is used unless a rotating key is selected for the recipient. */
     KeyRing.Key primary();
 
     /** Returns the keys accepted for decryption, in the order in which they are tried. */

@@ -43,8 +43,8 @@ final class Label {
     }
 
     /**
-     * Checks that {@code bytes} starts with this label, or with no label if this one is empty. Returns the offset after
-     * the header.
+     * Checks that {@code bytes} starts with this cluster's label header, or has no label header if the cluster has no
+     * label. Returns the offset of the first byte after the header.
      */
     int skipHeader(byte[] bytes) throws ProtocolException {
         boolean isHere =

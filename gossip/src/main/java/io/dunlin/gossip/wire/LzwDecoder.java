@@ -32,8 +32,10 @@ final class LzwDecoder {
         long bits = 0;
         int bitCount = 0;
         int width = MIN_WIDTH;
-        int last = END; // the entry that the next code defines: the previous output plus the next code's first byte
-        int lastLength = 0; // the length of the previous code's output; 0 if the next code defines no entry
+        // the dictionary entry that the next code will define, as the previous code's output plus the first byte of the
+        // next code's output
+        int last = END;
+        int lastLength = 0; // the length of the previous code's output, or 0 if the next code adds no dictionary entry
         while (true) {
             while (bitCount < width) {
                 if (position == to) {
@@ -78,7 +80,7 @@ final class LzwDecoder {
                 if (width < MAX_WIDTH) {
                     width++;
                 } else {
-                    // the table is full, and stays unchanged until a clear code
+                    // the dictionary is full, so no entries are added until the next clear code
                     last--;
                     lastLength = 0;
                 }
@@ -87,8 +89,8 @@ final class LzwDecoder {
     }
 
     /**
-     * Copies within {@code out}. The ranges overlap if a code is used immediately after it is defined, because its last
-     * byte is its own first byte.
+     * Copies bytes within {@code out}, allowing the ranges to overlap. They overlap when a code is used immediately
+     * after it is defined (the LZW KwKwK case), because the last byte of its sequence is then a copy of the first.
      */
     private static void copy(byte[] out, int from, int to, int size) {
         if (from + size <= to) {

@@ -18,14 +18,15 @@ final class LzwEncoder {
     private static final byte[] NONE = new byte[0];
 
     /**
-     * An open-addressing hash table. An entry packs the prefix code (12 bits), the next byte (8) and the code of the
-     * pair (12). 0 marks an empty slot, because no pair has code 0.
+     * The LZW dictionary, as an open-addressing hash table. Each entry packs a prefix code (12 bits), the following
+     * byte (8 bits), and the code assigned to that pair (12 bits). 0 marks an empty slot, because no pair is assigned
+     * code 0.
      */
     private final int[] table = new int[4 << MAX_WIDTH];
 
     /**
-     * The number of slots of {@link #table} in use. Short input needs few slots, and clearing the whole table would
-     * take longer than compressing it.
+     * The number of slots of {@link #table} used for the current input. A short input uses only part of the table,
+     * because clearing the whole table would take longer than compressing the input.
      */
     private int entries;
 
@@ -55,7 +56,7 @@ final class LzwEncoder {
         bits = 0;
         bitCount = 0;
         int pairs = Math.min(in.length, 1 << MAX_WIDTH);
-        // at least twice the number of pairs, and at most the whole table
+        // size the hash table to at least twice the number of possible entries, up to its full capacity
         entries = Integer.highestOneBit(pairs | 64) << 2;
         clear();
         write(CLEAR);

@@ -13,8 +13,8 @@ public sealed interface Message {
     int MAX_META = 512;
 
     /**
-     * The originator of a probe, which protocol versions above 2 include so that the response can be routed back. Null
-     * fields are not sent.
+     * The address and name of the member that sent a probe. Protocol versions above 2 include them so that the response
+     * can be routed back. Null fields are not sent.
      */
     record Source(
             @Nullable InetSocketAddress address, @Nullable String node) {
@@ -31,12 +31,16 @@ public sealed interface Message {
     record IndirectPing(long sequence, InetSocketAddress target, String node, boolean nack, Source source)
             implements Message {}
 
+    /** Acknowledges the ping with the given sequence number. */
     record Ack(long sequence, Bytes payload) implements Message {}
 
+    /** Reports that the target of an {@link IndirectPing} did not respond in time. */
     record Nack(long sequence) implements Message {}
 
+    /** Announces that the member {@code from} suspects that the member {@code node} has failed. */
     record Suspect(long incarnation, String node, String from) implements Message {}
 
+    /** Announces that a member is alive, with its address, metadata and protocol versions. */
     record Alive(long incarnation, String node, InetSocketAddress address, Bytes meta, Versions versions)
             implements Message {}
 
@@ -52,7 +56,7 @@ public sealed interface Message {
      */
     record PushPull(boolean join, List<NodeState> nodes, Bytes userState) implements Message {}
 
-    /** An error response that says why the peer rejected a request. Sent only on streams. */
+    /** An error response that says why the peer rejected a request. Sent only on TCP streams. */
     record Refusal(String error) implements Message {}
 
     /** The state of one member in a {@link PushPull} message. */

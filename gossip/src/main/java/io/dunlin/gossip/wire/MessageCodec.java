@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 public final class MessageCodec {
     /** The maximum length of a node name, in bytes of UTF-8. memberlist has no limit, but any host name fits. */
     public static final int MAX_NAME = 255;
-    /** The maximum accepted length of the text of a {@link Refusal}, in bytes. */
+    /** The maximum accepted length of the error string in a {@link Refusal} (error response), in bytes. */
     static final int MAX_ERROR = 4096;
     /** The maximum length of the payload of an {@link Ack}, in bytes, which equals the maximum packet size. */
     static final int MAX_PAYLOAD = 0xffff;
@@ -82,7 +82,7 @@ public final class MessageCodec {
     }
 
     private static byte[] encode(IndirectPing ping) {
-        // the Source* field names sort between SeqNo and Target
+        // fields are written in alphabetical order, so the Source* fields go between SeqNo and Target
         MsgPackWriter out = begin(MessageType.INDIRECT_PING, 5 + fields(ping.source()))
                 .field(Field.NACK)
                 .bool(ping.nack())
@@ -344,7 +344,7 @@ public final class MessageCodec {
         return (int) in.unsigned(MAX_PORT);
     }
 
-    /** Reads an address of 4 or 16 bytes, or an empty one. */
+    /** Reads an IP address of 4 or 16 bytes. Returns an empty array if the field is empty. */
     static byte[] address(MsgPackReader in) throws ProtocolException {
         byte[] raw = in.raw(16);
         if (raw.length != 0 && raw.length != 4 && raw.length != 16) {
@@ -363,8 +363,8 @@ public final class MessageCodec {
     }
 
     /**
-     * Reads the versions. An empty field yields all zeros, because memberlist omits the versions of a node when it does
-     * not know them.
+     * Reads a node's protocol and delegate versions. An empty field yields all zeros, because memberlist omits the
+     * versions when it does not know them.
      */
     static Versions versions(MsgPackReader in) throws ProtocolException {
         byte[] raw = in.raw(VERSIONS);

@@ -15,7 +15,10 @@ final class MessageType {
     static final int COMPOUND = 7;
     static final int USER = 8;
     static final int COMPRESSED = 9;
-    /** Used only on streams. An encrypted packet starts with the encryption version instead. */
+    /**
+     * The type of an encrypted message on a TCP stream. Encrypted UDP packets have no type byte, and start with the
+     * encryption version instead.
+     */
     static final int ENCRYPTED = 10;
 
     static final int NACK = 11;

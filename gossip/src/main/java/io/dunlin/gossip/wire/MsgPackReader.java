@@ -76,7 +76,7 @@ final class MsgPackReader {
             case 0xcc -> bigEndian(1);
             case 0xcd -> bigEndian(2);
             case 0xce -> bigEndian(4);
-            case 0xcf, 0xd3 -> bigEndian(8); // values from 2^63 read as negative, and are rejected below
+            case 0xcf, 0xd3 -> bigEndian(8); // values of 2^63 or more are read as negative, and are rejected below
             case 0xd0 -> (byte) bigEndian(1);
             case 0xd1 -> (short) bigEndian(2);
             case 0xd2 -> (int) bigEndian(4);
@@ -139,8 +139,8 @@ final class MsgPackReader {
     }
 
     /**
-     * Reads the header of a byte string and returns its length. The complete string is then available at
-     * {@link #position}.
+     * Reads the header of a byte string and returns the string's length. The string's bytes are verified to be present,
+     * and start at {@link #position}.
      */
     int rawLength() throws ProtocolException {
         int lead = next();
@@ -162,7 +162,7 @@ final class MsgPackReader {
         return (int) length;
     }
 
-    /** Skips {@code length} bytes, whose presence {@link #rawLength} has verified. */
+    /** Skips {@code length} bytes. The caller must have verified with {@link #rawLength} that they are present. */
     void skipBytes(int length) {
         position += length;
     }

@@ -69,7 +69,7 @@ final class MsgPackSkipper {
         return new ProtocolException(Refused.TRUNCATED, "declared length of a value exceeds the limit");
     }
 
-    /** Returns the size of the length field that follows the lead byte. */
+    /** Returns the size in bytes of the length field that follows a MessagePack format byte. */
     private static int lengthSize(int lead) {
         return switch (lead) {
             case 0xc4, 0xc7, 0xd9 -> 1;
@@ -99,7 +99,7 @@ final class MsgPackSkipper {
             case 0xd7 -> 9;
             case 0xd8 -> 17;
             case 0xc1 -> throw new ProtocolException(Refused.MALFORMED, "invalid MessagePack lead byte 0xc1");
-            default -> 0; // nil, booleans, and the large maps and arrays
+            default -> 0; // nil, booleans, array 16/32 and map 16/32 have no payload besides nested values
         };
     }
 

@@ -123,7 +123,7 @@ public final class PacketCodec {
         }
         int length = COMPOUND_HEADER;
         for (byte[] message : messages) {
-            // capped to avoid overflow; a longer message is rejected anyway
+            // each length is capped to avoid integer overflow; an oversized packet is rejected below anyway
             length += COMPOUND_PART + Math.min(message.length, MAX_PACKET);
         }
         if (length > MAX_PACKET) {
@@ -212,7 +212,9 @@ public final class PacketCodec {
         void accept(Message message, KeyRing.@Nullable Key by);
     }
 
-    /** The state of decoding one packet: its resource limits and its first error. */
+    /**
+     * The state for decoding one packet: the remaining decompression budget, the message count, and the first error.
+     */
     private final class Unpacking {
         private final Sink out;
         private final KeyRing.@Nullable Key by;

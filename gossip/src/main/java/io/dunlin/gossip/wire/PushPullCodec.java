@@ -20,8 +20,8 @@ import java.util.List;
  */
 final class PushPullCodec {
     /**
-     * The encoded size of a node that has only an address. It bounds the initial capacity of the node list by the bytes
-     * actually received.
+     * The minimum encoded size of a node, in bytes, which is that of a node with only an address. It limits the initial
+     * capacity of the node list to what the received bytes could contain.
      */
     private static final int MIN_NODE_SIZE = 11;
 
@@ -77,7 +77,7 @@ final class PushPullCodec {
     /**
      * Decodes a push/pull message.
      *
-     * @param maxNodes the maximum number of nodes for which there is memory
+     * @param maxNodes the maximum number of nodes to accept, derived from the heap size
      */
     static PushPull decode(MsgPackReader in, int maxNodes) throws ProtocolException {
         Header header = header(in);

@@ -32,7 +32,10 @@ import org.jspecify.annotations.Nullable;
 public final class StreamCodec {
     /** The maximum size of an encrypted or compressed message that memberlist accepts, in bytes. */
     public static final int MAX_WRAPPED = 20 << 20;
-    /** The maximum size of a plain message, and of a compressed message after decompression, in bytes. */
+    /**
+     * The maximum size of an unencrypted, uncompressed message, and of a compressed message after decompression, in
+     * bytes.
+     */
     public static final int MAX_CLEAR = 40 << 20;
     /** The maximum size of a user message, in bytes. */
     public static final int MAX_USER_MESSAGE = 20 << 20;
@@ -43,12 +46,12 @@ public final class StreamCodec {
 
     static final int ENCRYPTED_HEADER = 5;
 
-    /** The divisor of the heap size that limits the size of a decompressed message. */
+    /** A decompressed message may be at most the maximum heap size divided by this value. */
     private static final int DECOMPRESSED_DIVISOR = 16;
 
     /**
-     * The heap required per node of a push/pull message, in bytes. A node encoded in eleven bytes can take a few
-     * hundred in memory; this limits all nodes to a tenth of the heap.
+     * The heap size budgeted per node of a push/pull message, in bytes. A node encoded in eleven bytes can occupy a few
+     * hundred bytes once decoded, so this limits the decoded node list to a tenth of the heap.
      */
     private static final int HEAP_PER_NODE = 4096;
 
@@ -87,8 +90,8 @@ public final class StreamCodec {
     }
 
     /**
-     * Returns a codec that rejects messages too large for the given heap once decoded. A message of 20 KB can
-     * decompress to 40 MiB, which can hold a million nodes.
+     * Returns a codec that rejects messages whose decoded form would be too large for the given heap. This guards
+     * against decompression bombs: a 20 KB message can decompress to 40 MiB and list a million nodes.
      *
      * @param maxHeap the maximum heap size of the process, in bytes
      */
@@ -129,7 +132,7 @@ public final class StreamCodec {
         return encodeReply(message, null);
     }
 
-    /** Encodes a response on a stream: a push/pull, an ack or a refusal. */
+    /** Encodes a response on a stream: a push/pull, an ack or an error response. */
     public byte[] encodeReply(Message message, KeyRing.@Nullable Key by) {
         return encode(message, by, Bytes.EMPTY.array());
     }
@@ -199,7 +202,8 @@ public final class StreamCodec {
     public record Request(Message message, KeyRing.@Nullable Key by) {}
 
     /**
-     * Decodes the request that opened a stream. {@code message} must have the length that a {@link StreamFramer} found.
+     * Decodes the request received on an inbound stream. {@code message} must be exactly one message, as delimited by a
+     * {@link StreamFramer}.
      */
     public Request decode(byte[] message) throws ProtocolException {
         return decode(message, label.skipHeader(message));

@@ -13,12 +13,15 @@ public final class StreamFramer {
     /** Indicates that the message is malformed or too long, and that the stream must be closed. */
     public static final int MALFORMED = -2;
 
-    /** The maximum length of a header map, and of a message that consists only of a map, in bytes. */
+    /**
+     * The maximum encoded length of a message's MessagePack field map, in bytes. This applies both to header maps and
+     * to messages that consist only of a map.
+     */
     static final int MAX_FIELDS_LENGTH = 1 << 17;
 
     private final MsgPackSkipper values = new MsgPackSkipper();
     private Step step = Step.LABEL;
-    /** The offset at which the next step starts, or the end of the message after the last step. */
+    /** The offset at which the next parsing step starts, or the end of the message once parsing is complete. */
     private int position;
 
     private int type;
@@ -29,9 +32,12 @@ public final class StreamFramer {
     private enum Step {
         LABEL,
         TYPE,
-        /** The length prefix of an encrypted message. */
+        /** Reading the length prefix of an encrypted message. */
         LENGTH,
-        /** The message's only map, or the header map that describes what follows. */
+        /**
+         * Reading the MessagePack field map, which is either the whole message or a header that gives the size of the
+         * remaining data.
+         */
         FIELDS,
         NODES,
         END,
@@ -62,7 +68,7 @@ public final class StreamFramer {
         }
     }
 
-    /** Performs the next step. Returns false if it needs more bytes. */
+    /** Performs the next parsing step. Returns false if more bytes are needed. */
     private boolean advance(byte[] bytes, int length) throws ProtocolException {
         return switch (step) {
             case LABEL -> label(bytes, length);

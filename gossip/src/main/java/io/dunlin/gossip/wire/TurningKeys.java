@@ -5,9 +5,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A member's keys under automatic key rotation: the rotating keys, plus the key ring, whose keys are sufficient to
- * join. Rotating keys are supplied by the application, never by gossip messages, and may temporarily differ between
- * members.
+ * A member's encryption keys under automatic key rotation. They consist of the rotating keys and the static key ring,
+ * which is all that a new member needs in order to join. Rotating keys are supplied by the application, never by gossip
+ * messages, and may temporarily differ between members.
  *
  * <p>A message to a member is encrypted with the newest local key that the member has {@linkplain KeyAnnouncement
  * announced}. If there is none, because the member is new, has lost its keys or runs plain memberlist, the ring's
@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TurningKeys implements Keys, AutoCloseable {
     /**
-     * The maximum number of rotating keys. It is limited because a packet that cannot be decrypted costs one attempt
-     * per key.
+     * The maximum number of rotating keys. The number is limited because every key is tried on a packet that cannot be
+     * decrypted.
      */
     public static final int MAX_KEYS = 8;
 
@@ -37,8 +37,9 @@ public final class TurningKeys implements Keys, AutoCloseable {
     }
 
     /**
-     * Replaces the rotating keys. Other members learn of them only through {@link #announce}. Previous keys that are
-     * not in the list are wiped, so their successors should have been in use for longer than a packet is in flight.
+     * Replaces the rotating keys. Other members learn which keys this member has only through {@link #announce}.
+     * Previous keys that are not in the new list are zeroed immediately. To avoid packet loss, omit a key only after a
+     * newer key has been in use for longer than a packet can be in flight.
      *
      * @param newestFirst up to {@value #MAX_KEYS} keys of 16, 24 or 32 bytes each; they are copied
      */
@@ -90,7 +91,7 @@ public final class TurningKeys implements Keys, AutoCloseable {
         return ring.primary();
     }
 
-    /** Returns {@code meta} with an announcement of the rotating keys appended. */
+    /** Returns the member metadata {@code meta} with the IDs of the rotating keys appended. */
     public Bytes announce(Bytes meta) {
         return KeyAnnouncement.append(
                 meta, rotating.stream().mapToLong(KeyRing.Key::id).toArray());
@@ -104,7 +105,7 @@ public final class TurningKeys implements Keys, AutoCloseable {
         return now.isEmpty() ? 0 : now.getFirst().sealed();
     }
 
-    /** Wipes the rotating keys. */
+    /** Zeroes and removes the rotating keys. */
     @Override
     public void close() {
         turn(List.of());
