@@ -6,18 +6,19 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /**
- * The address pool of a Docker network. Docker requests the pool before it creates the network, and the request
- * identifies neither. Unless the user specified a subnet, the pool therefore covers all addresses and has a placeholder
- * gateway. Docker passes that gateway back when it creates the network, which links the network to its pool.
+ * The address pool of a Docker network. Docker requests the pool before it creates the network, and the request does
+ * not identify the network. Unless the user specified a subnet, the pool therefore covers all addresses and has a
+ * random placeholder gateway. Docker passes that gateway back when it creates the network, which links the network to
+ * its pool.
  *
  * @param id the subnet, or the placeholder gateway address
  */
 record AddressPool(String id) {
-    /** The name of this driver's address space, which shows that a network uses this IPAM driver. */
+    /** The name of this IPAM driver's address space. It identifies the Docker networks that use this IPAM driver. */
     static final String SPACE = "dunlin";
 
     private static final String ANY = "0.0.0.0/0";
-    // placeholders come from 0.0.0.0/8, which has no host addresses (RFC 6890)
+    // Placeholder gateways are taken from 0.0.0.0/8, which contains no host addresses (RFC 6890).
     private static final int NUMBERS = 1 << 24;
 
     /** Returns a pool for a network whose subnet is determined by the cluster. */

@@ -12,8 +12,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Reference-counts the services for the Docker and Compose aliases of this host's containers. A service exists as long
- * as a container on this host or another one uses it. Thread-safe.
+ * Reference-counts the services that implement the Docker and Compose network aliases of this host's containers. A
+ * service exists as long as a container on any host uses it. Thread-safe.
  */
 final class AliasServices {
     private record Name(String network, String folded) {
@@ -22,7 +22,10 @@ final class AliasServices {
         }
     }
 
-    /** A service and the reservation names of the local containers that use it. */
+    /**
+     * A service and the local containers that use it. Containers are identified by the names of their address
+     * reservations.
+     */
     private record Used(OverlayService service, Set<String> users) {}
 
     // guarded by this
@@ -57,8 +60,9 @@ final class AliasServices {
     }
 
     /**
-     * Creates a service. In a swarm only managers allocate virtual IPs, so an alias falls back to DNS round robin over
-     * the containers' addresses. A routing mesh port needs a virtual IP, and is rejected there.
+     * Creates the service for a network alias. In a swarm only managers can allocate virtual IPs, so the alias falls
+     * back to DNS round robin over the containers' addresses. A port on the routing mesh requires a virtual IP, so it
+     * has no such fallback and is rejected in a swarm.
      */
     private static OverlayService create(OverlayNetwork network, ServiceSpec service) throws IOException {
         try {

@@ -9,14 +9,14 @@ import java.util.List;
 import java.util.stream.StreamSupport;
 
 /**
- * A container's attachment to one network. Docker's calls fill it in step by step: first the addresses, then the
- * endpoint, and finally the container's sandbox.
+ * A container's attachment to one network. Successive Docker plugin calls populate it: first the addresses, then the
+ * endpoint, and finally the container's sandbox (network namespace).
  *
- * @param reservation the name under which the addresses are reserved
+ * @param reservation the name under which the addresses are reserved in the cluster
  * @param network the ID of the Docker network
  * @param addresses one address from each subnet
  * @param endpoint Docker's endpoint ID, or empty if there is no endpoint yet
- * @param name the container's name, or empty if the endpoint has not joined a container
+ * @param name the container's name, or empty if the endpoint is not attached to a container
  * @param sandbox the path of the container's network namespace
  * @param device the name of the interface inside the container
  * @param services the container's aliases in the network

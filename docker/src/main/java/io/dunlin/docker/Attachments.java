@@ -34,7 +34,10 @@ final class Attachments {
         return reserved;
     }
 
-    /** Creates an endpoint with the reserved addresses, which are identified by the one address that Docker knows. */
+    /**
+     * Creates a Docker endpoint from an address reservation. The reservation is looked up by the given address, which
+     * is the only one of its addresses that Docker knows.
+     */
     Attachment create(String network, String endpoint, IpAddress address) {
         Optional<Attachment> before = find(endpoint);
         if (before.isPresent()) {

@@ -51,7 +51,8 @@ final class ContainerRestorer {
                                     (Attachment each) -> each.ports().isEmpty())
                             .thenComparing(this::networkName))
                     .toList();
-            before.forEach(this::claim); // reserve all addresses first, so that nothing else is allocated one of them
+            // Reserve all addresses first, so that none of them is allocated to another endpoint in the meantime.
+            before.forEach(this::claim);
             restoreAll(before);
         });
     }
@@ -61,7 +62,7 @@ final class ContainerRestorer {
         List<Attachment> lost = state.attachments().stream()
                 .filter(containers::hasLostInterface)
                 .toList();
-        for (Attachment each : lost) { // detach all before reattaching any, because they may share services
+        for (Attachment each : lost) { // Detach all containers before reattaching any, because they may share services.
             try {
                 containers.detach(each);
             } catch (IOException | RuntimeException e) {
@@ -87,15 +88,16 @@ final class ContainerRestorer {
         try {
             var _ = networks.overlay(joined.network()).reserveAddresses(joined.reservation(), joined.addresses());
         } catch (IOException | RuntimeException e) {
-            log.accept("cannot reattach container " + joined.name() + " yet: " + e.getMessage()); // restore() retries
+            // restore() retries the reservation.
+            log.accept("cannot reattach container " + joined.name() + " yet: " + e.getMessage());
         }
     }
 
     /**
-     * Reattaches one container, retrying until it succeeds or the container is gone.
+     * Reattaches one container, retrying until that succeeds or the container has stopped.
      *
-     * @param attachments one attachment per network. The first provides the default route, matching Docker's choice:
-     *     the network with the published ports, or else the first by name
+     * @param attachments one attachment per network. The first one provides the default route, matching Docker's
+     *     choice: the network with the published ports, or else the first network by name
      */
     private void restore(List<Attachment> attachments) {
         var waiting = new ArrayList<>(attachments);
@@ -103,9 +105,9 @@ final class ContainerRestorer {
         while (!isClosed && !waiting.isEmpty()) {
             for (Attachment each : List.copyOf(waiting)) {
                 try {
-                    Optional<EndpointSpec> place = state.attachments().contains(each) ? place(each) : Optional.empty();
-                    if (place.isPresent()) {
-                        containers.reattach(each, place.get());
+                    Optional<EndpointSpec> spec = state.attachments().contains(each) ? place(each) : Optional.empty();
+                    if (spec.isPresent()) {
+                        containers.reattach(each, spec.get());
                     }
                     waiting.remove(each);
                 } catch (IOException | RuntimeException e) {

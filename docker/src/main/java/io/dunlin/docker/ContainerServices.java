@@ -12,8 +12,9 @@ import java.util.Map;
 import java.util.function.BooleanSupplier;
 
 /**
- * Manages the services of which this host's containers are backends. A container gets one service for each Docker or
- * Compose alias, up to a limit, and a private service if it publishes ports. Thread-safe; changes are serialized.
+ * Manages the services that have this host's containers as backends. A container gets one service for each Docker or
+ * Compose network alias, up to a limit, and a dedicated service if it publishes ports. Thread-safe; changes are
+ * serialized.
  */
 final class ContainerServices {
     /**
@@ -22,23 +23,29 @@ final class ContainerServices {
      */
     private static final int MAX_SERVICES = 9;
 
-    /** The maximum number of routing mesh ports per container. One service is kept for its host-local ports. */
+    /**
+     * The maximum number of routing mesh ports per container. Each needs its own service, and one service is reserved
+     * for the container's host-local ports.
+     */
     private static final int MAX_MESH_PORTS = MAX_SERVICES - 1;
 
-    /** The name prefix of the service for a container's host-local ports. The reservation name follows it. */
+    /**
+     * The name prefix of the service for a container's host-local ports. The name of the container's address
+     * reservation is appended.
+     */
     private static final String PORTS = "ports-of-";
 
     private final AliasServices names = new AliasServices();
-    private final Map<String, Serving> serving = new HashMap<>(); // keyed by reservation; guarded by this
+    private final Map<String, Serving> serving = new HashMap<>(); // keyed by address reservation name; guarded by this
 
     private record Serving(OverlayNetwork network, List<String> services, Map<PortMapping, OpenPort> ports) {}
 
     /**
-     * Reconciles a container's services and published ports with its attachment.
+     * Reconciles a container's services and published ports with its network attachment.
      *
      * @param isMesh whether the network publishes ports on all hosts (routing mesh)
-     * @param isAttached tests whether the container is still attached. It can stop at any time, and services added after
-     *     {@link #remove} would never be removed
+     * @param isAttached tests whether the container is still attached. The container can stop at any time, and services
+     *     added after {@link #remove} would leak
      */
     synchronized void serve(OverlayNetwork network, Attachment container, boolean isMesh, BooleanSupplier isAttached)
             throws IOException {
@@ -58,7 +65,8 @@ final class ContainerServices {
             }
         }
         List<String> serviceNames = services.stream().map(ServiceSpec::name).toList();
-        // skip a container without aliases, because its services may be assigned elsewhere
+        // Do not touch the service assignment of a container that has no aliases or ports, because it may be managed
+        // elsewhere.
         if (!serviceNames.isEmpty() || !before.services().isEmpty()) {
             network.services().assign(container.name(), serviceNames);
         }
@@ -76,7 +84,7 @@ final class ContainerServices {
     }
 
     /**
-     * Returns the services that a container should back.
+     * Returns the services that should have the given container as a backend.
      *
      * @param localPorts the host-local ports, which forward only to this container
      */

@@ -38,10 +38,10 @@ final class Containers {
     private final ContainerServices services;
     private final ContainerDns dns;
 
-    /** The attached endpoints, keyed by reservation name. */
+    /** The attached endpoints, keyed by address reservation name. */
     private final Map<String, Endpoint> attached = new ConcurrentHashMap<>();
 
-    /** The containers whose aliases or ports could not be set up, keyed by reservation name. */
+    /** The containers whose aliases or ports could not be set up, keyed by address reservation name. */
     private final Map<String, IncompleteSetup> incomplete = new ConcurrentHashMap<>();
 
     private record IncompleteSetup(String message, Runnable again) {}
@@ -61,7 +61,7 @@ final class Containers {
      * @return the name of its interface, which is still in the node's network namespace
      */
     String attach(Attachment created, String sandbox) throws IOException {
-        detach(created); // undo an earlier call whose response was lost
+        detach(created); // If Docker is retrying a Join call whose response was lost, undo the earlier call.
         OverlayNetwork overlay = networks.overlay(created.network());
         Map<String, Engine.Attached> known =
                 engine.network(created.network()).map(Engine.Network::attached).orElse(Map.of());
@@ -170,8 +170,8 @@ final class Containers {
     }
 
     /**
-     * Retries incomplete container setups. They may have failed because the network's owner or the Docker daemon did
-     * not respond.
+     * Retries incomplete container setups. A setup may have failed because the node that allocates the network's
+     * addresses or the Docker daemon did not respond.
      */
     void retryIncomplete() {
         dns.retry();
@@ -196,14 +196,14 @@ final class Containers {
     }
 
     /**
-     * Starts the container's DNS proxy if possible. Docker waits for the driver during this call, so the proxy starts
-     * before the container's process.
+     * Starts the container's DNS proxy if its network namespace already exists. Docker waits for the driver during this
+     * call, so the proxy starts before the container's process.
      */
     void prepare(Attachment joined) {
         dns.prepare(joined.sandbox());
     }
 
-    /** Makes a container a backend of its current services. */
+    /** Registers a container as a backend of the services for its aliases and published ports. */
     private void serve(String reservation) throws IOException {
         Optional<Attachment> now = state.find(each -> each.reservation().equals(reservation));
         if (now.isPresent() && now.get().isJoined()) {
@@ -256,7 +256,8 @@ final class Containers {
     /**
      * Reattaches a container that kept running while its network was unavailable.
      *
-     * @param place the endpoint from {@link #spec}, whose namespace may be identified by a process ID
+     * @param place the endpoint specification from {@link #spec}, whose network namespace may be identified by a
+     *     process ID
      */
     void reattach(Attachment joined, EndpointSpec place) throws IOException {
         OverlayNetwork overlay = networks.overlay(joined.network());

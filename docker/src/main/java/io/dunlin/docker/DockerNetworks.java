@@ -150,7 +150,7 @@ final class DockerNetworks {
     }
 
     /**
-     * Returns the exception for a network that this node does not know.
+     * Creates the exception to throw when Docker refers to a network that this node has no record of.
      *
      * @param network the network as identified in Docker's request
      */
@@ -182,7 +182,7 @@ final class DockerNetworks {
                             + (existing.isInternal() ? ", internal" : ", not internal")
                             + ", but the Docker network of that name has different settings: recreate it without --subnet, --internal and --opt encrypted, or under another name");
         }
-        // the network is new, or was recreated with different settings
+        // Start opening the routing mesh ports if the network is new, or was recreated with different settings.
         if (network.isMesh() && !joined.equals(mesh.put(id, joined))) {
             MeshPorts.start(joined, () -> !isClosed && joined.equals(mesh.get(id)), log);
         }

@@ -89,8 +89,9 @@ public final class DockerPlugin implements AutoCloseable {
     }
 
     /**
-     * Lists the current problems of containers, one human-readable line each: for example, a container that cannot resolve names on other hosts, with the remedy. A line disappears when
-     * its problem does. Thread-safe; does not block.
+     * Returns the current container problems, as one human-readable line each. An example is a container that cannot
+     * resolve the DNS names of containers on other hosts; its line includes the remedy. Resolved problems are not
+     * listed. Thread-safe; does not block.
      */
     public List<String> troubles() {
         return Stream.concat(containers.failures().stream(), cleaner.lastError().stream())
@@ -106,7 +107,7 @@ public final class DockerPlugin implements AutoCloseable {
         state.close();
         try {
             server.close();
-        } catch (IOException e) { // the socket file remains, and is replaced on the next start
+        } catch (IOException e) { // The socket file is left behind, and is replaced on the next start.
             log.accept("cannot clean up the Docker driver: " + e.getMessage());
         }
     }

@@ -22,7 +22,7 @@ import java.util.function.UnaryOperator;
  * restart, the node uses it to reattach containers that kept running. Thread-safe.
  */
 final class DockerState {
-    /** The version of the file format. Later releases also read earlier versions. */
+    /** The version of the state file format. Newer releases can also read older versions. */
     private static final int VERSION = 1;
 
     private static final int MAX_FILE_SIZE = 1 << 24;
@@ -35,7 +35,7 @@ final class DockerState {
     // guarded by this
     private boolean isClosed;
     private final Map<String, DockerNetwork> networks = new LinkedHashMap<>();
-    private final Map<String, Attachment> attachments = new LinkedHashMap<>(); // keyed by reservation
+    private final Map<String, Attachment> attachments = new LinkedHashMap<>(); // keyed by address reservation name
 
     /**
      * Loads the state from {@code path}, if the file exists.
@@ -54,7 +54,7 @@ final class DockerState {
                 read(JSON.readTree(stored.get()));
             }
         } catch (JacksonException | IllegalArgumentException e) {
-            throw new IOException(path + " is damaged: " + REMEDY + ": " + e.getMessage(), e);
+            throw new IOException(path + " is corrupt: " + REMEDY + ": " + e.getMessage(), e);
         } catch (IOException e) {
             throw new IOException(path + ": " + e.getMessage(), e);
         }
@@ -113,8 +113,8 @@ final class DockerState {
     }
 
     /**
-     * Writes the file. Attachments that have not joined a container are omitted, because Docker starts them over if the
-     * node stops at that point.
+     * Writes the state file. Attachments that are not yet connected to a container are omitted, because Docker repeats
+     * their setup from the beginning if the node stops at that point.
      */
     synchronized void save() throws IOException {
         if (isClosed) {

@@ -69,9 +69,9 @@ final class IpamDriver {
         }
         String subnet = request.path("Pool").asText();
         AddressPool pool = subnet.isEmpty() ? AddressPool.any(random) : AddressPool.of(Cidr.parse(subnet));
-        ObjectNode handle = object().put("PoolID", pool.id()).put("Pool", pool.text());
-        handle.putObject("Data").put(GATEWAY, pool.gateway());
-        return handle;
+        ObjectNode response = object().put("PoolID", pool.id()).put("Pool", pool.text());
+        response.putObject("Data").put(GATEWAY, pool.gateway());
+        return response;
     }
 
     private ObjectNode requestAddress(JsonNode request) throws IOException {
@@ -79,8 +79,11 @@ final class IpamDriver {
         String address = request.path("Address").asText();
         Optional<IpAddress> desired = address.isEmpty() ? Optional.empty() : Optional.of(IpAddress.parse(address));
         Optional<DockerNetwork> network = networks.byPool(pool.id());
-        if (network.isEmpty()) { // the network is being created, with a user-specified gateway or auxiliary address
-            if (desired.isEmpty()) { // a request for a container, so the network should exist
+        // No network uses this pool yet. Docker is normally creating the network, and is reserving a user-specified
+        // gateway or auxiliary address.
+        if (network.isEmpty()) {
+            // A request without an address is for a container, so the network should already exist.
+            if (desired.isEmpty()) {
                 throw DockerNetworks.unknown("with address pool " + pool.id());
             }
             if (!pool.isGateway(desired.get())) {

@@ -27,7 +27,10 @@ import java.util.regex.Pattern;
 final class MeshPorts {
     private static final Pattern NAME = Pattern.compile("published-(\\d{1,5})-(tcp|udp)");
 
-    /** The interval between attempts to open a port, which another program may release in the meantime. */
+    /**
+     * The interval in seconds between attempts to open a port that is in use. The other program may release the port in
+     * the meantime.
+     */
     private static final long RETRY_SECONDS = 5;
 
     private final OverlayNetwork network;
@@ -44,7 +47,7 @@ final class MeshPorts {
         this.log = log;
     }
 
-    /** Starts a thread that keeps a network's published ports open while {@code isWanted} returns true. */
+    /** Starts a thread that keeps a network's published ports open while {@code isDesired} returns true. */
     static void start(OverlayNetwork network, BooleanSupplier isDesired, Consumer<String> log) {
         var ports = new MeshPorts(network, isDesired, log);
         AutoCloseable watch = network.services().watch((name, _) -> {
@@ -56,8 +59,8 @@ final class MeshPorts {
     }
 
     /**
-     * Returns whether a port is published on all hosts rather than only on the container's host. SCTP ports never are,
-     * because services do not support SCTP.
+     * Returns whether a port is published on all hosts rather than only on the container's host. SCTP ports are always
+     * host-local, because services do not support SCTP.
      */
     static boolean isShared(PortMapping port) {
         return port.address().isEmpty() && port.published() != 0 && port.protocol() != IpProtocol.SCTP;

@@ -123,13 +123,13 @@ final class NetworkDriver {
 
     private ObjectNode join(String network, String endpoint, String sandbox) throws IOException {
         String device = attachments.join(endpoint, sandbox);
-        ObjectNode answer = object();
-        answer.putObject("InterfaceName").put("SrcName", device).put("DstPrefix", "eth");
+        ObjectNode response = object();
+        response.putObject("InterfaceName").put("SrcName", device).put("DstPrefix", "eth");
         for (Cidr subnet : networks.overlay(network).spec().subnets()) {
-            answer.put(
+            response.put(
                     subnet.base().isIpv4() ? "Gateway" : "GatewayIPv6",
                     subnet.address(1).toString());
         }
-        return answer;
+        return response;
     }
 }

@@ -13,10 +13,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Periodically reconciles state for which there are no notifications. It reattaches containers that have lost their
- * network, and releases resources that Docker leaked, for example because its daemon was killed during a request. A
- * resource is released only if the daemon does not know it in two consecutive runs, because in the first run it might
- * still have been under creation.
+ * Periodically reconciles changes for which Docker sends no notification. It reattaches containers that have lost their
+ * network, and releases networks and addresses that Docker leaked, for example because its daemon was killed during a
+ * request. A resource is released only if it is unknown to the daemon in two consecutive passes, because during the
+ * first pass Docker may still have been creating it.
  */
 final class OrphanCleaner {
     private static final Duration INTERVAL = Duration.ofSeconds(30);
@@ -58,7 +58,7 @@ final class OrphanCleaner {
         });
     }
 
-    /** Runs once. Releases nothing while the daemon is unreachable. */
+    /** Runs one reconciliation pass. Releases nothing while the Docker daemon is unreachable. */
     void reconcile() {
         var missing = new HashSet<String>();
         Optional<String> failure = Optional.empty();
@@ -73,7 +73,7 @@ final class OrphanCleaner {
                 }
             }
         } catch (DaemonUnreachableException e) {
-            missing.clear(); // A host need not run Docker at all times.
+            missing.clear(); // This is not an error: Docker may be stopped on this host.
         } catch (IOException | RuntimeException e) {
             missing.clear();
             failure = Optional.of("cleanup of Docker's networks: " + (e instanceof IOException ? e.getMessage() : e));
@@ -85,7 +85,7 @@ final class OrphanCleaner {
         lastError = failure;
     }
 
-    /** Returns why the last run failed, if it did. */
+    /** Returns the error of the last cleanup pass, or empty if it succeeded. */
     Optional<String> lastError() {
         return lastError;
     }

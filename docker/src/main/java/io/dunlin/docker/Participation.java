@@ -24,8 +24,8 @@ public interface Participation {
     void leave(String network) throws IOException;
 
     /**
-     * Returns an implementation for a node whose networks are not managed by anything else. The node never leaves a
-     * network that it has joined.
+     * Returns an implementation that creates networks directly on the given node, for nodes whose networks are not
+     * managed by another component. This implementation never leaves a network.
      */
     static Participation of(OverlayNode node) {
         return new Participation() {

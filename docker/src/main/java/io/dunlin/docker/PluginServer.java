@@ -62,15 +62,15 @@ final class PluginServer implements AutoCloseable {
             if (first.isEmpty()) {
                 return;
             }
-            String answer;
+            String response;
             try {
                 HttpRequest request =
                         server.within(connection, () -> HttpRequest.read(first.get(), lines, MAX_REQUEST_SIZE));
-                answer = answer(request, handler);
+                response = answer(request, handler);
             } catch (IllegalArgumentException e) { // malformed HTTP request
-                answer = answer("400 Bad Request", error(e));
+                response = answer("400 Bad Request", error(e));
             }
-            String whole = answer;
+            String whole = response;
             server.within(connection, () -> {
                 lines.write(whole);
                 return true;
@@ -82,12 +82,13 @@ final class PluginServer implements AutoCloseable {
         try {
             JsonNode body = request.body().isBlank() ? JSON.createObjectNode() : JSON.readTree(request.body());
             return handler.answer(request.target().substring(1), body)
-                    .map(answer -> answer("200 OK", answer))
+                    .map(result -> answer("200 OK", result))
                     .orElseGet(() -> answer(
                             "404 Not Found", JSON.createObjectNode().put("Err", "no such call: " + request.target())));
         } catch (JacksonException e) {
             return answer("400 Bad Request", error(e));
-        } catch (IOException | RuntimeException e) { // without a response, Docker would retry for half a minute
+            // Always send an error response. Without one, Docker would keep retrying for half a minute.
+        } catch (IOException | RuntimeException e) {
             return answer("200 OK", error(e));
         }
     }
@@ -103,7 +104,8 @@ final class PluginServer implements AutoCloseable {
 
     private static String answer(String status, ObjectNode body) {
         String text = body.toString();
-        int length = text.getBytes(StandardCharsets.UTF_8).length + 1; // plus the newline that the channel appends
+        // The extra byte is for the newline that the channel appends.
+        int length = text.getBytes(StandardCharsets.UTF_8).length + 1;
         return "HTTP/1.1 " + status
                 + "\r\nContent-Type: application/vnd.docker.plugins.v1.2+json\r\nConnection: close\r\nContent-Length: "
                 + length + "\r\n\r\n" + text;

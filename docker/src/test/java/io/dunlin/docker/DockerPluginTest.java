@@ -217,9 +217,9 @@ class DockerPluginTest {
         Files.writeString(file, Files.readString(file).replace("\"version\":1", "\"version\":2"));
         assertThatThrownBy(this::open).hasMessageContaining("unsupported format version 2");
         Files.writeString(file, "{\"version\":1,\"attachments\":[{\"addresses\":[\"x\"]}]}");
-        assertThatThrownBy(this::open).isInstanceOf(IOException.class).hasMessageContaining(file + " is damaged");
+        assertThatThrownBy(this::open).isInstanceOf(IOException.class).hasMessageContaining(file + " is corrupt");
         Files.writeString(file, "{");
-        assertThatThrownBy(this::open).isInstanceOf(IOException.class).hasMessageContaining(file + " is damaged");
+        assertThatThrownBy(this::open).isInstanceOf(IOException.class).hasMessageContaining(file + " is corrupt");
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-rw-rw-"));
         assertThatThrownBy(this::open).hasMessageContaining(file + ": mode rw-rw-rw-");
         Files.delete(file);

@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 
 /**
- * Joins a swarm of {@code overlay-node} hosts as an embedded worker that serves the published ports and runs programs and images. As root:
+ * Joins a swarm of {@code overlay-node} hosts as an embedded worker node that serves the published ports and runs program and container tasks. Run it as root:
  *
  * <pre>{@code
  * # on the manager, 192.168.39.1
@@ -43,7 +43,8 @@ public final class SwarmWorker {
                 .runs(TaskRunners.containers(Path.of(arguments[3])))
                 .news(System.out::println);
 
-        // The token is needed only once: after that, the state directory holds the node's identity.
+        // The join token is needed only on the first start. After that, the node's identity is stored in the state
+        // directory.
         Optional<SwarmNode> resumed = SwarmNode.resume(config);
         SwarmNode node = resumed.isPresent()
                 ? resumed.get()

@@ -22,7 +22,8 @@ public final class TwoNodesInOneJvm {
 
     public static void main(String[] arguments) throws IOException, InterruptedException {
         var backend = NetworkSpec.named("backend").vni(4096).subnet("10.0.0.0/24");
-        // Loopback accepts all of 127.0.0.0/8, but no interface has 127.0.0.2, so the underlay MTU cannot be detected.
+        // Set the underlay MTU explicitly: all of 127.0.0.0/8 is local, but no interface has the address 127.0.0.2, so
+        // the MTU cannot be detected.
         try (var left = OverlayNode.start(
                         NodeConfig.named("left").dataPath("127.0.0.1").underlayMtu(1500));
                 var right = OverlayNode.start(

@@ -23,24 +23,29 @@ public final class TaskRunners {
     private TaskRunners() {}
 
     /**
-     * Returns a runner for {@linkplain TaskSpec#program programs} of the host. Each task gets its own network namespace. The runner needs {@code ip},
-     * {@code setsid} and {@code dd}; if one of them is missing or the JVM does not run as root, the node logs the reason and is assigned no programs.
+     * Returns a runner for tasks that are {@linkplain TaskSpec#program host programs}. Each task gets its own network
+     * namespace. The runner needs {@code ip}, {@code setsid} and {@code dd}. If one of them is missing or the JVM does
+     * not run as root, the node logs the reason, and no program tasks are scheduled on it.
      *
-     * @param directory the directory in whose subdirectory {@code tasks} the runner keeps each task's state and output. It may be the node's
-     *     {@linkplain SwarmConfig#directory state directory}. The runner deletes anything else in that subdirectory
+     * @param directory the parent of the {@code tasks} directory, in which the runner stores each task's state and
+     *     output. It may be the node's {@linkplain SwarmConfig#directory state directory}. The runner deletes any other
+     *     files in {@code tasks}
      */
     public static TaskRunner programs(Path directory) {
         return new Programs(directory.resolve("tasks"));
     }
 
     /**
-     * Returns a runner for {@linkplain TaskSpec#image images}, which it runs as containers of Docker or Podman. The node is assigned no images until the
-     * socket exists. With Docker, the node also serves the network driver {@code dunlin}, in {@code docker/plugins} next to the socket.
+     * Returns a runner for tasks that are {@linkplain TaskSpec#image container images}, using Docker or Podman. No
+     * container tasks are scheduled on the node until the socket exists. With Docker, the node also serves the network
+     * driver {@code dunlin}, in {@code docker/plugins} next to the socket.
      *
-     * <p>Only one node may use an engine: the runner removes every task container that is not assigned to its node.
+     * <p>Only one node may use a container engine: the runner removes every task container that is not assigned to its
+     * node.
      *
      * @param socket the engine's API socket, usually {@code /run/docker.sock} or {@code /run/podman/podman.sock}
-     * @throws IllegalArgumentException if the file name is neither {@code docker.sock} nor {@code podman.sock}, since it identifies the engine
+     * @throws IllegalArgumentException if the file name, which identifies the engine, is neither {@code docker.sock}
+     *     nor {@code podman.sock}
      */
     public static TaskRunner containers(Path socket) {
         return ContainerTasks.ofSocket(socket);

@@ -15,7 +15,7 @@ final class Console {
     private final DemoReport report;
 
     /**
-     * Creates a console.
+     * Creates a console for the demo's hosts.
      *
      * @param nodes provides the control socket of each host's node
      */

@@ -70,13 +70,15 @@ public final class Demo {
             }
             if (options.keep()) {
                 new ExampleCommands(lab, topology, nodes).print(out);
-                new CountDownLatch(1).await(); // block until a signal runs the shutdown hook
+                new CountDownLatch(1).await(); // Block until a signal triggers the shutdown hook.
             }
         } catch (IOException e) {
             if (!lab.isStopped()) {
                 throw e;
             }
-            return false; // stopped by a signal: the hook cleans up, and the JVM exits with the signal's status
+            // The demo was stopped by a signal. The shutdown hook cleans up, and the JVM exits with the signal's exit
+            // status.
+            return false;
         }
         return report.held();
     }

@@ -36,7 +36,7 @@ final class DemoReport {
      * The result of one check.
      *
      * @param program the program that performed the check
-     * @param seen the measurements if the check passed, otherwise the reason
+     * @param seen the measurements if the check passed, otherwise the reason for the failure or skip
      */
     record Result(String check, String from, String to, String program, Verdict verdict, String seen) {}
 

@@ -42,10 +42,10 @@ final class FetchCheck {
     }
 
     /**
-     * Downloads a file at full speed and reports the result.
+     * Downloads a file without a rate limit and reports the result.
      *
-     * @param address an address of {@code to}
-     * @param file a file in the directory that {@code to} serves
+     * @param address an IP address of the serving workload, {@code to}
+     * @param file a file in the directory that the workload {@code to} serves over HTTP
      */
     void run(String check, Topology.Workload from, Topology.Workload to, String address, Path file, DemoReport report)
             throws IOException {

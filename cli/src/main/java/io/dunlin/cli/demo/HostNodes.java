@@ -11,8 +11,8 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * Manages the node of each host: a process in the host's namespace that stores its files in the demo's directory. Not
- * thread-safe.
+ * Starts and stops the {@code overlay-node} process of each demo host. Each process runs in its host's network
+ * namespace, and stores its files in the demo's directory. Not thread-safe.
  */
 final class HostNodes {
     private final Lab lab;
@@ -24,12 +24,14 @@ final class HostNodes {
         this.topology = topology;
     }
 
-    /** Returns the path of the control socket of a host's node. */
+    /** Returns the control socket path of the node on the given host. */
     Path control(String host) {
         return lab.state().resolve("dunlin").resolve(host + ".sock");
     }
 
-    /** Returns the path of the configuration file of a host's node. Only workers have such a file. */
+    /**
+     * Returns the configuration file path of the node on the given host. Only worker nodes have a configuration file.
+     */
     Path file(String host) {
         return lab.state().resolve(host + ".yaml");
     }

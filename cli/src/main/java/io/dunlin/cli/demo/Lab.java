@@ -37,9 +37,9 @@ final class Lab implements AutoCloseable {
     }
 
     /**
-     * Removes the leftovers of killed demos. Running demos are not affected.
+     * Removes the namespaces and files left behind by demo runs that were killed. Running demos are not affected.
      *
-     * @return the number of killed demos that were cleaned up
+     * @return the number of killed demo runs that were cleaned up
      */
     static int removeAbandoned() throws IOException {
         int count = 0;
@@ -74,7 +74,10 @@ final class Lab implements AutoCloseable {
         return files.path();
     }
 
-    /** Closes the lab in response to a signal, and records that later failures are caused by the shutdown. */
+    /**
+     * Shuts down the demo environment in response to a signal, and records that any later failures are caused by the
+     * shutdown.
+     */
     void stop() throws IOException {
         stopped = true;
         close();
@@ -88,7 +91,10 @@ final class Lab implements AutoCloseable {
         return stopped;
     }
 
-    /** Removes everything. Processes are stopped first, because a namespace exists as long as a process runs in it. */
+    /**
+     * Stops all processes, then removes all namespaces and files. Processes are stopped first, because a namespace
+     * exists as long as a process runs in it.
+     */
     @Override
     public synchronized void close() throws IOException {
         if (closed) {

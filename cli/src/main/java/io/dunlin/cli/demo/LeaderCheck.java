@@ -38,10 +38,10 @@ final class LeaderCheck {
     }
 
     /**
-     * Kills the leader and restarts it.
+     * Kills the leader's node, checks the failover, and restarts the node.
      *
-     * @param service sends requests throughout, to a service with one backend on each manager
-     * @param transfer a transfer between two workers that is still running when the leader is killed
+     * @param service the check that continuously sends requests to a service with one backend on each manager
+     * @param transfer a file transfer between two workers that is still running when the leader is killed
      */
     void run(ServiceCheck service, Callable<Result> transfer) throws IOException {
         Workload leader = manager(LEADER, topology.managers());

@@ -21,10 +21,10 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * A private directory that stays locked while this process runs. The lock lets a later demo distinguish the leftovers
- * of a dead demo from the files of a running one, which a process ID cannot do because IDs are reused.
+ * A private directory that stays locked while this process runs. The lock lets a later demo run distinguish the files
+ * of a killed demo from those of a running one. A PID would not be sufficient, because PIDs are reused.
  *
- * <p>The demo runs as root, and the parent directory may be world-writable, so other users can plant directories and
+ * <p>The demo runs as root, and the parent directory may be world-writable, so other users can create directories and
  * symbolic links in it. Files are therefore accessed only relative to an open directory, without following links, and
  * only if the directory is not owned by another user.
  */
@@ -99,7 +99,8 @@ final class LockedDirectory implements AutoCloseable {
                             .isRegularFile()
                     && isUnlocked(directory);
         } catch (IOException | OverlappingFileLockException e) {
-            return false; // not a directory, owned by another user, or being created or removed
+            // The path is not a directory, is owned by another user, or is being created or removed concurrently.
+            return false;
         }
     }
 

@@ -63,7 +63,7 @@ final class Namespaces {
     }
 
     /**
-     * Deletes every namespace with this prefix, after killing any processes that a dead demo left in it. Also deletes
+     * Deletes every network namespace with this prefix, after killing any processes still running in it. Also deletes
      * the resolv.conf that a killed node leaves behind for its workload.
      */
     void removeAll() throws IOException {

@@ -7,8 +7,8 @@ final class NodeFileText {
     private NodeFileText() {}
 
     /**
-     * Returns the YAML text. It lists the Linux VXLAN device as a static remote, because gossip does not announce it;
-     * everything else comes from the swarm.
+     * Returns the node's YAML configuration. It declares the host with the Linux VXLAN device as a static remote
+     * endpoint, because that host does not run gossip. All other settings come from the swarm.
      */
     static String of(Topology topology, Topology.Workload own, Path namespace, String kernelMac) {
         var kernel = topology.kernel();

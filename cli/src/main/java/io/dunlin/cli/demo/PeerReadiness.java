@@ -18,15 +18,20 @@ final class PeerReadiness {
 
     private final Path control;
 
-    /** @param control the node's control socket */
+    /**
+     * Creates a readiness check for one node.
+     *
+     * @param control the path of the node's control socket
+     */
     PeerReadiness(Path control) {
         this.control = control;
     }
 
     /**
-     * Waits until the node knows one endpoint for each of the given number of nodes, and has keys for all its peers.
+     * Waits until the node has discovered one endpoint for each of the given number of nodes, and has encryption keys
+     * for all its peers.
      *
-     * @return the addresses of the endpoints, by endpoint name
+     * @return the addresses of the endpoints, keyed by endpoint name
      * @throws IOException if this takes longer than a minute; the message reports the progress so far
      */
     Map<String, List<String>> await(int nodes) throws IOException {

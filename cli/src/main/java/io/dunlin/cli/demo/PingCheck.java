@@ -108,8 +108,8 @@ final class PingCheck {
 
     /**
      * Returns whether the kernel answers 20 loopback echo requests on each CPU. After hours of network tests, a kernel
-     * has been seen to stop answering on some or all CPUs (docs/adr/0009); a failed ping then says nothing about the
-     * overlay.
+     * has been seen to stop answering pings on some or all CPUs (docs/adr/0009). In that case, a failed ping does not
+     * indicate a problem in the overlay.
      */
     private boolean kernelAnswersIpv4(Topology.Workload workload, DemoReport report) throws IOException {
         if (!ping) {
@@ -134,7 +134,7 @@ final class PingCheck {
         return answersIpv4;
     }
 
-    /** Pings all addresses in parallel, because each ping mostly waits. */
+    /** Pings all addresses in parallel, because each ping process spends most of its time waiting. */
     private Map<String, Echo> byPing(Endpoint from, List<Endpoint> others, boolean ipv4) throws IOException {
         var running = new LinkedHashMap<String, Task<Echo>>();
         for (var to : others) {
@@ -160,9 +160,9 @@ final class PingCheck {
     }
 
     /**
-     * Returns how many of the first {@code REQUESTS} requests were answered. The summary that ping prints is
-     * unreliable: ping waits only twice the longest round-trip time for the last reply, or with -w sends extra requests
-     * while replies are in flight.
+     * Returns how many of the first {@code REQUESTS} echo requests were answered, by counting the reply lines. The
+     * summary that ping prints is unreliable: without -w, ping waits only twice the longest round-trip time for the
+     * last reply; with -w, it sends extra requests while replies are in flight.
      */
     private static int answers(String output) {
         var numbers = REPLY.matcher(output)

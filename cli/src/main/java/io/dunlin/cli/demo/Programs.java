@@ -13,8 +13,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Runs child processes with timeouts. Closing stops the processes that this object started and that are still running.
- * After that, no process can be started, so that none escapes the cleanup. Thread-safe.
+ * Runs child processes with timeouts. Closing this object stops all of its child processes that are still running, and
+ * prevents new ones from being started, so that no process escapes the cleanup. Thread-safe.
  */
 final class Programs implements AutoCloseable {
     /** The maximum captured output per stream, in bytes. The rest is discarded. */
@@ -25,7 +25,7 @@ final class Programs implements AutoCloseable {
     private final Set<Process> running = new HashSet<>();
     private boolean closed;
 
-    /** Signals that the demo is shutting down, so the result of a program is meaningless. */
+    /** Thrown when a child process cannot be started or is stopped because the demo is shutting down. */
     static final class Stopped extends IOException {
         private static final long serialVersionUID = 1;
 
@@ -56,7 +56,7 @@ final class Programs implements AutoCloseable {
     /**
      * Runs a program to completion.
      *
-     * @throws IOException if the program cannot be started, or is stopped because it exceeds {@code limit}
+     * @throws IOException if the program cannot be started, or is stopped because it exceeds {@code timeout}
      */
     Outcome run(Duration timeout, List<String> command) throws IOException {
         long start = System.nanoTime();

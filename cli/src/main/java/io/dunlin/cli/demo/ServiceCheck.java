@@ -31,7 +31,7 @@ final class ServiceCheck {
     static final int PUBLISHED = 8080;
 
     private static final int REQUESTS = 10;
-    /** The number of requests before the kill: one per backend. */
+    /** The number of requests to send before the leader's node is killed: one per backend. */
     private static final int REQUESTS_BEFORE_KILL = 3;
 
     /** The request timeout in seconds while a node is being killed. A slower request counts as lost. */
@@ -85,7 +85,7 @@ final class ServiceCheck {
         add(report, "ten requests, round-robin", isRoundRobin(answers, names(backends)), text(answers));
     }
 
-    /** Requests the published port of every node from a host that runs no node. */
+    /** Sends an HTTP request to the published port of every node, from a host outside the swarm. */
     void checkPublishedPort(Topology.Workload outside, List<Topology.Workload> hosts, DemoReport report)
             throws IOException {
         var answers = new ArrayList<String>();

@@ -38,8 +38,8 @@ final class SwarmSetup {
     }
 
     /**
-     * Joins hosts in parallel and prints the command for the first one. The token is passed in a file to keep it out of
-     * the process list.
+     * Joins the given hosts to the swarm in parallel, and prints the join command for the first host. The join token is
+     * passed in a file to keep it out of the process list.
      */
     private List<Task<String>> join(String role, List<Workload> joiners) throws IOException {
         Workload first = topology.onNodes().getFirst();
@@ -93,7 +93,7 @@ final class SwarmSetup {
         return console.run(workload.host(), attachCommand(workload));
     }
 
-    /** Waits until every node can reach every other one, and returns the workloads with their allocated addresses. */
+    /** Waits until every node can reach all other nodes, and returns the workloads with their allocated addresses. */
     List<Endpoint> reachable() throws IOException {
         var all = topology.onNodes();
         var known = Task.results(all.stream()

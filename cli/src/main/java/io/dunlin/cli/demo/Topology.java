@@ -23,14 +23,14 @@ final class Topology {
     /** The encrypted network, to which all nodes are attached. */
     static final String BACKEND = "backend";
 
-    /** The unencrypted network that the workers share with the host that runs no node. */
+    /** The unencrypted network that connects the worker nodes with the host that uses only a Linux VXLAN device. */
     static final String OPEN = "open";
 
     static final int VNI = 5000;
     static final String SUBNET = "10.77.0.0/24";
     static final String SUBNET6 = "fd77::/64";
 
-    /** The service whose backends are the managers' workloads. */
+    /** The name of the demo service. Its backends are the workloads on the manager nodes. */
     static final String SERVICE = "web";
 
     private static final int PORT = 4789;
@@ -67,7 +67,7 @@ final class Topology {
         this.namespaces = namespaces;
     }
 
-    /** Returns all workloads. The last one is on the host that runs no node. */
+    /** Returns all workloads. The last one is on the host that has a Linux VXLAN device instead of a Dunlin node. */
     List<Workload> workloads() {
         return IntStream.rangeClosed(1, NAMES.size()).mapToObj(Workload::number).toList();
     }

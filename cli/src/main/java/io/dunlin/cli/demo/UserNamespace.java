@@ -12,14 +12,20 @@ import java.util.concurrent.TimeUnit;
  * mount and PID namespaces. They all disappear when the last process exits.
  */
 final class UserNamespace {
-    /** The environment variable that marks the inner demo process. Its value is the process ID of the outer one. */
+    /**
+     * The environment variable that marks the demo process inside the user namespace. Its value is the PID of the
+     * original demo process outside the namespace.
+     */
     private static final String OUTSIDE = "DUNLIN_DEMO_OUTSIDE";
 
     private static final long GRACE_SECONDS = 20;
 
     private UserNamespace() {}
 
-    /** Returns the process ID of the outer demo process, or empty if this is not the inner one. */
+    /**
+     * Returns the PID of the original demo process, or empty if the current process is not the one re-executed inside
+     * the user namespace.
+     */
     static Optional<String> outside() {
         return Optional.ofNullable(System.getenv(OUTSIDE));
     }
@@ -36,8 +42,8 @@ final class UserNamespace {
                 "--fork",
                 "--kill-child",
                 "--mount-proc"));
-        // ip netns writes to /run, and each namespace's resolv.conf goes in /etc. The user cannot write to either, so
-        // mount over them.
+        // "ip netns" writes to /run, and each namespace's resolv.conf is stored in /etc. An unprivileged user cannot
+        // write to either directory, so mount writable file systems over both.
         command.addAll(List.of(
                 "sh",
                 "-c",
@@ -49,15 +55,15 @@ final class UserNamespace {
         var builder = new ProcessBuilder(command).inheritIO();
         Map<String, String> environment = builder.environment();
         environment.put(OUTSIDE, Long.toString(ProcessHandle.current().pid()));
-        environment.remove("XDG_RUNTIME_DIR"); // the new /run hides this directory
+        environment.remove("XDG_RUNTIME_DIR"); // The tmpfs mounted over /run hides this directory.
         var inside = builder.start();
         Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(inside)));
         return inside.waitFor();
     }
 
     /**
-     * Stops the inner demo. Because unshare blocks signals while it waits, its descendants are signaled instead. If
-     * they do not exit in time, unshare is killed, which kills them too.
+     * Stops the demo process inside the user namespace. Because unshare blocks signals while it waits, its descendants
+     * are signaled instead. If they do not exit in time, unshare is killed, which kills them too.
      */
     private static void stop(Process inside) {
         inside.descendants().forEach(ProcessHandle::destroy);

@@ -17,13 +17,13 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
 /**
- * Resolves the overlay's names for Docker's containers. A container sends all queries to Docker's embedded resolver at 127.0.0.11,
- * which in most set-ups forwards them from the host's network namespace, where the node never sees them (ADR 41). So:
- *
+ * Resolves overlay DNS names for Docker containers. A container sends all queries to Docker's embedded resolver at
+ * 127.0.0.11. In most setups, that resolver forwards them from the host's network namespace, where the node never sees
+ * them (ADR 41). The node therefore runs a DNS proxy for each container:
  * <ol>
  *   <li>When a container joins its first overlay network, {@link Sandbox} waits for its network namespace.
  *   <li>{@link DnsProxy} listens in that namespace, and an nftables rule redirects the container's queries to it.
- *   <li>{@link Lookup} answers the names of the container's overlay networks.
+ *   <li>{@link Lookup} answers queries for names in the container's overlay networks.
  *   <li>All other queries are relayed to Docker's resolver ({@link EmbeddedResolver}), which handles them as usual.
  *   <li>When the container leaves its last overlay network, or the node stops, the rule is deleted.
  * </ol>
@@ -35,11 +35,11 @@ public final class ContainerDns {
     private static final int MAX_DISTINCT_ERRORS = 32;
 
     /**
-     * A container in one overlay network.
+     * A container's membership in one overlay network.
      *
      * @param sandbox the path of the container's network namespace
-     * @param dockerNetwork the id of Docker's network
-     * @param aliases the container's other names in that network
+     * @param dockerNetwork the ID of the Docker network
+     * @param aliases the container's network aliases
      */
     public record Member(
             String container, String sandbox, String dockerNetwork, OverlayNetwork overlay, List<String> aliases) {}
@@ -48,10 +48,13 @@ public final class ContainerDns {
     private final Predicate<String> needsProxy;
     private final Consumer<String> log;
 
-    /** The members, keyed by reservation name. Modified under the lock, and read by the proxies without it. */
+    /**
+     * The containers' network memberships, keyed by address reservation name. Modified under this object's lock, and
+     * read by the DNS proxies without locking.
+     */
     private final Map<String, Member> members = new ConcurrentHashMap<>();
 
-    // keyed by sandbox path
+    // keyed by network namespace path
     private final Map<String, Sandbox> sandboxes = new ConcurrentHashMap<>();
     private final Map<String, String> failures = new ConcurrentHashMap<>();
 
@@ -69,7 +72,7 @@ public final class ContainerDns {
         this.log = log;
     }
 
-    /** Adds a container to a network. Its namespace need not exist yet. */
+    /** Registers a container's membership in a network. The container's network namespace need not exist yet. */
     public void join(String reservation, Member member) {
         Sandbox sandbox;
         synchronized (this) {
@@ -90,8 +93,8 @@ public final class ContainerDns {
     }
 
     /**
-     * Starts the proxy if the namespace already exists. When called while Docker is waiting for the driver, the proxy
-     * starts before the container's process.
+     * Starts a container's DNS proxy if its network namespace already exists. If this is called while Docker is waiting
+     * for the driver, the proxy starts before the container's process.
      */
     public void prepare(String path) {
         Sandbox sandbox = sandboxes.get(path);
@@ -101,9 +104,9 @@ public final class ContainerDns {
     }
 
     /**
-     * Records that a container is running. After this call, a missing proxy is reported as a problem.
+     * Records that a container is running. From then on, a failure to start its DNS proxy is reported as a problem.
      *
-     * @param pid the ID of the container's first process, or 0 if unknown
+     * @param pid the PID of the container's main process, or 0 if unknown
      */
     public void started(String reservation, long pid, List<String> aliases) {
         Member member = members.computeIfPresent(
@@ -147,7 +150,7 @@ public final class ContainerDns {
         }
     }
 
-    /** Lists the containers that cannot resolve the overlay's names, each with the remedy. */
+    /** Returns one message for each container that cannot resolve overlay DNS names, including the remedy. */
     public List<String> failures() {
         return failures.values().stream().sorted().toList();
     }
@@ -197,7 +200,7 @@ public final class ContainerDns {
                         asker.stream().anyMatch(own -> own.dockerNetwork().equals(other.dockerNetwork())));
     }
 
-    /** Logs each distinct error only once, because a container can provoke errors at will. */
+    /** Logs each distinct error only once, because a container could otherwise flood the log by triggering errors. */
     private void logOnce(String container, String error) {
         if (loggedErrors.size() < MAX_DISTINCT_ERRORS && loggedErrors.add(error)) {
             log.accept("DNS proxy of container " + container + ": " + error);

@@ -38,13 +38,16 @@ final class DnsProxy implements Closeable {
     private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration RETRY_DELAY = Duration.ofMillis(100);
 
-    /** The maximum number of permits that one container may hold. A pending UDP query takes one permit. */
+    /** The concurrency limit per container, in semaphore permits. A pending UDP query takes one permit. */
     private static final int PERMITS = 256;
 
-    /** The number of permits that a TCP connection takes. It is higher because TCP messages may be larger. */
+    /**
+     * The number of semaphore permits that a TCP connection takes. This is more than for a UDP query, because DNS
+     * messages over TCP may be larger.
+     */
     private static final int PERMITS_PER_CONNECTION = 8;
 
-    /** Looks up the queries of one container. */
+    /** Resolves the DNS queries of one container against its overlay networks. */
     @FunctionalInterface
     interface Names {
         /** Looks up a query. Returns empty if the message is not a query. */
@@ -103,7 +106,7 @@ final class DnsProxy implements Closeable {
         void run() throws IOException;
     }
 
-    /** Repeats a step until the proxy is closed. */
+    /** Runs an I/O operation in a loop until the proxy is closed. */
     private void repeat(Step step) {
         while (datagrams.isOpen() && listener.isOpen()) {
             if (!attempt(step)) {
@@ -171,7 +174,10 @@ final class DnsProxy implements Closeable {
         }
     }
 
-    /** Runs a step on a new thread. Returns false if the container or the node has too few permits left. */
+    /**
+     * Runs an I/O operation on a new virtual thread. Returns false if that would exceed the concurrency limit of the
+     * container or of the node.
+     */
     private boolean spawn(int cost, Step step) {
         if (!permits.tryAcquire(cost)) {
             errors.accept("the container has too many pending queries");

@@ -15,12 +15,15 @@ import java.nio.file.Path;
  */
 public record DockerForwarding(Engine engine, Path resolvConf) {
     /**
-     * The first Docker version that queries all servers in the host's resolv.conf from the host's namespace, not only
-     * loopback servers.
+     * The first Docker major version that sends all upstream DNS queries from the host's network namespace. Older
+     * versions do so only for loopback servers in the host's resolv.conf.
      */
     private static final int ALWAYS_FROM_HOST = 28;
 
-    /** Returns true if the queries bypass the node, or if that cannot be ruled out. Blocks. */
+    /**
+     * Returns true if the container's external DNS queries bypass the node, or if that cannot be ruled out. This method
+     * blocks while it queries the Docker daemon.
+     */
     public boolean bypassesNode(String container) {
         try {
             return !engine.hasOwnDnsServers(container)

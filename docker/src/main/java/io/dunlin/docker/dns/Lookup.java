@@ -12,19 +12,19 @@ import java.util.StringJoiner;
 import java.util.function.Predicate;
 
 /**
- * Decides whether the overlay or Docker's embedded resolver answers one query of a container.
+ * Decides whether a container's DNS query is answered from the overlay's DNS records or by Docker's embedded resolver.
  *
- * <p>The overlay is consulted first, because Docker sends every name that it does not know to the host's servers. That would leak the
- * overlay's names, and make them depend on those servers.
+ * <p>The overlay is consulted first, because Docker forwards every unknown name to the host's DNS servers. That would
+ * leak overlay names to those servers, and make name resolution depend on them.
  */
 final class Lookup {
-    /** The largest message that is handled over UDP. */
+    /** The maximum size of a DNS message over UDP, in bytes. */
     static final int MAX_DATAGRAM = 4096;
 
     private enum Source {
-        /** The overlay's response is final. */
+        /** The query is answered from the overlay's DNS records, without consulting Docker's resolver. */
         OVERLAY,
-        /** Docker's response is used if it is positive; otherwise the overlay's response is used. */
+        /** Docker's resolver is queried first. If it does not return NOERROR, the overlay's response is used. */
         DOCKER_FIRST,
         /**
          * The name is outside the overlay, so Docker's response is used. The overlay's response is a SERVFAIL, sent
@@ -79,7 +79,7 @@ final class Lookup {
         };
     }
 
-    /** Reads the name of a question that the responder has validated. */
+    /** Returns the queried domain name from a DNS message whose question section has already been validated. */
     private static String name(Memory response) {
         var name = new StringJoiner(".");
         for (int at = DnsHeader.LENGTH; response.u8(at) != 0; at += 1 + response.u8(at)) {
@@ -106,7 +106,8 @@ final class Lookup {
         if (isStream || docker.length <= MAX_DATAGRAM) {
             return docker;
         }
-        byte[] truncated = response.clone(); // The client retries over TCP.
+        // The response is too large for UDP. Set the TC flag, so that the client retries over TCP.
+        byte[] truncated = response.clone();
         Memory header = Memory.of(truncated);
         DnsHeader.setFlags(header, 0, (DnsHeader.flags(header, 0) & ~DnsHeader.RCODE) | DnsHeader.TRUNCATED);
         return truncated;

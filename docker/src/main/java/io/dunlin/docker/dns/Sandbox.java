@@ -9,13 +9,13 @@ import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
-/** A container's network namespace, which Docker calls its sandbox, and the proxy in it. Thread-safe. */
+/** A container's network namespace, which Docker calls its sandbox, and the DNS proxy that runs in it. Thread-safe. */
 final class Sandbox {
     private static final Path OWN_NAMESPACE = Path.of("/proc/self/ns/net");
     private static final Duration POLL_INTERVAL = Duration.ofMillis(1);
     private static final int MAX_POLLS = 120_000;
 
-    /** Starts a proxy. */
+    /** A factory that starts a DNS proxy in a network namespace. */
     @FunctionalInterface
     interface Proxies {
         DnsProxy start(NetworkNamespace namespace) throws IOException;
@@ -42,12 +42,13 @@ final class Sandbox {
     }
 
     /**
-     * Starts the proxy now if the namespace exists, and otherwise as soon as it does. Docker 27 and older create it after their last
-     * call to the driver, and a mount raises no inotify event, so the path is polled.
+     * Starts the DNS proxy as soon as the network namespace exists. Docker 27 and older create the namespace after
+     * their last call to the driver. Mounting it raises no inotify event, so the path is polled.
      */
     void watch() {
         if (!poll()) {
-            // A platform thread does not queue behind the node's other work while Docker is starting the container.
+            // Use a platform thread, so that polling is not delayed by the node's other virtual threads while Docker is
+            // starting the container.
             Thread.ofPlatform().name("docker-dns-watch").daemon().start(() -> {
                 for (int i = 0; i < MAX_POLLS && !poll(); i++) {
                     LockSupport.parkNanos(POLL_INTERVAL.toNanos());
@@ -69,10 +70,10 @@ final class Sandbox {
     }
 
     /**
-     * Records that the container is running, and starts the proxy if there is none yet.
+     * Records that the container is running, and starts the DNS proxy if there is none yet.
      *
-     * @param process the ID of the container's first process, or 0 if unknown; used if the node cannot see the daemon's
-     *     mounts
+     * @param process the PID of the container's main process, or 0 if unknown; used to find the namespace if the Docker
+     *     daemon's mounts are not visible to the node
      */
     synchronized void started(long process) {
         hasStarted = true;
@@ -114,7 +115,9 @@ final class Sandbox {
         }
     }
 
-    /** Returns why a running container has no proxy. */
+    /**
+     * Returns the reason why the DNS proxy of a running container failed to start, or empty if there was no failure.
+     */
     synchronized Optional<String> failure() {
         return hasStarted && !isClosed ? Optional.ofNullable(failure) : Optional.empty();
     }

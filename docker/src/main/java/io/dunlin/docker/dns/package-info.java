@@ -1,6 +1,6 @@
 /**
- * Makes the overlay's names resolve in Docker's containers, whichever servers Docker's embedded resolver forwards to.
- * {@link io.dunlin.docker.dns.ContainerDns} describes the flow.
+ * Makes overlay DNS names resolvable in Docker containers, regardless of which upstream servers Docker's embedded
+ * resolver uses. {@link io.dunlin.docker.dns.ContainerDns} describes the flow.
  */
 @NullMarked
 package io.dunlin.docker.dns;

@@ -11,7 +11,10 @@ import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/** One connection to Docker's daemon, which is closed when its time limit expires. Its exceptions name the daemon's socket. Not thread-safe. */
+/**
+ * One connection to the Docker daemon, which is closed when its timeout expires. Exception messages include the path of
+ * the daemon's socket. Not thread-safe.
+ */
 final class Connection extends InputStream {
     private final Path socket;
     private final Duration limit;

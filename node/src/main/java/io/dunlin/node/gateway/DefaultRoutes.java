@@ -10,15 +10,16 @@ public final class DefaultRoutes {
     private static final List<Cidr> IPV4 = List.of(Cidr.parse("0.0.0.0/0"));
     private static final List<Cidr> IPV6 = List.of(Cidr.parse("::/0"));
 
-    // Two halves are more specific than an existing default route, which stays in place and applies again when they are
-    // removed.
+    // Two /1 routes are more specific than an existing default route, so they override it without replacing it. The
+    // default route applies again when they are removed.
     private static final List<Cidr> IPV4_HALVES = List.of(Cidr.parse("0.0.0.0/1"), Cidr.parse("128.0.0.0/1"));
     private static final List<Cidr> IPV6_HALVES = List.of(Cidr.parse("::/1"), Cidr.parse("8000::/1"));
 
     private DefaultRoutes() {}
 
     /**
-     * Returns the routes that an endpoint still needs, for each IP version of its addresses.
+     * Returns the default routes that must still be added for an endpoint, for each IP version that it has an address
+     * of.
      *
      * @param yields whether an existing default route of the workload takes precedence
      * @param hasIpv4 whether the workload already has an IPv4 default route

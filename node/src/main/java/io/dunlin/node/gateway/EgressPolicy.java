@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * removed under the node's lock.
  */
 final class EgressPolicy {
-    /** Loopback, unspecified and multicast addresses. */
+    /** The address ranges that workloads can never reach through a gateway: loopback, unspecified and multicast. */
     private static final Cidr[] ALWAYS_DENIED =
             ranges("127.0.0.0/8", "0.0.0.0/32", "224.0.0.0/4", "::1/128", "::/128", "ff00::/8");
 
@@ -30,8 +30,9 @@ final class EgressPolicy {
     private final Map<Vni, List<Cidr>> networks = new HashMap<>();
 
     /**
-     * The subnets of the node's networks. They are blocked because the host may have a route into each, which would
-     * break their isolation. An immutable snapshot that is replaced on each change.
+     * The subnets of the node's overlay networks. Egress to them is blocked, because the host may have a route into
+     * each subnet, which would bypass network isolation. The array is an immutable snapshot that is replaced on each
+     * change.
      */
     private volatile Cidr[] overlays = {};
 
@@ -39,7 +40,11 @@ final class EgressPolicy {
     private final LongSupplier nanoClock;
     private volatile @Nullable HostSnapshot host;
 
-    /** @param addresses the host's addresses, or null if they could not be listed */
+    /**
+     * A cached list of the host's IP addresses.
+     *
+     * @param addresses the host's addresses, or null if they could not be listed
+     */
     private record HostSnapshot(@Nullable List<IpAddress> addresses, long takenNanos) {}
 
     /** Lists the addresses of the host's interfaces. */
@@ -52,7 +57,11 @@ final class EgressPolicy {
         this(rules, () -> 0);
     }
 
-    /** @param rules the egress rules, including all blocked ports */
+    /**
+     * Creates a policy that periodically refreshes its list of the host's addresses.
+     *
+     * @param rules the egress rules, including all blocked ports
+     */
     EgressPolicy(GatewayRules rules, LongSupplier nanoClock) {
         this(rules, nanoClock, EgressPolicy::interfaceAddresses);
     }
@@ -102,19 +111,19 @@ final class EgressPolicy {
         return false;
     }
 
-    /** Returns whether the external address may be reached. */
+    /** Returns whether the policy allows egress to the given external address. */
     boolean allows(long high, long low) {
         return !isIn(ALWAYS_DENIED, high, low) && rules.allows(high, low);
     }
 
-    /** Returns whether the TCP or UDP port of the external address may be reached. */
+    /** Returns whether the policy allows egress to the given external address and TCP or UDP port. */
     boolean allows(long high, long low, int port) {
         return !rules.isClosed(port) && allows(high, low) && !(rules.isClosedOnHost(port) && mayBeHost(high, low));
     }
 
     /**
-     * Returns whether the address may belong to this host. Only packets to a blocked port number get here, and the
-     * interfaces are listed at most once per {@link #HOST_REFRESH}.
+     * Returns whether the address may belong to this host. This method is called only for packets to a port that is
+     * blocked on the host, and it lists the network interfaces at most once per {@link #HOST_REFRESH}.
      */
     private boolean mayBeHost(long high, long low) {
         long now = nanoClock.getAsLong();
@@ -139,7 +148,8 @@ final class EgressPolicy {
         try {
             return new HostSnapshot(hostAddresses.list(), nowNanos);
         } catch (SocketException e) {
-            // Fail closed: until the next attempt the port is blocked on all hosts, and each refusal is counted.
+            // Fail closed: until the next refresh, every address is treated as the host's own, so the port is blocked
+            // for all destinations. Each rejected packet is counted.
             return new HostSnapshot(null, nowNanos);
         }
     }

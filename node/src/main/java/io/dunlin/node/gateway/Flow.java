@@ -13,7 +13,7 @@ import io.dunlin.vxlan.wire.UdpHeader;
  */
 record Flow(IpAddress client, int clientPort, IpAddress target, int targetPort) {
     /**
-     * Reads the flow of a workload's datagram.
+     * Returns the four-tuple of a UDP datagram sent by a workload.
      *
      * @param ip the offset of the IP header
      * @param udp the offset of the UDP header

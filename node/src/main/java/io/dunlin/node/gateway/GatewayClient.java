@@ -28,7 +28,10 @@ final class GatewayClient {
     private final Map<Flow, UdpFlow> flows = new LinkedHashMap<>(16, 0.75f, true);
     private boolean isDetached;
 
-    /** Reserves a connection slot. Returns false if the limit is reached. Thread-safe. */
+    /**
+     * Reserves one of the endpoint's permitted TCP connections. Returns false if the connection limit is reached.
+     * Thread-safe.
+     */
     boolean tryAcquireConnection() {
         boolean hasCapacity = connections.incrementAndGet() <= MAX_CONNECTIONS;
         if (!hasCapacity) {

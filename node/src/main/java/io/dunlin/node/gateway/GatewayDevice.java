@@ -65,7 +65,8 @@ final class GatewayDevice implements PacketDevice {
         boolean isIpv4 = IpHeader.version(memory, ip) == 4;
         boolean isFragment = isIpv4 && Ipv4Header.isFragment(memory, ip);
         int header = isIpv4 ? Ipv4Header.LENGTH : Ipv6Header.LENGTH;
-        if (isFragment || transport != ip + header) { // also refuses IP options, which applications do not send
+        // This also rejects packets with IP options, which applications do not send.
+        if (isFragment || transport != ip + header) {
             return DropReason.OUTSIDE_REFUSED;
         }
         return switch (batch.protocol(i)) {
@@ -77,8 +78,8 @@ final class GatewayDevice implements PacketDevice {
     }
 
     /**
-     * Passes a segment to the TCP stack. The stack itself resets connections to forbidden destinations, as if the port
-     * were closed.
+     * Passes a TCP segment to the user-space TCP stack. The stack resets connections to forbidden destinations, as if
+     * the port were closed.
      */
     private @Nullable DropReason handleTcp(PacketBatch batch, int i, int at) {
         boolean isSyn = (TcpHeader.flags(batch.memory(), at) & TcpHeader.FLAG_SYN) != 0;
@@ -88,8 +89,8 @@ final class GatewayDevice implements PacketDevice {
     }
 
     /**
-     * Returns whether the destination address and port may be reached. TCP and UDP headers have the port at the same
-     * offset.
+     * Returns whether the egress policy allows the packet's destination address and port. TCP and UDP headers have the
+     * port at the same offset.
      */
     private boolean allows(PacketBatch batch, int i, int at) {
         Memory memory = batch.memory();
@@ -146,7 +147,10 @@ final class GatewayDevice implements PacketDevice {
         return gateway.send(client, flow, data) ? null : DropReason.DEVICE_FULL;
     }
 
-    /** Handles an ICMP message. Errors refer to segments that the TCP stack has sent, and are passed to it. */
+    /**
+     * Handles an ICMP message. Echo requests are forwarded. ICMP errors refer to segments that the TCP stack has sent,
+     * so they are passed to that stack.
+     */
     private @Nullable DropReason handleIcmp(PacketBatch batch, int i, GatewayClient client, int at) {
         Memory memory = batch.memory();
         int ip = batch.start(i);
@@ -179,7 +183,7 @@ final class GatewayDevice implements PacketDevice {
         return DropReason.OUTSIDE_REFUSED;
     }
 
-    // Delegated to the TCP stack's device.
+    // The remaining methods delegate to the TCP stack's device.
 
     @Override
     public int receive(PacketBatch batch) throws IOException {

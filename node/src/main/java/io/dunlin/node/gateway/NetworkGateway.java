@@ -36,7 +36,7 @@ public final class NetworkGateway {
     private final GatewayDevice device;
 
     /**
-     * The endpoints that may use the gateway, by address, all in one scope. An immutable snapshot that is replaced on
+     * The endpoints that may use the gateway, keyed by IP address. The map is an immutable snapshot that is replaced on
      * each change.
      */
     private volatile AddressMap<GatewayClient> clients = AddressMap.empty();
@@ -96,7 +96,7 @@ public final class NetworkGateway {
         return clients.get(SCOPE, high, low);
     }
 
-    /** Handles a workload's connection request, on a worker thread. */
+    /** Handles a workload's TCP connection request (SYN). Called on a worker thread. */
     private void onConnectionRequest(TcpRequest request) {
         IpAddress client = request.client();
         IpAddress target = request.target();

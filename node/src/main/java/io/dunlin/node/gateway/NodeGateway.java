@@ -34,7 +34,7 @@ public final class NodeGateway {
         this.random = random;
     }
 
-    /** Registers a network of the node, whose subnets must not be reached through any gateway. */
+    /** Registers an overlay network of the node, and blocks egress to its subnets through all gateways. */
     public void opened(Vni network, List<Cidr> subnets) {
         policy.opened(network, subnets);
     }
@@ -44,10 +44,10 @@ public final class NodeGateway {
     }
 
     /**
-     * Creates the gateway of a network.
+     * Creates the egress gateway of a network.
      *
      * @param mtu the network's MTU
-     * @param sockets the host's event loop, shared by all gateways
+     * @param sockets the event loop for host sockets, shared by all gateways
      * @param budget the memory limit for all connections of the node
      */
     public NetworkGateway open(String network, int mtu, HostSockets sockets, BufferBudget budget) {

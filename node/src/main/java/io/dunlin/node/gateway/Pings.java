@@ -43,7 +43,11 @@ final class Pings {
         this.echo = echo;
     }
 
-    /** @param request the workload's echo request, starting with its ICMP header */
+    /**
+     * Forwards an echo request on a separate thread, or drops it if too many requests are outstanding.
+     *
+     * @param request the workload's echo request, starting with its ICMP header
+     */
     void forward(
             GatewayClient client, IpAddress workload, IpAddress host, byte[] request, Consumer<IpPacket> toWorkload) {
         if (!client.pings().tryAcquire()) {
@@ -74,7 +78,7 @@ final class Pings {
             }
             Memory requestBytes = Memory.of(request);
             Memory replyBytes = Memory.of(reply);
-            // restore the identifier, which the host's kernel has replaced
+            // Restore the ICMP identifier, which the host's kernel has replaced.
             int identifierAndNumber = requestBytes.i32(IcmpHeader.REST);
             replyBytes.i32(IcmpHeader.REST, identifierAndNumber);
             return new IpPacket(host, workload, protocol, ByteBuffer.wrap(reply));

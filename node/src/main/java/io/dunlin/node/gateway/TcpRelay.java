@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class TcpRelay implements HostSockets.Handler {
     /**
-     * The heap usage of a connecting relay, including its channel and request, in bytes. Once the target has accepted,
-     * the memory is charged to the connection instead.
+     * The heap usage of a relay that is still connecting, including its channel and request, in bytes. Once the
+     * external host has accepted, the memory is charged to the TCP connection instead.
      */
     static final int CONNECTING_MEMORY = 1500;
 
@@ -46,19 +46,21 @@ final class TcpRelay implements HostSockets.Handler {
     private @Nullable SocketChannel outside;
     private @Nullable SelectionKey key;
 
-    /** The connection to the workload, or null until the target has accepted. */
+    /** The TCP connection to the workload, or null until the external host has accepted the outgoing connection. */
     private volatile @Nullable TcpConnection inside;
 
-    /** The relay, or null until the target has accepted. */
+    /** Copies data between the two connections. Null until the external host has accepted the outgoing connection. */
     private volatile @Nullable SocketRelay relay;
 
     private boolean isEnded;
 
     /**
-     * Creates a relay for a workload that has reserved a {@linkplain GatewayClient#tryAcquireConnection connection slot}.
+     * Creates a relay for a workload that has already {@linkplain GatewayClient#tryAcquireConnection reserved a
+     * connection}.
      *
-     * @param host the user-space stack that received the request
-     * @param budget the budget in which {@link #CONNECTING_MEMORY} has been reserved; the relay releases it
+     * @param host the user-space socket stack that received the connection request
+     * @param budget the memory budget in which {@link #CONNECTING_MEMORY} has been reserved; the relay releases the
+     *     reservation
      */
     TcpRelay(
             HostSockets sockets,
@@ -76,7 +78,7 @@ final class TcpRelay implements HostSockets.Handler {
         this.toWorkload = toWorkload;
     }
 
-    /** Starts connecting to the target. */
+    /** Starts a non-blocking connect to the external host. */
     void connect() {
         client.relays().add(this);
         if (client.isDetached()) {
@@ -87,7 +89,8 @@ final class TcpRelay implements HostSockets.Handler {
             SocketChannel channel = SocketChannel.open();
             outside = channel;
             channel.setOption(
-                    StandardSocketOptions.TCP_NODELAY, true); // the original sender has already decided when to flush
+                    // Disable Nagle's algorithm: the original sender has already decided when to flush.
+                    StandardSocketOptions.TCP_NODELAY, true);
             channel.setOption(StandardSocketOptions.SO_KEEPALIVE, true);
             key = sockets.register(channel, SelectionKey.OP_CONNECT, this);
             if (channel.connect(new InetSocketAddress(flow.target().toInetAddress(), flow.targetPort()))) {
@@ -120,8 +123,8 @@ final class TcpRelay implements HostSockets.Handler {
     }
 
     /**
-     * Reports a failed connection attempt to the workload: a refusal as a reset, a timeout not at all, and any other
-     * error as ICMP "host unreachable".
+     * Reports a failed connection attempt to the workload. "Connection refused" is reported as a TCP reset, a timeout
+     * is not reported, and any other error is reported as ICMP "host unreachable".
      */
     private void fail(Exception reason) {
         TcpRequest pending = request;
@@ -188,7 +191,7 @@ final class TcpRelay implements HostSockets.Handler {
     }
 
     private void relay() {
-        isScheduled.set(false); // reset first, so that any later change schedules another run
+        isScheduled.set(false); // Clear the flag first, so that any later state change schedules this method again.
         TcpConnection workload = inside;
         SocketChannel channel = outside;
         SocketRelay currentRelay = relay;
@@ -207,14 +210,16 @@ final class TcpRelay implements HostSockets.Handler {
                 schedule();
             }
         } catch (IOException e) {
-            end(); // propagate the failure of one side to the other
+            end(); // An I/O error on either connection resets both.
         }
     }
 
     private void finishIfClosed(TcpConnection workload) {
         boolean isClosed = host.withTcp(_ -> {
             if (workload.state() == TcpState.TIME_WAIT) {
-                workload.abort(); // skips TIME_WAIT without sending anything: a single hop has no delayed segments
+                // Skip TIME_WAIT without sending anything. The workload is a single hop away, so no delayed segments
+                // can arrive.
+                workload.abort();
             }
             return workload.state() == TcpState.CLOSED;
         });
@@ -225,7 +230,7 @@ final class TcpRelay implements HostSockets.Handler {
 
     @Override
     public void sweep(long nowNanos) {
-        // no idle timeout: both connections use TCP keepalive
+        // There is no idle timeout, because both connections use TCP keepalive.
     }
 
     /** Closes both connections immediately. A connection that is still open is reset. */
@@ -254,7 +259,7 @@ final class TcpRelay implements HostSockets.Handler {
                 channel.setOption(StandardSocketOptions.SO_LINGER, 0);
             }
         } catch (IOException e) {
-            // the socket is closed regardless
+            // Ignored: the socket is closed even if this call fails.
         }
     }
 }

@@ -96,7 +96,7 @@ final class UdpFlow implements HostSockets.Handler {
             var _ = channel.connect(new InetSocketAddress(flow.target().toInetAddress(), flow.targetPort()));
             var _ = sockets.register(channel, SelectionKey.OP_READ, opened);
             if (!budget.tryReserveFlow(MEMORY)) {
-                throw new IOException("no memory for another flow");
+                throw new IOException("cannot open another UDP flow: the memory limit is reached");
             }
             client.flows().put(flow, opened);
             return opened;
@@ -111,7 +111,7 @@ final class UdpFlow implements HostSockets.Handler {
         try {
             var _ = channel.write(ByteBuffer.wrap(data)); // dropped if the socket buffer is full
         } catch (PortUnreachableException e) {
-            refused(); // the error refers to an earlier datagram
+            refused(); // The ICMP "port unreachable" error was caused by an earlier datagram.
         }
     }
 
@@ -119,7 +119,7 @@ final class UdpFlow implements HostSockets.Handler {
     public void ready() {
         byte[] buffer = sockets.buffer();
         if (!channel.isOpen()) {
-            return; // closed earlier in this selector round
+            return; // The channel was closed earlier in this iteration of the event loop.
         }
         try {
             for (int i = 0; i < MAX_BURST; i++) {
@@ -162,7 +162,7 @@ final class UdpFlow implements HostSockets.Handler {
         try {
             channel.close();
         } catch (IOException e) {
-            // the socket is unusable regardless
+            // Ignored: the socket is unusable even if closing it fails.
         }
     }
 }

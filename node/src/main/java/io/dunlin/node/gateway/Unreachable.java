@@ -13,7 +13,10 @@ enum Unreachable {
     PORT(3, 4),
     PROHIBITED(13, 1);
 
-    /** The number of bytes after the IP header that an error must quote in both IP versions. They include the ports. */
+    /**
+     * The number of bytes after the IP header of the original packet that an ICMP error must quote, in both IP
+     * versions. These bytes include the port numbers.
+     */
     static final int QUOTED = 8;
 
     private final int code;

@@ -12,8 +12,8 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
- * Polls sockets for which the JDK has no selectable channel. Its own thread only waits; ready sockets are served on the
- * {@link HostSockets} thread, which also calls all methods of this class.
+ * Polls sockets for which the JDK has no selectable channel. A dedicated thread only waits for readiness. Ready sockets
+ * are handled on the {@link HostSockets} thread, which also calls all methods of this class.
  */
 final class DescriptorWatch {
     private static final int NO_TIMEOUT = -1;
@@ -23,7 +23,7 @@ final class DescriptorWatch {
     private final Poller poller;
     private final Map<Pollable, HostSockets.Handler> owners = new LinkedHashMap<>();
 
-    /** Pending changes, which the polling thread applies. */
+    /** Pending socket registrations and removals, which the polling thread applies. */
     private final Queue<Change> changes = new ConcurrentLinkedQueue<>();
 
     private final Thread thread;
@@ -53,7 +53,11 @@ final class DescriptorWatch {
         change(() -> poller.add(socket, _ -> serve(owner)));
     }
 
-    /** @param close runs once the poller has stopped watching the socket */
+    /**
+     * Stops watching a socket.
+     *
+     * @param close runs once the poller has stopped watching the socket
+     */
     void remove(Pollable socket, Runnable close) {
         if (owners.remove(socket) != null) {
             change(() -> {
@@ -75,7 +79,10 @@ final class DescriptorWatch {
         return List.copyOf(owners.values());
     }
 
-    /** Blocks until the socket has been served, because it would otherwise be reported as ready again immediately. */
+    /**
+     * Runs the socket's handler on the event loop and waits for it to finish. Polling is level-triggered, so without
+     * the wait the socket would immediately be reported as ready again.
+     */
     private int serve(HostSockets.Handler owner) throws IOException {
         return sockets.call(() -> {
             owner.ready();
@@ -106,13 +113,13 @@ final class DescriptorWatch {
         }
     }
 
-    /** Makes the thread exit after it has closed the removed sockets. */
+    /** Makes the polling thread exit after it has closed the removed sockets. */
     void close() {
         isClosed = true;
         poller.raise();
     }
 
-    /** Waits for the thread to exit. Thread-safe. */
+    /** Waits for the polling thread to exit. Thread-safe. */
     void join() throws InterruptedException {
         if (!Thread.currentThread().equals(thread)) {
             thread.join();

@@ -98,7 +98,11 @@ public final class HostSockets implements Runnable, AutoCloseable {
         <T> T call(Callable<T> code) throws IOException;
     }
 
-    /** @param nanoClock a monotonic clock with an arbitrary origin */
+    /**
+     * Creates an event loop without starting its thread.
+     *
+     * @param nanoClock a monotonic clock with an arbitrary origin
+     */
     public HostSockets(LongSupplier nanoClock, ErrorLog errors) throws IOException {
         this.selector = Selector.open();
         this.nanoClock = nanoClock;
@@ -161,7 +165,7 @@ public final class HostSockets implements Runnable, AutoCloseable {
         var future = new FutureTask<>(task);
         execute(future);
         if (isClosed) {
-            close(); // the thread may have exited before it saw the task
+            close(); // The event loop's thread may have exited before it saw the task.
             runTasks();
         }
         try {
@@ -244,7 +248,8 @@ public final class HostSockets implements Runnable, AutoCloseable {
                 errors.record("host sockets", e);
             }
             isAsleep = false;
-            isWakeupPending.set(false); // reset first, so that any later task wakes the selector again
+            // Clear the flag first, so that any task submitted later wakes the selector again.
+            isWakeupPending.set(false);
             runTasks();
             while (!timers.isEmpty() && timers.element().nanos() - now() <= 0) {
                 guarded(timers.remove().task());
@@ -264,7 +269,7 @@ public final class HostSockets implements Runnable, AutoCloseable {
     }
 
     private synchronized void runTasks() {
-        for (int i = tasks.size(); i > 0; i--) { // tasks submitted by these tasks run after the next select
+        for (int i = tasks.size(); i > 0; i--) { // Tasks that are submitted during this loop run after the next select.
             Runnable task = tasks.poll();
             if (task != null) {
                 guarded(task);

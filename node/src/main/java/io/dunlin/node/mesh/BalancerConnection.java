@@ -19,7 +19,7 @@ final class BalancerConnection implements HostSockets.Handler {
 
     private static final Duration HEADER_TIMEOUT = Duration.ofSeconds(5);
 
-    /** Takes the connection over when its header is complete. */
+    /** Takes over a connection once its PROXY protocol header has been read. */
     interface Forwarder {
         /**
          * Forwards the client's connection to a backend.
@@ -42,9 +42,10 @@ final class BalancerConnection implements HostSockets.Handler {
     private @Nullable ProxyHeader header = new ProxyHeader();
 
     /**
-     * Starts waiting for the header.
+     * Starts waiting for the PROXY protocol header.
      *
-     * @param balancer the load balancer's addresses, which are used if the header identifies no client
+     * @param balancer the addresses of the load balancer's own connection, which are used if the header identifies no
+     *     client
      * @param onDone called when the connection is forwarded or reset
      */
     BalancerConnection(

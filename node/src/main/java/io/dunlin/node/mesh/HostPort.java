@@ -12,8 +12,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A host port that forwards to a service. While it has no targets it does not listen, so the kernel refuses clients
- * immediately. Confined to the {@link HostSockets} thread, except for {@link #setTargets} and {@link #error}.
+ * A published host port that forwards to a service. While it has no forwarding targets it does not listen, so clients
+ * immediately get "connection refused". Confined to the {@link HostSockets} thread, except for {@link #setTargets} and
+ * {@link #error}.
  */
 public abstract sealed class HostPort permits TcpPort, UdpPort {
     final HostSockets sockets;
@@ -26,18 +27,18 @@ public abstract sealed class HostPort permits TcpPort, UdpPort {
     private volatile int number;
 
     /**
-     * The current targets. They are replaced atomically, so a client is not dropped when its target only moves between
-     * the two collections.
+     * The current forwarding targets. Both collections are replaced in one atomic write, so an existing client is not
+     * dropped when its target merely stops accepting new clients.
      */
     private volatile Targets targets = new Targets(List.of(), Set.of());
 
     private volatile @Nullable String error;
 
     /**
-     * The targets of a port.
+     * The destinations to which a published port forwards.
      *
      * @param next the targets for new clients, in round-robin order
-     * @param all the targets that existing clients may keep; a set, because it is queried for every packet
+     * @param all the targets that existing clients may keep using; a set, because it is queried for every packet
      */
     private record Targets(List<Target> next, Set<Target> all) {}
 
@@ -49,7 +50,7 @@ public abstract sealed class HostPort permits TcpPort, UdpPort {
         this.number = port.published();
     }
 
-    /** Creates an unopened port of the subclass that handles the given protocol. */
+    /** Creates a {@code TcpPort} or {@code UdpPort}, depending on the protocol. The port is not yet open. */
     public static HostPort of(HostSockets sockets, IngressEndpoint ingress, PublishedPort port) {
         return port.protocol() == IpProtocol.TCP
                 ? new TcpPort(sockets, ingress, port)
@@ -76,15 +77,19 @@ public abstract sealed class HostPort permits TcpPort, UdpPort {
         }
     }
 
-    /** Replaces the targets. With no targets, the port stops listening until it has some again. Thread-safe. */
+    /**
+     * Replaces the forwarding targets. If the list is empty, the port stops listening until targets are set again.
+     * Thread-safe.
+     */
     public final void setTargets(List<Target> newTargets) {
         setTargets(newTargets, List.of());
     }
 
     /**
-     * Replaces the targets, and lets existing clients keep additional ones. Thread-safe.
+     * Replaces the forwarding targets for new clients, and sets additional targets for existing clients only.
+     * Thread-safe.
      *
-     * @param kept the targets, in addition to {@code now}, that existing clients may keep using
+     * @param kept the targets, in addition to {@code newTargets}, that existing clients may keep using
      */
     public final void setTargets(List<Target> newTargets, List<Target> kept) {
         var all = new HashSet<>(newTargets);
@@ -93,7 +98,7 @@ public abstract sealed class HostPort permits TcpPort, UdpPort {
         sockets.execute(this::reconcile);
     }
 
-    /** Returns the error that requires the port to be reopened, or empty if it works. Thread-safe. */
+    /** Returns the error that requires the port to be reopened, or empty if no such error has occurred. Thread-safe. */
     public final Optional<String> error() {
         return Optional.ofNullable(error);
     }
@@ -149,7 +154,7 @@ public abstract sealed class HostPort permits TcpPort, UdpPort {
         try {
             close();
         } catch (IOException e) {
-            // the socket is closed regardless
+            // Ignored: the socket is closed even if this call fails.
         }
     }
 

@@ -26,10 +26,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Exercises the published-port code so that the JIT compiler has compiled it before real clients arrive. Synthetic
- * clients connect to a loopback port that forwards to a backend on an in-memory overlay of two hosts. No traffic leaves
- * the host.
+ * clients connect to a loopback port, which forwards to a backend through two user-space socket stacks that are linked
+ * in memory. No traffic leaves the host.
  * <pre>
- * clients ── loopback ── TcpPort ── in-memory host ── this thread ── in-memory host ── echo backend
+ * clients ── loopback ── TcpPort ── socket stack ── this thread ── socket stack ── echo backend
  * </pre>
  *
  * <p>Confined to the thread that creates it.
@@ -51,14 +51,14 @@ public final class MeshWarmUp implements AutoCloseable {
     private static final int REQUESTS_PER_CONNECTION = 16;
 
     /**
-     * The number of round trips, as in the data path's warm-up. Code that runs less often does not reach the optimizing
-     * compiler.
+     * The number of round trips, the same as in the data path's warm-up. With fewer, the code would not be compiled by
+     * the optimizing JIT compiler.
      */
     private static final int ROUNDS = 20_000;
 
     private static final int STOP_CHECK_ROUNDS = 512;
 
-    /** How long to park when idle, in nanoseconds, so that the port's own thread gets a processor. */
+    /** How long to park when idle, in nanoseconds, so that the event loop's thread gets CPU time. */
     private static final long PARK_NANOS = 20_000;
 
     private static final int IDLE_PASSES = 64;

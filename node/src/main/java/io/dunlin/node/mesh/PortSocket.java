@@ -12,10 +12,10 @@ import org.jspecify.annotations.Nullable;
 /** The socket of a UDP or SCTP port on one address of the host. Confined to the {@link HostSockets} thread. */
 interface PortSocket {
     /**
-     * Opens a socket and registers its owner to be called when data arrives.
+     * Opens a socket and registers a handler to be called when data arrives.
      *
      * @param number the port number, or 0 for an ephemeral port
-     * @return the socket, or null if the address is not, or not yet, assigned to the host
+     * @return the socket, or null if the address is not currently assigned to the host
      * @throws BindException if another process has bound the port, or binding it requires root
      */
     static @Nullable PortSocket open(
@@ -47,9 +47,9 @@ interface PortSocket {
     boolean isFromFlow(ByteBuffer reply);
 
     /**
-     * Checks that no later change on this host prevents clients from being served.
+     * Checks that the host's configuration still allows this socket to serve clients.
      *
-     * @throws IOException if one does; the message gives the remedy
+     * @throws IOException if the socket can no longer serve clients; the message gives the remedy
      */
     default void check() throws IOException {}
 

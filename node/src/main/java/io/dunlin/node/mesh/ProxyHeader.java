@@ -40,8 +40,8 @@ final class ProxyHeader {
     static final int MAX_LENGTH = 4096;
 
     /**
-     * The length that Netty's decoder allows in addition to the TLVs: the fixed part and the longest addresses, which
-     * are those of Unix sockets.
+     * The header length in bytes that Netty's decoder allows in addition to the TLVs: the 16-byte fixed part plus the
+     * largest address block, which is the one for Unix domain sockets.
      */
     private static final int ADDRESSES = 16 + 216;
 
@@ -49,15 +49,15 @@ final class ProxyHeader {
     private static final ByteBufAllocator HEAP = new UnpooledByteBufAllocator(false, true);
 
     private final EmbeddedChannel channel =
-            // the decoder works only inside a pipeline
+            // Netty's decoder works only inside a channel pipeline.
             channel(new KeepOpen(), new HAProxyMessageDecoder(MAX_LENGTH - ADDRESSES));
 
     private int consumed;
     private @Nullable ClientAddresses addresses;
 
     /**
-     * Keeps the channel open. The decoder closes it on a malformed header, and would then try to decode the remaining
-     * bytes.
+     * A handler that ignores close requests. Netty's decoder closes the channel on a malformed header, and closing
+     * would make it try to decode the remaining bytes.
      */
     private static final class KeepOpen extends ChannelOutboundHandlerAdapter {
         @Override
@@ -135,7 +135,9 @@ final class ProxyHeader {
         return Optional.ofNullable(addresses);
     }
 
-    /** Encodes a header. */
+    /**
+     * Encodes a PROXY protocol header of the given version. Returns an empty array if the PROXY protocol is disabled.
+     */
     static byte[] of(PortOptions.Proxy version, ClientAddresses caller) {
         if (version == PortOptions.Proxy.NONE) {
             return new byte[0];
@@ -165,7 +167,7 @@ final class ProxyHeader {
      * address is written in IPv4-mapped form.
      */
     private static String text(InetAddress address, boolean isIpv4) {
-        String text = IpAddress.of(address).toString();
-        return isIpv4 || !(address instanceof Inet4Address) ? text : "::ffff:" + text;
+        String literal = IpAddress.of(address).toString();
+        return isIpv4 || !(address instanceof Inet4Address) ? literal : "::ffff:" + literal;
     }
 }

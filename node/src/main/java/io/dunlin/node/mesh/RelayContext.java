@@ -6,12 +6,12 @@ import io.dunlin.tcp.sockets.SocketHost;
 import java.nio.ByteBuffer;
 
 /**
- * The resources that all TCP clients of a port share.
+ * The resources that all TCP client connections of a published port share.
  *
- * @param sockets the event loop on the host's side
- * @param overlay the user-space socket stack on the backends' side
+ * @param sockets the event loop for the client-facing host sockets
+ * @param overlay the user-space socket stack for the backend connections
  * @param budget the memory limit for all connections of the node
- * @param responseBuffer a scratch buffer for short responses, guarded by the overlay's lock
+ * @param responseBuffer a scratch buffer for short responses, guarded by the socket stack's lock
  */
 record RelayContext(HostSockets sockets, SocketHost overlay, BufferBudget budget, ByteBuffer responseBuffer) {
     private static final int MAX_INLINE_RESPONSE = 1 << 13;

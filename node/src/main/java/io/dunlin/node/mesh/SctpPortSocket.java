@@ -13,8 +13,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A raw socket that forwards clients' SCTP packets whole. The host does not terminate the associations, which run
- * between client and backend. Corrupt packets are dropped, so they never cause a backend to be assigned.
+ * A raw socket that forwards the SCTP packets of clients. The host does not terminate the associations, which run end
+ * to end between client and backend. Corrupt packets are dropped before a backend is selected for them.
  */
 final class SctpPortSocket implements PortSocket {
     /** The maximum number of corrupt packets to skip in one call. */
@@ -86,8 +86,8 @@ final class SctpPortSocket implements PortSocket {
     }
 
     /**
-     * Checks that the kernel's own SCTP is not loaded. The kernel loads it as soon as any program on the host opens an
-     * SCTP socket.
+     * Checks that the kernel's SCTP module is not loaded. The kernel loads the module as soon as any program on the
+     * host opens an SCTP socket.
      */
     @Override
     public void check() throws IOException {

@@ -14,7 +14,7 @@ import java.util.function.Predicate;
  */
 public record SctpTargets(List<Target> next, List<Target> kept) {
     /**
-     * Selects the targets from the backends that a port may forward to.
+     * Selects the forwarding targets of a published SCTP port from the service's backends.
      *
      * @param prefersLocal whether new associations stay on this host while it has a healthy backend
      * @param port the port on the backends
@@ -35,7 +35,8 @@ public record SctpTargets(List<Target> next, List<Target> kept) {
     private static List<Target> weightedRoundRobin(List<BackendStatus> backends, int port) {
         int unit = backends.stream().mapToInt(BackendStatus::weight).reduce(0, SctpTargets::commonDivisor);
         var targets = new ArrayList<Target>();
-        for (int round = 1; round <= Backend.MAX_WEIGHT; round++) { // interleave the backends until each has its share
+        // Interleave the backends until each appears in proportion to its weight.
+        for (int round = 1; round <= Backend.MAX_WEIGHT; round++) {
             for (BackendStatus backend : backends) {
                 if (backend.weight() >= round * unit) {
                     targets.addAll(targets(backend, port));

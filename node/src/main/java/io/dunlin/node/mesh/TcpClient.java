@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class TcpClient implements HostSockets.Handler {
     /**
-     * How long to wait for a backend to respond to the client's own address. It may never respond if its node runs an
-     * earlier release, or if its host has that address itself.
+     * How long to wait for a backend to accept a connection that uses the client's address as its source. The backend
+     * may never respond if its node runs an earlier release, or if that address is assigned to the backend's host.
      */
     private static final Duration CONNECT_FALLBACK_TIMEOUT = Duration.ofSeconds(1);
 
@@ -60,7 +60,7 @@ final class TcpClient implements HostSockets.Handler {
         this.onClosed = onClosed;
         this.relay = new SocketRelay(context.overlay(), client, prefix);
         this.key = context.sockets().register(client, 0, this);
-        // the original sender has already decided when to flush
+        // Disable Nagle's algorithm: the original sender has already decided when to flush.
         client.setOption(StandardSocketOptions.TCP_NODELAY, true);
         watchBackend();
     }
@@ -72,12 +72,12 @@ final class TcpClient implements HostSockets.Handler {
             backend.onChange(this::onBackendChanged);
             return true;
         });
-        schedule(); // the state may have changed before the callback was set
+        schedule(); // The connection state may have changed before the callback was set.
     }
 
     /**
-     * Reconnects from the ingress endpoint's own address if the backend does not respond to the client's address in
-     * time.
+     * Schedules a fallback: if the backend does not accept the connection from the client's address in time, reconnects
+     * from the ingress endpoint's own address.
      */
     void reconnectOnTimeout(IngressEndpoint ingress, Target target) {
         var retry = new ReconnectTask();
@@ -96,8 +96,8 @@ final class TcpClient implements HostSockets.Handler {
     }
 
     /**
-     * A timer task whose reference to the client can be cleared. Most clients close before it runs, and their memory is
-     * then not counted in the budget.
+     * A timer task whose reference to the client connection can be cleared. Most connections close before the task
+     * runs, and the timer must not retain their memory, which is no longer charged to the memory budget.
      */
     private static final class ReconnectTask implements Runnable {
         private @Nullable Runnable action;
@@ -112,7 +112,7 @@ final class TcpClient implements HostSockets.Handler {
         }
     }
 
-    /** Handles a state change of the backend connection. Called on any thread, with the overlay's lock held. */
+    /** Handles a state change of the backend connection. Called on any thread, with the socket stack's lock held. */
     private void onBackendChanged() {
         if (relay.isConcerned(backend) && !tryRespondInline()) {
             schedule();
@@ -147,12 +147,12 @@ final class TcpClient implements HostSockets.Handler {
     }
 
     private void relay() {
-        isScheduled.set(false); // reset first, so that any later change schedules another run
+        isScheduled.set(false); // Clear the flag first, so that any later state change schedules this method again.
         if (isClosed) {
             return;
         }
         if (!isRelaying.compareAndSet(false, true)) {
-            schedule(); // a worker is writing a response right now
+            schedule(); // A worker thread is currently writing a response, so try again later.
             return;
         }
         try {
@@ -168,7 +168,7 @@ final class TcpClient implements HostSockets.Handler {
                 schedule();
             }
         } catch (IOException e) {
-            end(); // propagate the failure of one side to the other
+            end(); // An I/O error on either connection resets both.
         }
     }
 
@@ -200,7 +200,7 @@ final class TcpClient implements HostSockets.Handler {
         }
     }
 
-    /** Resets a backend connection without notifying its owner. */
+    /** Resets a backend connection without invoking its state-change callback. */
     static void abort(RelayContext context, TcpConnection backend) {
         context.overlay().withTcp(_ -> {
             backend.onChange(() -> {});
@@ -209,7 +209,10 @@ final class TcpClient implements HostSockets.Handler {
         });
     }
 
-    /** Enables TCP keepalive. This is deferred to the first sweep, because most clients have closed by then. */
+    /**
+     * Enables TCP keepalive on the client socket. This is deferred to the first periodic sweep, because most
+     * connections have closed by then.
+     */
     @Override
     public void sweep(long nowNanos) {
         if (!isKeptAlive) {

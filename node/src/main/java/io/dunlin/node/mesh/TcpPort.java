@@ -50,7 +50,7 @@ final class TcpPort extends HostPort implements HostSockets.Handler {
 
     /**
      * The maximum number of concurrent connections per port, each of which uses a file descriptor. Further clients wait
-     * in the backlog. The node's memory budget may refuse clients earlier.
+     * in the listen backlog. Clients may be rejected below this limit if the node's memory budget is exhausted.
      */
     private static final int MAX_CONNECTIONS = 50_000;
 
@@ -115,7 +115,8 @@ final class TcpPort extends HostPort implements HostSockets.Handler {
                 forward(client);
             }
         } catch (IOException e) {
-            sockets.errors().record("accepting at published port " + number(), e); // usually out of descriptors
+            // The usual cause is running out of file descriptors.
+            sockets.errors().record("accepting at published port " + number(), e);
         }
         pauseAccepting();
     }

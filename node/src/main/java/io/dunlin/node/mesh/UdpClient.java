@@ -63,7 +63,7 @@ final class UdpClient {
         return own == null ? flows.connect(target.address(), target.port(), this::schedule) : own;
     }
 
-    /** Returns whether this client's target is still one of the port's targets. */
+    /** Returns whether the published port still forwards to this client's backend. */
     boolean hasValidTarget() {
         return port.hasTarget(target);
     }
@@ -88,7 +88,7 @@ final class UdpClient {
     }
 
     private void sendReplies() {
-        isScheduled.set(false); // reset first, so that any later reply schedules another run
+        isScheduled.set(false); // Clear the flag first, so that any later reply schedules this method again.
         for (int i = 0; i < MAX_BURST; i++) {
             UdpFlow open = flow;
             byte[] data = open == null ? null : port.ingress.overlay().<byte @Nullable []>withUdp(_ -> open.poll());

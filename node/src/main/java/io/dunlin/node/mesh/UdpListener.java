@@ -29,8 +29,8 @@ final class UdpListener implements HostSockets.Handler {
     private static final long SCTP_TIMEOUT = Duration.ofMinutes(5).toNanos();
 
     /**
-     * The maximum number of replied flows per address, and separately of unreplied flows. When it is reached, the least
-     * recently used flow is evicted.
+     * The maximum number of established flows per listening address. The same limit applies separately to unreplied
+     * flows. When a limit is reached, the least recently used flow is evicted.
      */
     private static final int MAX_CLIENTS = 10_000;
 
@@ -42,7 +42,8 @@ final class UdpListener implements HostSockets.Handler {
     /** The socket, or null until it is open. */
     private @Nullable PortSocket socket;
 
-    // In least-recently-used order. There are two maps, so that a flood of new flows cannot evict established ones.
+    // The client flows, in least-recently-used order. Unreplied and established flows are kept in separate maps, so
+    // that a flood of new flows cannot evict established ones.
     private final Map<InetSocketAddress, UdpClient> unreplied = new LinkedHashMap<>(16, 0.75f, true);
     private final Map<InetSocketAddress, UdpClient> replied = new LinkedHashMap<>(16, 0.75f, true);
 
@@ -102,7 +103,7 @@ final class UdpListener implements HostSockets.Handler {
             return known;
         }
         if (known != null) {
-            known.close(); // its backend is gone
+            known.close(); // The flow's backend has been removed.
         }
         UdpClient created = UdpClient.create(port, from, this);
         if (created != null) {
@@ -141,7 +142,7 @@ final class UdpListener implements HostSockets.Handler {
         try {
             open.send(reply, client);
         } catch (IOException e) {
-            // the client is currently unreachable
+            // Drop the reply: the client is currently unreachable.
         }
         return isFromFlow;
     }
@@ -175,7 +176,7 @@ final class UdpListener implements HostSockets.Handler {
                 open.close();
             }
         } catch (IOException e) {
-            // the socket is unusable regardless
+            // Ignored: the socket is unusable even if closing it fails.
         }
     }
 }

@@ -102,6 +102,6 @@ final class UdpPort extends HostPort {
 
     @Override
     void closeClients() {
-        // the flows are closed together with their sockets
+        // Nothing to do: the client flows are closed together with their listening sockets.
     }
 }

@@ -16,7 +16,10 @@ import java.util.List;
  * the node's lock, and read by the workers.
  */
 public final class DnsInterception {
-    /** An immutable snapshot that is replaced on each change. */
+    /**
+     * The addresses of the workloads whose DNS queries are intercepted. The map is an immutable snapshot that is
+     * replaced on each change.
+     */
     private volatile AddressMap<Boolean> workloads = AddressMap.empty();
 
     void add(Vni network, List<IpAddress> addresses) {
@@ -39,7 +42,7 @@ public final class DnsInterception {
             return false;
         }
         int protocol = batch.protocol(index);
-        // both have the ports at the same offset
+        // TCP and UDP headers have the ports at the same offset.
         boolean hasPorts = protocol == IpProtocol.UDP || protocol == IpProtocol.TCP;
         if (!hasPorts || UdpHeader.destinationPort(batch.memory(), transport) != NameAnswer.PORT) {
             return false;

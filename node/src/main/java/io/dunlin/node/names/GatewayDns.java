@@ -20,9 +20,9 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One worker's DNS server at the gateway address, over UDP and TCP. A query for one of the network's names is replaced
- * in place by its response. Other queries are forwarded upstream, and their responses are injected later, between two
- * batches.
+ * One worker's DNS server at the gateway address, over UDP and TCP. A query for a service or endpoint name in the
+ * network is overwritten in place with its response. Other queries are forwarded to an upstream server, and their
+ * responses are injected later, between two packet batches.
  *
  * <p>Confined to the worker's thread. Allocates only for forwarded queries and TCP connections.
  */
@@ -38,12 +38,12 @@ public final class GatewayDns {
     }
 
     /**
-     * A response that is delivered asynchronously.
+     * A DNS response that is delivered asynchronously.
      *
-     * @param vni the network of the querying workload
+     * @param vni the VNI of the querying workload's network
      * @param client the workload's address
-     * @param packet appends the response to a batch that is not full, on the worker's thread. It returns the packet's
-     *     index, or a negative value if the response is no longer awaited
+     * @param packet a function that appends the response to a packet batch with free capacity, on the worker's thread.
+     *     It returns the packet's index, or a negative value if the client is no longer waiting for the response
      */
     public record DeferredResponse(int vni, IpAddress client, ToIntFunction<PacketBatch> packet) {}
 
@@ -57,12 +57,15 @@ public final class GatewayDns {
     private final Consumer<DeferredResponse> deferred;
 
     /**
-     * @param directory supplies the current names
-     * @param workloads the other networks whose names each workload may resolve
+     * Creates the DNS server of one worker.
+     *
+     * @param directory supplies the current service directory, which holds the DNS records
+     * @param workloads the other networks whose DNS names each workload may resolve
      * @param interception the workloads whose queries to other servers are intercepted
      * @param forwarder forwards queries to the upstream servers
      * @param random an unpredictable random source
-     * @param deferred hands a response to the worker for delivery between two batches; may be called on any thread
+     * @param deferred hands a response to the worker for delivery between two packet batches; may be called on any
+     *     thread
      */
     public GatewayDns(
             Supplier<ServiceDirectory> directory,
@@ -147,7 +150,10 @@ public final class GatewayDns {
         return outcome == NameStreams.Outcome.REPLY ? Outcome.ANSWERED : Outcome.TAKEN;
     }
 
-    /** Appends an upstream response to a batch, or a failure response if it is null. */
+    /**
+     * Appends an upstream DNS response to a packet batch, or an error response if the upstream query failed
+     * ({@code answer} is null).
+     */
     private interface Packet {
         int append(PacketBatch batch, byte @Nullable [] answer);
     }
@@ -163,7 +169,8 @@ public final class GatewayDns {
         }
         counters.add(Counter.NAMES_ASKED_UPSTREAM, 1);
         if (!forwarder.forward(endpoint, query, isStream, answered)) {
-            // too many pending queries; the failure is delivered after this batch, like any upstream result
+            // Too many queries are pending. The error response is delivered after this packet batch, like any upstream
+            // result.
             answered.accept(null);
         }
     }

@@ -18,24 +18,28 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The current contents of the host's resolv.conf. The file is checked on every access, and reread if it was replaced or
- * modified. When the host moves to another network, its workloads therefore follow like its own programs. If the file
- * cannot be read, the previous contents remain in effect, which are initially empty. Thread-safe.
+ * modified. When the host moves to another network, workloads therefore use the new DNS servers just as the host's own
+ * programs do. If the file cannot be read, the previous contents (initially empty) remain in effect. Thread-safe.
  */
 final class HostResolvConf {
-    /** The read limit, which exceeds the size of any real resolv.conf. */
+    /** The maximum number of bytes to read, which exceeds the size of any real resolv.conf. */
     private static final int MAX_BYTES = 65_536;
 
     private final Path file;
     private final String node;
 
-    /** An immutable snapshot. Threads that detect the same change may each reread the file. */
+    /** The most recently parsed contents of the file. Threads that detect the same change may each reread the file. */
     private volatile Snapshot snapshot;
 
     /** The attributes that change when a file is replaced or modified. */
     private record Stamp(
             FileTime modified, long bytes, @Nullable Object key) {}
 
-    /** @param stamp the file's attributes, or null if they could not be read */
+    /**
+     * The parsed contents of resolv.conf at one point in time.
+     *
+     * @param stamp the file's attributes, or null if they could not be read
+     */
     private record Snapshot(@Nullable Stamp stamp, String text, UpstreamConfig upstream, List<String> search) {}
 
     /**
@@ -52,7 +56,8 @@ final class HostResolvConf {
     /** Returns the upstream servers and their timeouts. */
     UpstreamConfig upstream() {
         Snapshot now = current();
-        // An interface may appear after the line that names it, or reappear with another index.
+        // Parse again if a name server has an IPv6 zone ID ("%eth0"): the interface may be created after the file was
+        // read, or be recreated with another index.
         return now.text().contains("%")
                 ? ResolvConf.upstream(now.text(), HostResolvConf::interfaceIndex, _ -> {})
                 : now.upstream();
@@ -92,7 +97,10 @@ final class HostResolvConf {
     }
 
     /**
-     * @param now the attributes from before the read, so that a concurrent modification is detected on the next access
+     * Reads and parses the file, keeping the previous contents if it cannot be read.
+     *
+     * @param now the file's attributes from before the read, so that a concurrent modification is detected on the next
+     *     access
      */
     private Snapshot read(@Nullable Stamp now, String before) {
         String text = before;

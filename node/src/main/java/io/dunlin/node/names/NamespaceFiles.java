@@ -20,15 +20,15 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Maintains the resolv.conf of each named namespace in which the node has endpoints. If a namespace has several, the
- * file names the gateway of the oldest, and is updated when that endpoint is detached, in a way that running programs
- * also see. A failed write does not prevent attaching the endpoint; it is reported and retried until it succeeds.
- * Thread-safe.
+ * Maintains the resolv.conf of each named network namespace in which the node has endpoints. If a namespace has several
+ * endpoints, the file lists the gateway of the oldest one. When that endpoint is detached, the file is updated so that
+ * running programs also see the change. A failed write does not prevent attaching the endpoint; the failure is
+ * reported, and the write is retried until it succeeds. Thread-safe.
  */
 final class NamespaceFiles {
     /**
-     * The directories in which ip-netns(8) keeps named namespaces. No program would read a file for any other
-     * namespace.
+     * The directories in which ip-netns(8) keeps named network namespaces. Other namespaces get no resolv.conf, because
+     * no program would read it.
      */
     private static final List<Path> NAMED = List.of(Path.of("/run/netns"), Path.of("/var/run/netns"));
 
@@ -43,12 +43,16 @@ final class NamespaceFiles {
     private final ErrorLog errors;
     private final Map<String, SequencedMap<Name, Content>> byNamespace = new HashMap<>();
 
-    /** Namespaces whose file could not be written. */
+    /** The network namespaces whose resolv.conf could not be written. */
     private final Set<String> unwritten = new HashSet<>();
 
     private final ScheduledExecutorService retries;
 
-    /** @param retries runs the retries, and is shut down by {@link #close} */
+    /**
+     * Creates an instance with no endpoints.
+     *
+     * @param retries the executor that retries failed writes; it is shut down by {@link #close}
+     */
     NamespaceFiles(NamespaceResolvConf files, ErrorLog errors, ScheduledExecutorService retries) {
         this.retries = retries;
         this.files = files;
@@ -56,8 +60,8 @@ final class NamespaceFiles {
     }
 
     /**
-     * Sets aside the files left by killed nodes. Running programs keep seeing them until their namespace has an
-     * endpoint again.
+     * Moves aside the resolv.conf files left behind by killed nodes. Running programs keep seeing those files until an
+     * endpoint is attached to their namespace again.
      */
     synchronized void setAsideAbandoned() {
         try {
@@ -68,7 +72,8 @@ final class NamespaceFiles {
     }
 
     /**
-     * Stops the retries, and removes the files left by killed nodes in namespaces that did not get an endpoint again.
+     * Stops retrying failed writes, and removes the resolv.conf files that killed nodes left behind in namespaces where
+     * no endpoint has been attached since.
      */
     synchronized void close() {
         retries.shutdownNow();

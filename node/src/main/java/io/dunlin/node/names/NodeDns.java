@@ -52,7 +52,9 @@ public final class NodeDns implements AutoCloseable {
     private final Map<Vni, List<IpAddress>> gateways = new ConcurrentHashMap<>();
 
     /**
-     * @param directory supplies the current names
+     * Creates the node's shared DNS state.
+     *
+     * @param directory supplies the current service directory, which holds the DNS records
      * @param random a thread-safe, unpredictable random source
      * @param nanoClock a monotonic clock
      */
@@ -144,7 +146,7 @@ public final class NodeDns implements AutoCloseable {
         }
     }
 
-    /** Cancels the pending upstream queries. Workers that are still running are notified. */
+    /** Cancels the pending upstream DNS queries. Workers that are still running are notified of the cancellation. */
     @Override
     public void close() {
         forwarder.close();

@@ -14,21 +14,22 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the workloads that are attached to several networks, so that one gateway can resolve the names of all of them.
- * The endpoints in one network namespace belong to one workload. Modified under the node's lock, and read by the
- * workers.
+ * Tracks the workloads that are attached to several networks, so that the DNS server of one network can resolve names
+ * in all of those networks. All endpoints in one network namespace belong to the same workload. Modified under the
+ * node's lock, and read by the worker threads.
  */
 public final class WorkloadNetworks {
     private final Map<EndpointSpec.Place, List<Attached>> byPlace = new HashMap<>();
 
     /**
-     * The other networks of each such workload, indexed by network and address. An immutable snapshot that is replaced
-     * on each change.
+     * The other networks of each multi-network workload, keyed by VNI and IP address. The map is an immutable snapshot
+     * that is replaced on each change.
      */
     private volatile AddressMap<OtherNetworks> others = AddressMap.empty();
 
     /**
-     * A workload's other networks, and the combined zone of all its networks, which is cached per directory snapshot.
+     * A workload's other networks, and the merged DNS zone of all its networks. The zone is cached until the service
+     * directory changes.
      */
     private static final class OtherNetworks {
         private final List<Vni> networks;
@@ -106,10 +107,10 @@ public final class WorkloadNetworks {
     }
 
     /**
-     * Returns the zone with all names that a workload can resolve. Thread-safe; allocates only after the directory has
-     * changed.
+     * Returns a DNS zone with all names that a workload can resolve. Thread-safe; allocates only after the service
+     * directory has changed.
      *
-     * @param primary the zone of the network in which the query was received
+     * @param primary the DNS zone of the network in which the query was received
      */
     Zone zoneOf(IpAddress workload, int vni, Zone primary, ServiceDirectory now) {
         OtherNetworks further = others.get(vni, workload.high(), workload.low());

@@ -18,12 +18,16 @@ final class ClientFlows {
     private static final int SHARDS = 16;
     private static final int INITIAL_SLOTS = 64;
 
-    /** The maximum number of slots per shard: a million in total, of which three quarters can be used. */
+    /**
+     * The maximum number of hash table slots per shard. All shards together have about a million slots, of which three
+     * quarters can be used.
+     */
     private static final int MAX_SLOTS = 1 << 16;
 
     private static final int NONE = -1;
 
-    // The layout of a record, in longs: the key, then the last-seen time (32 bits) and the state (32 bits).
+    // The layout of a flow entry, in longs: the key, then one long with the last-seen time (32 bits) and the state bits
+    // (32 bits).
     private static final int PORTS_WORD = ClientKey.WORDS - 1;
     private static final int STATE_WORD = ClientKey.WORDS;
     private static final int WORDS = STATE_WORD + 1;
@@ -34,7 +38,7 @@ final class ClientFlows {
     private static final int BACKEND_FIN = 4;
     private static final int RESET = 8;
 
-    // Idle timeouts in seconds, the same as the balancer's.
+    // Idle timeouts in seconds, the same as in the load balancer's flow table.
     private static final int OPENING_TIMEOUT = 30;
     private static final int ESTABLISHED_TIMEOUT = 7500;
     private static final int CLOSED_TIMEOUT = 10;
@@ -44,15 +48,19 @@ final class ClientFlows {
     private static final int SCTP_TIMEOUT = 300;
 
     /**
-     * The UDP idle timeout while a shard is more than half full, as happens when clients use a new port for each
-     * request. It equals Linux's timeout for flows of few datagrams.
+     * The UDP idle timeout in seconds while a shard is more than half full, as happens when clients use a new port for
+     * each request. It equals Linux's nf_conntrack_udp_timeout.
      */
     private static final int UDP_TIMEOUT_UNDER_LOAD = 30;
 
     private final long seed;
     private final Shard[] shards = new Shard[SHARDS];
 
-    /** @param seed a secret hash seed, so that attackers cannot choose colliding flows */
+    /**
+     * Creates an empty flow table.
+     *
+     * @param seed a secret hash seed, so that attackers cannot choose colliding flows
+     */
     ClientFlows(long seed) {
         this.seed = seed;
         for (int i = 0; i < SHARDS; i++) {
@@ -213,11 +221,16 @@ final class ClientFlows {
             words[at * WORDS + STATE_WORD] = 0;
         }
 
-        /** @param finBit the state bit that a FIN in this direction sets */
+        /**
+         * Updates a flow's state bits and last-seen time for one packet.
+         *
+         * @param finBit the state bit that a FIN in this direction sets
+         */
         void update(int at, int flags, int finBit, int other, int now) {
             int state = (int) words[at * WORDS + STATE_WORD] & ~RESET | other;
             state |= (flags & TcpHeader.FLAG_FIN) != 0 ? finBit : 0;
-            // a later packet clears the bit, because it shows that the RST was ignored
+            // Any later packet clears the RESET bit again, because continued traffic shows that the peer ignored the
+            // RST.
             state |= (flags & TcpHeader.FLAG_RST) != 0 ? RESET : 0;
             words[at * WORDS + STATE_WORD] = (long) now << 32 | state;
         }

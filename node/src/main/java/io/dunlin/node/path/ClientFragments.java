@@ -4,9 +4,9 @@ import io.dunlin.vxlan.Route;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Routes fragmented packets between external clients and backends. Only the first fragment has ports, so the others
- * follow its route. The table is bounded: on a hash collision the later packet takes the slot, and the earlier one is
- * lost. Thread-safe; one lock suffices because fragments are rare.
+ * Routes fragmented packets between external clients and backends. Only the first fragment has port numbers, so later
+ * fragments reuse its route. The table has a fixed size: on a hash collision the newer packet overwrites the entry, and
+ * the older packet is lost. Thread-safe; one lock suffices because fragments are rare.
  */
 final class ClientFragments {
     private static final int SLOTS = 1024;
@@ -19,7 +19,11 @@ final class ClientFragments {
     private Route.@Nullable Remote[] routes = {};
     private int[] seen = {};
 
-    /** @param seed a secret hash seed, so that attackers cannot choose colliding packets */
+    /**
+     * Creates an empty fragment table.
+     *
+     * @param seed a secret hash seed, so that attackers cannot choose colliding packets
+     */
     ClientFragments(long seed) {
         this.seed = seed;
     }

@@ -3,8 +3,8 @@ package io.dunlin.node.path;
 import io.dunlin.vxlan.wire.IpProtocol;
 
 /**
- * The key of a flow between an external client and a backend, which is the same in both directions. One thread reuses
- * an instance for every packet.
+ * The key of a flow between an external client and a backend. Both directions of a flow have the same key. Mutable and
+ * not thread-safe: each thread reuses one instance for every packet.
  */
 final class ClientKey {
     /** The number of longs that {@link #write} stores; the last one is {@link #ports}. */
@@ -74,8 +74,7 @@ final class ClientKey {
     int hash(long seed) {
         long hash = mix(mix(mix(mix(mix(seed, clientHigh), clientLow), backendHigh), backendLow), ports);
         // A multiplication carries bits only upward, and the client's port is in the top bits of the last word. One
-        // more
-        // round spreads it over the low bits, which select the slot.
+        // more mixing round spreads the port over the low bits, which select the hash table slot.
         return (int) (mix(hash, 0) >>> 32);
     }
 

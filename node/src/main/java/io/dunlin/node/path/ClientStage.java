@@ -16,20 +16,27 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The stage that both paths consult for an address that is not assigned in the network, and may therefore belong to an
- * {@linkplain ExternalClients external client}. Each worker has its own instance. Does not allocate.
+ * The data path stage for addresses that are not assigned in the network, and may therefore belong to an
+ * {@linkplain ExternalClients external client}. It is used by both the inbound and the outbound path. Each worker has
+ * its own instance. Does not allocate.
  */
 final class ClientStage {
     private static final long NANOS_PER_SECOND = 1_000_000_000L;
 
-    /** Represents this node's own ingress endpoint in place of a remote VTEP. */
+    /**
+     * A sentinel route for flows that enter through this node's own ingress endpoint rather than through a remote VTEP.
+     */
     private static final Route.Remote LOCAL_INGRESS = new Route.Remote(IpAddress.parse("0.0.0.0"));
 
     private final ExternalClients clients;
     private final AtomicReference<ServiceTable> services;
     private final ClientKey key = new ClientKey();
 
-    /** @param services the service table, read with acquire semantics for each client packet */
+    /**
+     * Creates the stage for one worker.
+     *
+     * @param services the service table, read with acquire semantics for each client packet
+     */
     ClientStage(ExternalClients clients, AtomicReference<ServiceTable> services) {
         this.clients = clients;
         this.services = services;
@@ -51,7 +58,7 @@ final class ClientStage {
 
     /**
      * Returns whether the local ingress endpoint may send a client's packet to a local backend. The packet has bypassed
-     * the balancer, so its flow is recorded here to route the replies.
+     * the load balancer, so its flow is recorded here to route the replies.
      */
     boolean isFromIngress(PacketBatch batch, int index, int vni, long nowNanos) {
         return isFromClient(batch, index, vni, LOCAL_INGRESS, nowNanos);
@@ -134,8 +141,8 @@ final class ClientStage {
     }
 
     /**
-     * Returns whether the packet has ports, which are at the same offset in all three protocols. IpCheck has already
-     * validated the length of TCP and UDP headers.
+     * Returns whether the packet is TCP, UDP or SCTP and contains port numbers, which are at the same offset in all
+     * three protocols. IpCheck has already validated the length of TCP and UDP headers.
      */
     private static boolean hasPorts(PacketBatch batch, int index) {
         int protocol = batch.protocol(index);

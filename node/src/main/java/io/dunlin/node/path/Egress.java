@@ -14,8 +14,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The last stage of both paths. It sends each packet to the device or socket that an earlier stage selected, in runs of
- * consecutive packets with the same destination, and updates the counters. Confined to the worker's thread.
+ * The last stage of the inbound and outbound paths. It sends each packet to the device or socket that an earlier stage
+ * selected, and updates the counters. Consecutive packets with the same destination are sent in one call. Confined to
+ * the worker's thread.
  */
 final class Egress {
     private static final byte SEND = 0;
@@ -29,15 +30,18 @@ final class Egress {
     private final Counters counters;
 
     /**
-     * The destination endpoint of each packet, or null for the underlay. It holds routes rather than devices, because
-     * every store into an array of an interface type is type-checked. C2 speculates wrongly on that check, and compiles
-     * the whole path twice.
+     * The destination endpoint of each packet, or null for the underlay. The array holds routes rather than devices,
+     * because every store into an array of an interface type is type-checked. The C2 compiler mispredicts that check,
+     * and then has to recompile the whole data path.
      */
     private final Route.@Nullable Local[] destination;
 
     private boolean hadTooBig;
 
-    /** The disposition of each packet. Packets that are held or consumed are neither sent nor counted as dropped. */
+    /**
+     * What to do with each packet of the batch. Packets that are queued for later or consumed by the node are neither
+     * sent nor counted as dropped.
+     */
     private final byte[] disposition;
 
     Egress(int worker, UdpBatchSocket underlay, EspOutbound esp, Counters counters, int capacity) {
@@ -60,7 +64,9 @@ final class Egress {
         disposition[index] = CONSUMED;
     }
 
-    /** Marks the packet as a fragment that the balancer holds until the first fragment arrives. */
+    /**
+     * Marks the packet as an out-of-order IP fragment, which the load balancer queues until the first fragment arrives.
+     */
     void awaitFirst(int index) {
         destination[index] = null;
         disposition[index] = AWAITS_FIRST;
@@ -76,8 +82,8 @@ final class Egress {
     }
 
     /**
-     * Sends a network's packet to the underlay; all such packets must pass through here. A packet of an encrypted
-     * network is encrypted, held or dropped.
+     * Sends an overlay packet to the underlay; all overlay packets must pass through this method. If the network is
+     * encrypted, the packet is encrypted, queued until a security association exists, or dropped.
      */
     void toUnderlay(PacketBatch batch, int index, ForwardingTable.Network network, long nowNanos) {
         if (network.isEncrypted()) {
@@ -87,7 +93,10 @@ final class Egress {
         }
     }
 
-    /** Sends a packet to the underlay that is known to belong to an encrypted network. */
+    /**
+     * Encrypts a packet and sends it to the underlay. The caller has already checked that the packet's network is
+     * encrypted.
+     */
     void sealToUnderlay(PacketBatch batch, int index, long nowNanos) {
         destination[index] = null;
         disposition[index] = esp.seal(batch, index, nowNanos) ? SEND : HELD;
@@ -121,7 +130,7 @@ final class Egress {
             int to = from + 1;
             while (to < count
                     && (batch.isDropped(to) || disposition[to] == SEND && isSame(destination[to], endpoint))) {
-                to++; // coalesced segments follow their first segment
+                to++; // Coalesced segments go to the same destination as their first segment.
             }
             if (endpoint == null) {
                 underlay.send(batch, from, to);

@@ -11,30 +11,34 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One worker's view of the node's security associations. It holds a prepared key and a nonce buffer for each
- * association, found by VTEP or SPI without allocating, and the packets that are waiting for an association. The
- * associations themselves, with their sequence numbers and replay windows, are shared by all workers.
+ * One worker's view of the node's security associations (SAs). It holds an expanded key and a nonce buffer for each SA,
+ * which can be looked up by VTEP or SPI without allocating. It also holds the packets that are waiting for an SA. The
+ * SAs themselves, with their sequence numbers and replay windows, are shared by all workers.
  *
- * <p>Confined to the worker's thread; {@link #adopt} runs there as a task between two batches.
+ * <p>Confined to the worker's thread; {@link #adopt} runs there as a task between two packet batches.
  */
 public final class EspContexts implements AutoCloseable {
     /**
-     * @param high the upper half of the VTEP's address; {@code low} is the lower half
+     * The encryption context for one remote VTEP.
+     *
+     * @param high the upper 64 bits of the VTEP's address; {@code low} holds the lower 64 bits
      * @param port the UDP port on which the VTEP receives ESP, or 0 for the data-path port
      */
     record Outbound(long high, long low, int port, EspSeal seal) {}
 
     /**
-     * @param high the upper half of the address of the only VTEP that may use this association; {@code low} is the
-     *     lower half
+     * The decryption context of one inbound security association.
+     *
+     * @param high the upper 64 bits of the address of the only VTEP that may use this association; {@code low} holds
+     *     the lower 64 bits
      */
     record Inbound(int spi, long high, long low, EspOpen open) {}
 
-    // Associations are compared by identity.
+    // The keys of these maps are security associations, which are compared by identity.
     private final Map<OutboundSa, EspSeal> seals = new HashMap<>();
     private final Map<InboundSa, EspOpen> opens = new HashMap<>();
 
-    // Open addressing, at most half full.
+    // Open-addressing hash tables that are at most half full.
     private @Nullable Outbound[] outbound = new Outbound[1];
     private @Nullable Inbound[] inbound = new Inbound[1];
 
@@ -48,7 +52,7 @@ public final class EspContexts implements AutoCloseable {
         return held;
     }
 
-    /** Replaces all associations, and wipes the prepared keys of those that were removed. */
+    /** Replaces all security associations, and zeroes the expanded keys of the removed ones. */
     public void adopt(SecurityAssociations associations, AeadEngine engine) {
         var newOutbound = new Outbound[tableSize(associations.outbound().size())];
         var newInbound = new Inbound[tableSize(associations.inbound().size())];
@@ -99,7 +103,7 @@ public final class EspContexts implements AutoCloseable {
         return (int) (bits * 0x9e37_79b9_7f4a_7c15L >>> 32); // Fibonacci hashing
     }
 
-    /** Returns the outbound association for the VTEP, or null if there is none. */
+    /** Returns the outbound security association for the VTEP, or null if there is none. */
     @Nullable
     Outbound outbound(long high, long low) {
         int mask = outbound.length - 1;
@@ -113,7 +117,7 @@ public final class EspContexts implements AutoCloseable {
         return null;
     }
 
-    /** Returns the inbound association with the SPI, or null if there is none. */
+    /** Returns the inbound security association with the given SPI, or null if there is none. */
     @Nullable
     Inbound inbound(int spi) {
         int mask = inbound.length - 1;
@@ -127,7 +131,7 @@ public final class EspContexts implements AutoCloseable {
         return null;
     }
 
-    /** Wipes the prepared keys. The worker must have stopped. */
+    /** Zeroes the expanded encryption keys. The worker must have stopped. */
     @Override
     public void close() {
         seals.values().forEach(EspSeal::close);

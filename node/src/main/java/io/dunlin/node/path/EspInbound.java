@@ -14,12 +14,12 @@ import io.dunlin.vxlan.wire.VxlanHeader;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The stage that decrypts ESP packets in place and strips the inner UDP header. ESP and VXLAN share one port: the first
- * bit is set in Dunlin's SPIs and clear in a VXLAN header. Confined to the worker's thread; only the engine may
- * allocate.
+ * The stage that decrypts ESP packets in place and strips the inner UDP header. ESP and VXLAN share one UDP port, and
+ * are distinguished by the first bit, which is set in Dunlin's SPIs and clear in a VXLAN header. Confined to the
+ * worker's thread. Does not allocate, except possibly in the AEAD engine.
  */
 final class EspInbound {
-    /** The bit of the first byte that marks an SPI. */
+    /** The bit in the first payload byte that distinguishes an ESP packet from a VXLAN packet. */
     private static final int ESP = 0x80;
 
     /** The single byte of a NAT keepalive (RFC 3948 section 2.3). */
@@ -34,8 +34,8 @@ final class EspInbound {
     }
 
     /**
-     * Decrypts the packet and marks it as decrypted if it is ESP, or drops it if that fails. Afterwards the packet
-     * should start with a VXLAN header.
+     * Decrypts an ESP packet and marks it as decrypted, or drops it if decryption fails. Other packets are left
+     * unchanged. Afterwards the packet is expected to start with a VXLAN header.
      */
     void open(PacketBatch batch, int index) {
         if (batch.length(index) == 0 || batch.memory().u8(batch.start(index)) < ESP) {

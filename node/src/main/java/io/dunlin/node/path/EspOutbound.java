@@ -15,9 +15,9 @@ import io.dunlin.vxlan.wire.VxlanHeader;
 /**
  * The stage that encrypts the packets of encrypted networks, with ESP in transport mode around the VXLAN UDP datagram
  * (RFC 4303 section 3.1.1). An ordinary packet is encrypted in place. Each segment of a GSO packet is encrypted
- * separately into a contiguous output area, which is the only pass over its payload. A packet that cannot be encrypted
- * is held briefly ({@link HeldPackets}) or dropped, and is never sent in plaintext. Confined to the worker's thread;
- * only the engine may allocate.
+ * separately into a contiguous output area, so its payload is traversed only once. A packet that cannot be encrypted is
+ * queued briefly ({@link HeldPackets}) or dropped, and is never sent in plaintext. Confined to the worker's thread.
+ * Does not allocate, except possibly in the AEAD engine.
  */
 final class EspOutbound {
     /** Source ports come from the dynamic range (RFC 7348 section 5). */
@@ -34,10 +34,11 @@ final class EspOutbound {
     }
 
     /**
-     * Encrypts a packet that starts with its VXLAN header, or all segments of a segmented GSO packet, for its peer.
+     * Encrypts a packet that starts with its VXLAN header, or all segments of a segmented GSO packet, for the
+     * destination VTEP.
      *
-     * @return false if the packet is held because there is no association yet; it must then be neither sent nor counted
-     *     as dropped
+     * @return false if the packet was queued because there is no security association yet; the caller must then neither
+     *     send it nor count it as dropped
      */
     boolean seal(PacketBatch batch, int index, long nowNanos) {
         int datagrams = batch.segments(index);
@@ -70,9 +71,10 @@ final class EspOutbound {
     }
 
     /**
-     * Encrypts the segments from first to last. Each segment's headers are written before its payload, over data that
-     * is already encrypted. Its trailer overwrites the start of the next segment, which is then restored. The engine
-     * thus gets each segment as one contiguous buffer in one call.
+     * Encrypts the segments of a GSO packet in order. Each segment's headers are written in front of its payload,
+     * overwriting data that has already been encrypted. The ESP trailer temporarily overwrites the first bytes of the
+     * next segment, which are saved and restored. The AEAD engine therefore receives each segment as one contiguous
+     * buffer in a single call.
      */
     private static void sealSegments(EspSeal context, PacketBatch batch, int index, int sourcePort, long sequence) {
         Memory memory = batch.memory();
@@ -93,7 +95,9 @@ final class EspOutbound {
     }
 
     /**
-     * @param udp the offset for the inner UDP header, which the packet follows
+     * Writes the inner UDP header and encrypts one VXLAN datagram.
+     *
+     * @param udp the offset at which to write the inner UDP header, directly before the VXLAN packet
      * @param to the offset at which the ESP packet starts
      */
     private static void seal(

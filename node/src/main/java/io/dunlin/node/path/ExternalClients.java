@@ -28,7 +28,11 @@ public final class ExternalClients {
     /** The local endpoints that are backends of services. No other endpoint receives packets from external clients. */
     private volatile AddressMap<Backend> backends = AddressMap.empty();
 
-    /** @param seed a secret hash seed */
+    /**
+     * Creates an instance with no flows.
+     *
+     * @param seed a secret hash seed
+     */
     public ExternalClients(long seed) {
         this.flows = new ClientFlows(seed);
         this.fragments = new ClientFragments(seed);
@@ -40,7 +44,10 @@ public final class ExternalClients {
         private final List<String> services;
         private final Cidr[] subnets;
 
-        /** The services as resolved from the most recently used table. Any worker may replace this cache. */
+        /**
+         * The backend's services, as resolved from the most recently used service table. Any worker may replace this
+         * cached value.
+         */
         private volatile Known known = new Known(null, List.of());
 
         private record Known(@Nullable ServiceTable table, List<Service> services) {}
@@ -64,7 +71,8 @@ public final class ExternalClients {
         }
 
         /** Returns whether one of the backend's services has the given UDP target port. */
-        // every change creates a new table, and only then are the names looked up again
+        // The service table is compared by identity: every change creates a new table, and only then are the service
+        // names looked up again.
         @SuppressWarnings("ReferenceEquality")
         boolean offersUdp(int port, ServiceTable table) {
             Known last = known;

@@ -4,40 +4,43 @@ import io.dunlin.vxlan.packet.PacketBatch;
 import io.dunlin.vxlan.wire.Memory;
 
 /**
- * A queue of packets that cannot be encrypted yet, because there is no security association with their VTEP. It is
- * bounded in packets, bytes and time. A node that starts or resumes receives traffic shortly before it has agreed on
- * keys. The packets are stored in plaintext, and leave only through {@link #take}, to be encrypted.
+ * A queue of packets that cannot be encrypted yet, because there is no security association (SA) with their destination
+ * VTEP. This happens when a node that starts or resumes receives traffic shortly before its key exchange completes. The
+ * queue limits the number of packets, their total size and their age. Packets are stored in plaintext, and can be
+ * dequeued only by {@link #take}, for encryption.
  *
  * <p>All VTEPs share one ring buffer in arrival order, which is also expiry order. A packet removed from the middle
- * leaves a gap until all earlier packets have left. A queue per VTEP would need memory to be allocated or partitioned,
- * whereas a search here scans at most {@value #MAX_PACKETS} entries, and only while an association is missing.
+ * leaves a gap until all earlier packets have been removed. Separate queues per VTEP would require allocating or
+ * partitioning memory, whereas a search of the shared buffer scans at most {@value #MAX_PACKETS} entries, and only
+ * while an SA is missing.
  *
- * <p>Confined to the worker's thread. The buffer is allocated when the first packet is held, and nothing is allocated
+ * <p>Confined to the worker's thread. The buffer is allocated when the first packet is queued, and nothing is allocated
  * after that.
  */
 public final class HeldPackets {
     private static final Memory NONE = Memory.of(new byte[0]);
 
     /**
-     * How long a packet is held. Key agreement takes a few round trips and a tick or two, and after a second TCP has
-     * retransmitted its SYN anyway.
+     * How long a packet may wait for a security association, in nanoseconds. Key exchange takes a few round trips and
+     * one or two timer ticks. Waiting longer is pointless, because TCP retransmits its SYN after one second.
      */
     public static final long MAX_AGE_NANOS = 1_000_000_000;
 
     /**
-     * The limits per VTEP: enough for the first packets of its endpoints' flows or for one GSO packet, but not for a
-     * stream.
+     * The maximum number of queued packets and bytes per destination VTEP. This is enough for the first packets of new
+     * flows or for one GSO packet, but not for a sustained stream.
      */
     static final int MAX_PACKETS_PER_PEER = 128;
 
     static final int MAX_BYTES_PER_PEER = 128 << 10;
 
-    /** The limits for all VTEPs of a worker. */
+    /** The maximum number of queued packets and bytes per worker, across all VTEPs. */
     static final int MAX_PACKETS = 1024;
 
     static final int MAX_BYTES = 1 << 20;
 
-    // A ring whose entries lie between first and first + count.
+    // Per-packet metadata, stored as a ring buffer in parallel arrays. The live entries are at indexes first to first +
+    // count.
     private final long[] peerHigh = new long[MAX_PACKETS];
     private final long[] peerLow = new long[MAX_PACKETS];
     private final long[] sinceNanos = new long[MAX_PACKETS];
@@ -140,7 +143,10 @@ public final class HeldPackets {
         count++;
     }
 
-    /** Moves the packets that now have an association into the batch, in arrival order, until the batch is full. */
+    /**
+     * Moves the queued packets whose VTEP now has a security association into the batch, in arrival order, until the
+     * batch is full.
+     */
     void take(PacketBatch into, EspContexts contexts) {
         for (int i = 0; i < count && !into.isFull(); i++) {
             int at = first + i & MAX_PACKETS - 1;

@@ -7,7 +7,7 @@ package io.dunlin.node.path;
 public final class IcmpErrorLimit {
     /** The burst size, which is enough for a host that opens many connections with the wrong MTU. */
     static final int BURST = 64;
-    /** The sustained rate, in errors per second. */
+    /** The sustained rate limit, in ICMP errors per second. */
     static final int RATE = 1000;
 
     private static final long NANOS_PER_TOKEN = 1_000_000_000L / RATE;

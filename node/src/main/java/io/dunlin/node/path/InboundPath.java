@@ -64,13 +64,20 @@ public final class InboundPath {
     private int runVni;
     private boolean isRunServed;
 
-    /** The indexes of the packets bound for devices in networks with services, and the VNI of each. */
+    /**
+     * The batch indexes of the packets that need load balancing (those for local devices in networks with services),
+     * and the VNI of each.
+     */
     private final int[] served;
 
     private final int[] servedVni;
     private int servedCount;
 
-    /** @param worker the index of the worker that runs this path */
+    /**
+     * Creates the inbound path of one worker.
+     *
+     * @param worker the index of the worker that runs this path
+     */
     public InboundPath(
             PacketBatch batch,
             int worker,
@@ -142,8 +149,8 @@ public final class InboundPath {
     }
 
     /**
-     * Processes a datagram up to the coalescer, together with the other segments of the same GSO packet. Returns the
-     * index of the next unprocessed datagram.
+     * Runs a datagram through all stages up to GRO coalescing, together with any following segments of the same GSO
+     * packet. Returns the index of the next unprocessed datagram.
      */
     private int process(int i, ForwardingTable table, @Nullable PacketTrace trace, long nowNanos) {
         if (batch.isDropped(i)) {
@@ -191,13 +198,15 @@ public final class InboundPath {
     }
 
     /**
-     * Rewrites the replies of backends. This runs after coalescing, so that each GRO packet needs only one flow lookup.
+     * Rewrites the source address of backend replies to the service's virtual IP. This runs after GRO coalescing, so
+     * that each coalesced packet needs only one flow lookup.
      */
     private void balance(ForwardingTable table, @Nullable PacketTrace trace, long nowNanos) {
         if (servedCount > 1 && services.isLarge()) {
             for (int k = 0; k < servedCount; k++) {
                 if (isStandalone(served[k])) {
-                    services.expectInbound(batch, served[k], servedVni[k]); // prefetches the flows of the whole batch
+                    // Prefetch the flow table entries for the whole batch.
+                    services.expectInbound(batch, served[k], servedVni[k]);
                 }
             }
         }
@@ -218,7 +227,10 @@ public final class InboundPath {
         }
     }
 
-    /** Delivers a fragment that was validated on arrival and then held until the first fragment arrived. */
+    /**
+     * Delivers an out-of-order IP fragment that was validated on arrival and then queued until the first fragment
+     * arrived.
+     */
     private void release(int i, int vni, ForwardingTable table, long nowNanos) {
         IpCheck.check(batch, i);
         if (PacketRoute.ofDestination(batch, i, vni, table) instanceof Route.Local local) {
@@ -301,7 +313,9 @@ public final class InboundPath {
                     batch.drop(i, DropReason.WRONG_MAC);
                 } else if (fits(i, local, network, nowNanos)) {
                     if (isFromClient) {
-                        run.end(); // no fast path: any packet may end the client's flow
+                        // Disable the fast path: every packet of an external client must be tracked, because it may
+                        // close the flow.
+                        run.end();
                     } else {
                         run.begin(batch, i);
                     }
@@ -343,7 +357,8 @@ public final class InboundPath {
             return true;
         }
         if (icmpErrors.allows(nowNanos) && TooBigAnswer.answerAsDestination(batch, i, network.mtu())) {
-            counters.drop(DropReason.TOO_BIG); // counts the original packet; its slot now holds the ICMP error
+            // Count the original packet as dropped. Its buffer now holds the ICMP error.
+            counters.drop(DropReason.TOO_BIG);
             counters.add(Counter.TOO_BIG_ANSWERED, 1);
             VxlanEncap.encap(batch, i, network.vni().value(), destination.mac(), decap.sourceMac(i));
             egress.toUnderlay(batch, i, network, nowNanos);

@@ -38,9 +38,9 @@ import org.jspecify.annotations.Nullable;
  *       it has one.
  *   <li>{@link MssClamp} and {@link TooBigAnswer} enforce the MTU.
  *   <li>{@link EchoAnswer} and {@link GatewayDns} respond to pings and DNS queries for the gateway address; other
- *       packets for it are refused.
+ *       packets to that address are rejected.
  *   <li>{@link VxlanEncap} prepends the headers to packets that leave the node, and segments GSO packets.
- *   <li>{@link EspOutbound} encrypts each segment of an encrypted network, or holds the packet until a key is
+ *   <li>{@link EspOutbound} encrypts each segment of an encrypted network, or queues the packet until a key is
  *       available.
  *   <li>{@link Egress} sends the packet to the underlay, or to a local device if it is for a local endpoint or is the
  *       node's own reply.
@@ -50,8 +50,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class OutboundPath {
     /**
-     * The inner UDP source ports of probes, which determine the outer source ports. They are ephemeral ports (RFC
-     * 7881), one for each source port that the sockets may use.
+     * The range of inner UDP source ports for data-path probes. The inner port determines the outer source port. The
+     * ports are ephemeral (RFC 7881), and there is one for each outer source port that the underlay sockets may use.
      */
     private static final int FIRST_PROBE_PORT = 49_152;
 
@@ -70,13 +70,15 @@ public final class OutboundPath {
     /** Whether the current batch belongs to a network with services. */
     private boolean isServed;
 
-    /** Whether the balancer has rewritten the current packet's addresses. */
+    /** Whether the load balancer has rewritten the current packet's addresses. */
     private boolean isRewritten;
 
     /**
+     * Creates the outbound path of one worker.
+     *
      * @param worker the index of the worker that runs this path
      * @param mtus the path MTUs to other VTEPs
-     * @param names the DNS responder, or null to answer no queries
+     * @param names the DNS server, or null to answer no DNS queries
      */
     public OutboundPath(
             PacketBatch batch,
@@ -125,7 +127,8 @@ public final class OutboundPath {
             prefetch(vni);
         }
         int known = batch.count();
-        for (int i = 0; i < batch.count(); i++) { // held fragments are appended when their first fragment arrives
+        // The batch may grow: queued out-of-order fragments are appended when their first fragment arrives.
+        for (int i = 0; i < batch.count(); i++) {
             if (network == null) {
                 batch.drop(i, DropReason.UNKNOWN_VNI);
                 continue;
@@ -154,7 +157,9 @@ public final class OutboundPath {
         }
     }
 
-    /** Validates the whole batch and prefetches its flows before any packet is balanced. */
+    /**
+     * Validates all packets of the batch and prefetches their flow table entries, before any packet is load-balanced.
+     */
     private void prefetch(int vni) {
         for (int i = 0; i < batch.count(); i++) {
             check(i);
@@ -165,8 +170,8 @@ public final class OutboundPath {
     }
 
     /**
-     * Encrypts and sends the held packets that now have an association, and drops those that have expired. Must be
-     * called between two batches.
+     * Encrypts and sends the queued packets that now have a security association, and drops the expired ones. Must be
+     * called between two packet batches.
      */
     public void sendHeld(long nowNanos) {
         expireHeld(nowNanos);
@@ -181,8 +186,8 @@ public final class OutboundPath {
     }
 
     /**
-     * Continues the flow sweep, and sends RSTs for the flows that it closes as if the workloads had sent them. Must be
-     * called between two batches.
+     * Runs the next increment of the flow table sweep. For each flow that the sweep closes, sends TCP RSTs on behalf of
+     * the workloads. Must be called between two packet batches.
      */
     public void sendResets(FlowSweep sweep, ForwardingTable table, long nowNanos) {
         batch.clear();
@@ -323,8 +328,8 @@ public final class OutboundPath {
     }
 
     /**
-     * Returns the local route that may send from addresses outside the network: the egress gateway or the ingress
-     * endpoint.
+     * Returns the route to the local device that may send packets with a source address outside the network: either the
+     * egress gateway or the ingress endpoint.
      */
     private @Nullable Route externalSourceRoute(int i, int vni, ForwardingTable table, PacketDevice device) {
         Route gateway = PacketRoute.defaultRoute(batch, i, vni, table);
@@ -334,8 +339,9 @@ public final class OutboundPath {
     }
 
     /**
-     * Returns the route to an external client. If the balancer rewrote the packet as a service's reply, the client
-     * connected through this node; otherwise its flow is looked up.
+     * Returns the route to an external client. If the load balancer rewrote the packet as a reply from a service, the
+     * client connected through this node's ingress endpoint. Otherwise the route is looked up in the table of client
+     * flows.
      */
     private @Nullable Route toClient(int i, int vni, ForwardingTable table, long nowNanos) {
         return isRewritten
@@ -343,14 +349,18 @@ public final class OutboundPath {
                 : services.clients().toClient(batch, i, vni, table, nowNanos);
     }
 
-    /** Runs the packet through the balancer. Returns false if the packet was dropped, held or replaced with a reply. */
+    /**
+     * Runs the packet through the load balancer. Returns false if the packet was dropped, queued or replaced with a
+     * reply.
+     */
     private boolean balance(int i, Route.Local own, int vni, @Nullable PacketTrace trace, long nowNanos) {
         isRewritten = false;
         return switch (services.outbound(batch, i, vni, nowNanos)) {
             case PASSED -> true;
             case REWRITTEN -> {
                 isRewritten = true;
-                FlowHash.renew(batch, i); // match the hash that the other node computes for the replies
+                // Recompute the flow hash, so that it matches the hash that the other node computes for the replies.
+                FlowHash.renew(batch, i);
                 if (trace != null) {
                     trace.balanced(batch, i);
                 }
@@ -396,12 +406,12 @@ public final class OutboundPath {
     }
 
     /**
-     * Refuses any other packet for the gateway address. A TCP connection is reset, so that the application does not
-     * wait for a timeout.
+     * Rejects a packet to the gateway address that is neither a ping nor a DNS query. A TCP connection is reset, so
+     * that the application does not wait for a timeout.
      */
     private void refuseForGateway(int i, Route.Local own) {
         if (NameStreams.refuseOtherPort(batch, i)) {
-            counters.drop(DropReason.GATEWAY); // counts the original packet; its slot now holds the RST
+            counters.drop(DropReason.GATEWAY); // Count the original packet as dropped. Its buffer now holds the RST.
             egress.toDevice(i, own);
         } else {
             batch.drop(i, DropReason.GATEWAY);
@@ -431,11 +441,12 @@ public final class OutboundPath {
             return true;
         }
         if (icmpErrors.allows(nowNanos) && TooBigAnswer.answer(batch, i, network, mtu)) {
-            counters.drop(DropReason.TOO_BIG); // counts the original packet; its slot now holds the ICMP error
+            // Count the original packet as dropped. Its buffer now holds the ICMP error.
+            counters.drop(DropReason.TOO_BIG);
             counters.add(Counter.TOO_BIG_ANSWERED, 1);
             if (isServed) {
                 services.inbound(
-                        // the error must quote the packet as it was before rewriting
+                        // Undo the address translation: the ICMP error must quote the packet as the workload sent it.
                         batch, i, network.vni().value(), nowNanos);
             }
             egress.toDevice(i, own);

@@ -33,8 +33,8 @@ final class PacketRoute {
     }
 
     /**
-     * Returns the default route, which handles all addresses outside the network, or null if there is none. The table
-     * stores it under the unspecified address.
+     * Returns the default route, which handles all addresses outside the network, or null if there is none. The
+     * forwarding table stores it under the unspecified address.
      */
     static @Nullable Route defaultRoute(PacketBatch batch, int index, int vni, ForwardingTable table) {
         boolean isIpv4 = IpHeader.version(batch.memory(), batch.start(index)) == 4;

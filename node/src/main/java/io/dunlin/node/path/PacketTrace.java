@@ -8,16 +8,18 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records the progress of packets through the stages in human-readable form. An instance exists only while a trace is
- * active; otherwise the paths pay only for a null check. Confined to the worker's thread.
+ * Records the progress of packets through the data path's stages in human-readable form. An instance exists only while
+ * a trace is active; otherwise tracing costs only a null check. Confined to the worker's thread.
  */
 public final class PacketTrace {
     private final Lines lines;
     private final StringBuilder[] notes;
 
     /**
-     * @param lines the output, which all workers share
-     * @param capacity the capacity of the batches to trace
+     * Creates the trace of one worker.
+     *
+     * @param lines the trace output, which all workers share
+     * @param capacity the maximum number of packets in a traced batch
      */
     public PacketTrace(Lines lines, int capacity) {
         this.lines = lines;
@@ -31,6 +33,8 @@ public final class PacketTrace {
         private int written;
 
         /**
+         * Creates the output for a trace of a limited number of packets.
+         *
          * @param packets the number of packets to trace
          * @param consumer receives one line per packet
          */
@@ -69,7 +73,9 @@ public final class PacketTrace {
         }
     }
 
-    /** Records that a held fragment has joined this batch, because the first fragment has arrived. */
+    /**
+     * Records that a queued out-of-order IP fragment was added to this batch, because its first fragment has arrived.
+     */
     void released(PacketBatch batch, int index) {
         notes[index] = new StringBuilder("previously held, ").append(PacketText.ofPacket(batch, index));
     }
@@ -79,7 +85,7 @@ public final class PacketTrace {
         notes[index].append(" | decrypted, ").append(PacketText.ofDatagram(batch, index));
     }
 
-    /** Records the new headers of a packet that the balancer has rewritten. */
+    /** Records the new headers of a packet that the load balancer has rewritten. */
     void balanced(PacketBatch batch, int index) {
         notes[index].append(" | rewritten to ").append(PacketText.ofPacket(batch, index));
     }
@@ -101,7 +107,7 @@ public final class PacketTrace {
                         });
     }
 
-    /** Writes the lines for a batch that has been sent. */
+    /** Writes one trace line for each packet of a batch that has been sent. */
     void finished(PacketBatch batch, Egress egress) {
         for (int i = 0; i < batch.count() && !isDone(); i++) {
             lines.write(notes[i].append(" | ").append(outcome(batch, i, egress)));

@@ -7,19 +7,21 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The VTEPs whose path MTU is below the MTU of the underlay interface, in a hash table that is replaced atomically.
- * Workers consult it before sending, and report packets that were rejected as too big.
+ * A lookup table of the VTEPs whose path MTU is below the MTU of the underlay interface. The table is replaced
+ * atomically. Workers consult it before sending, and report to it when the kernel rejects a packet as too big.
  */
 public final class PathMtus {
-    /** The result for a path that is not known to have a lower MTU than the interface. */
+    /** The value returned for a VTEP whose path MTU is not known to be lower than the interface MTU. */
     public static final int UNLIMITED = Integer.MAX_VALUE;
 
-    /** The maximum number of reported VTEPs that are waiting to be processed. */
+    /** The maximum number of VTEPs with a pending "packet too big" report. */
     private static final int MAX_REFUSED = 1000;
 
     private static final long GOLDEN = 0x9E37_79B9_7F4A_7C15L;
 
-    /** The number of longs per slot: the two halves of the address, and the MTU, which is 0 in an empty slot. */
+    /**
+     * The number of longs per hash table slot: two for the address, and one for the MTU, which is 0 in an empty slot.
+     */
     private static final int WORDS = 3;
 
     private volatile long[] slots = {};
@@ -52,9 +54,9 @@ public final class PathMtus {
         return slot + WORDS == length ? 0 : slot + WORDS;
     }
 
-    /** Replaces all entries. Must not be called concurrently with itself. */
+    /** Replaces all path MTU entries. Calls must not overlap. */
     public void replace(Map<IpAddress, Integer> mtus) {
-        var table = new long[mtus.size() * 2 * WORDS]; // half full
+        var table = new long[mtus.size() * 2 * WORDS]; // a load factor of 0.5
         mtus.forEach((vtep, mtu) -> {
             int slot = slot(vtep.high(), vtep.low(), table.length);
             while (table[slot + 2] != 0) {
@@ -68,7 +70,8 @@ public final class PathMtus {
     }
 
     /**
-     * Sets the callback for rejected packets. It must not block, and should cause {@link #takeRefused} to be called.
+     * Sets the callback to run when the kernel rejects a packet as too big. The callback must not block, and should
+     * arrange for {@link #takeRefused} to be called.
      */
     public void onRefused(Runnable task) {
         onRefused = task;

@@ -7,9 +7,9 @@ import io.dunlin.vxlan.wire.IpAddress;
 
 /**
  * The stage that handles the probes with which nodes test the data path. It responds to the probes of other nodes, and
- * passes on the responses to this node's own. To prevent reflection attacks, it responds only to probes that carry the
- * discriminator announced to the cluster, and a response is never larger than its probe. Confined to the worker's
- * thread.
+ * passes responses to this node's own probes to the prober. To prevent reflection attacks, it responds only to probes
+ * that carry the BFD discriminator that this node announced to the cluster, and a response is never larger than its
+ * probe. Confined to the worker's thread.
  */
 public final class ProbeStage {
     private final IpAddress localAddress;
@@ -18,7 +18,7 @@ public final class ProbeStage {
 
     /** The component that originates the node's probes. Thread-safe. */
     public interface Prober {
-        /** Returns the nonzero discriminator that probes to this node must carry. */
+        /** Returns the nonzero BFD discriminator that probes to this node must carry. */
         int discriminator();
 
         /** Returns the path MTUs to other VTEPs. */
@@ -28,8 +28,8 @@ public final class ProbeStage {
         void onResponse(IpAddress sender, int number);
 
         /**
-         * Returns a prober that responds to probes with the given discriminator and sends none, for warm-up and
-         * benchmarks.
+         * Returns a passive prober for warm-up and benchmarks. It makes the node respond to probes that carry the given
+         * BFD discriminator, and sends no probes itself.
          */
         static Prober answering(int discriminator) {
             var mtus = new PathMtus();
@@ -76,7 +76,11 @@ public final class ProbeStage {
         TAKEN
     }
 
-    /** @param localAddress the address that the worker's socket is bound to */
+    /**
+     * Creates the probe stage of one worker.
+     *
+     * @param localAddress the address that the worker's socket is bound to
+     */
     public ProbeStage(IpAddress localAddress, Prober prober) {
         this.localAddress = localAddress;
         this.prober = prober;

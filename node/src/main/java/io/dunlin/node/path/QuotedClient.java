@@ -20,10 +20,11 @@ final class QuotedClient {
     private QuotedClient() {}
 
     /**
-     * Completes a key that holds the error's addresses with the VNI and the quoted packet's ports and protocol.
+     * Reads the ports and protocol of the packet quoted in an ICMP error, and stores them with the VNI in the flow key.
+     * The key must already hold the client and backend addresses.
      *
      * @param index the index of a packet that passed IpCheck and has a transport header
-     * @return false if the packet is not an error about a TCP or UDP packet from that client to that backend
+     * @return false if the packet is not an ICMP error about a TCP or UDP packet from that client to that backend
      */
     static boolean read(PacketBatch batch, int index, ClientKey key, int vni) {
         Memory memory = batch.memory();

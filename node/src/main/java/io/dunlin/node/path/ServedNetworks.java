@@ -3,13 +3,14 @@ package io.dunlin.node.path;
 import java.util.Arrays;
 
 /**
- * The networks that have a service, or have had one while the node was attached. Packets of other networks bypass the
- * balancer at the cost of one lookup per run of packets. Written under the node's lock, and read by any thread.
+ * The set of networks that have a service, or have had one since the node was attached. Packets of other networks
+ * bypass the load balancer, at the cost of one lookup for each sequence of consecutive packets from the same network.
+ * Written under the node's lock, and read by any thread.
  */
 public final class ServedNetworks {
     /**
-     * A sorted, immutable snapshot. A worker that sees a service in the table sees its network here by its next batch
-     * at the latest.
+     * The VNIs, as a sorted, immutable snapshot. Once a worker sees a service in the service table, it sees that
+     * service's VNI in this array no later than its next packet batch.
      */
     private volatile int[] vnis = {};
 

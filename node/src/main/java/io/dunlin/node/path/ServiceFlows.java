@@ -15,12 +15,12 @@ import java.util.concurrent.atomic.AtomicReference;
  */
 public record ServiceFlows(
         FlowTable flows, AtomicReference<ServiceTable> table, ServedNetworks networks, ExternalClients clients) {
-    /** Creates the state without external clients. */
+    /** Creates load-balancing state in which no external clients are registered. */
     public ServiceFlows(FlowTable flows, AtomicReference<ServiceTable> table, ServedNetworks networks) {
         this(flows, table, networks, new ExternalClients(0));
     }
 
-    /** Returns an empty state, for paths without services. */
+    /** Returns an instance with an empty flow table and service table, for a data path that has no services. */
     static ServiceFlows none() {
         return new ServiceFlows(
                 new FlowTable(FlowTable.LEAST_FLOWS, () -> 0),

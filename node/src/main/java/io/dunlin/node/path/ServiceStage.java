@@ -6,8 +6,8 @@ import io.dunlin.vxlan.packet.Counters;
 import io.dunlin.vxlan.packet.PacketBatch;
 
 /**
- * The load-balancing stage of both paths. It redirects packets for a virtual IP to a backend, and reverses the
- * translation for replies. Each worker has its own instance. Does not allocate.
+ * The load-balancing stage of the inbound and outbound paths. It redirects packets for a virtual IP to a backend, and
+ * reverses the translation for replies. Each worker has its own instance. Does not allocate.
  */
 public final class ServiceStage {
     private final ServedNetworks networks;
@@ -26,8 +26,8 @@ public final class ServiceStage {
     }
 
     /**
-     * Returns whether the network's packets must pass through this stage. Call it once for each run of packets of one
-     * network.
+     * Returns whether the network's packets must be load-balanced. Call this once for each sequence of consecutive
+     * packets from the same network.
      */
     boolean isServed(int vni) {
         return networks.contains(vni);
@@ -38,27 +38,30 @@ public final class ServiceStage {
         return balancer.isLarge();
     }
 
-    /** See {@link Balancer#expectOutbound}. */
+    /** Prefetches the flow table entry of an outbound packet. See {@link Balancer#expectOutbound}. */
     void expectOutbound(PacketBatch batch, int index, int vni) {
         balancer.expectOutbound(batch, index, vni);
     }
 
-    /** See {@link Balancer#expectInbound}. */
+    /** Prefetches the flow table entry of an inbound packet. See {@link Balancer#expectInbound}. */
     void expectInbound(PacketBatch batch, int index, int vni) {
         balancer.expectInbound(batch, index, vni);
     }
 
-    /** See {@link Balancer#outbound}. */
+    /** Load-balances a packet sent by a local workload. See {@link Balancer#outbound}. */
     public Verdict outbound(PacketBatch batch, int index, int vni, long nowNanos) {
         return balancer.outbound(batch, index, vni, nowNanos);
     }
 
-    /** See {@link Balancer#inbound}. */
+    /** Reverses the address translation of a backend's reply. See {@link Balancer#inbound}. */
     public void inbound(PacketBatch batch, int index, int vni, long nowNanos) {
         balancer.inbound(batch, index, vni, nowNanos);
     }
 
-    /** See {@link Balancer#isHeld}. */
+    /**
+     * Returns whether the last packet was an IP fragment that is queued until its first fragment arrives. See
+     * {@link Balancer#isHeld}.
+     */
     boolean isHeld() {
         return balancer.isHeld();
     }

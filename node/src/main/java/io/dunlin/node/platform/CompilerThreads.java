@@ -6,8 +6,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * Observes the JVM's optimizing compiler through Linux's /proc, because the JVM reports only what it has compiled and
- * not what is queued.
+ * Detects whether the JVM's optimizing JIT compiler is busy, by reading Linux's /proc. The JVM itself reports only
+ * completed compilations, not queued ones.
  */
 final class CompilerThreads {
     /** The name of the compiler's threads, truncated to 15 bytes as in proc(5). */
@@ -15,7 +15,11 @@ final class CompilerThreads {
 
     private final Path tasks;
 
-    /** @param tasks the directory of the process's threads, {@code /proc/self/task} */
+    /**
+     * Creates a monitor for the threads of a process.
+     *
+     * @param tasks the directory that lists the process's threads, normally {@code /proc/self/task}
+     */
     CompilerThreads(Path tasks) {
         this.tasks = tasks;
     }
@@ -36,7 +40,8 @@ final class CompilerThreads {
 
     private static boolean isBusy(Path task) {
         try {
-            String stat = Files.readString(task.resolve("stat")); // "123 (name) R …"
+            // The format is "PID (thread name) STATE ...", where state R means running or runnable.
+            String stat = Files.readString(task.resolve("stat"));
             int name = stat.indexOf('(') + 1;
             return stat.startsWith(OPTIMIZING + ") R", name);
         } catch (IOException e) {

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 final class LinuxPlatform implements Platform {
     private static final int MAX_WORKERS = 4;
 
-    /** The ping timeout. Programs that ping wait between one and a few seconds. */
+    /** The ping timeout in seconds. Typical ping clients wait between one and a few seconds for a reply. */
     private static final int PING_SECONDS = 5;
 
     @Override
@@ -41,7 +41,10 @@ final class LinuxPlatform implements Platform {
         return workersFor(Runtime.getRuntime().availableProcessors());
     }
 
-    /** Returns half the cores, since the workloads' kernel work needs the others (docs/adr/0012). */
+    /**
+     * Returns the default number of workers: half the CPU cores, up to a limit. The other cores are left for the
+     * kernel's network processing on behalf of the workloads (docs/adr/0012).
+     */
     static int workersFor(int cores) {
         return Math.clamp(cores / 2, 1, MAX_WORKERS);
     }
@@ -99,8 +102,8 @@ final class LinuxPlatform implements Platform {
     }
 
     /**
-     * Adds routing rules that send a backend's replies to external clients through its device. If that fails, clients
-     * are forwarded from the ingress endpoint's address instead.
+     * Adds policy routing rules so that a backend's replies to external clients leave through the endpoint's device. If
+     * the rules cannot be added, client connections fall back to the ingress endpoint's address as their source.
      */
     private static void addReplyRoutes(EndpointSpec endpoint) {
         try {
@@ -136,7 +139,7 @@ final class LinuxPlatform implements Platform {
     @Override
     public Loop openLoop(IpAddress address, boolean offloads) throws IOException {
         int anyPort = 0;
-        int sourcePorts = 4; // as with real traffic, the packets of one batch leave through several sockets
+        int sourcePorts = 4; // As with real traffic, the packets of one batch are sent through several sockets.
         LinuxUdpSocket socket = LinuxUdpSocket.open(address, anyPort, sourcePorts, offloads);
         try {
             List<TunDevice> cable = TunDevice.cable(true);

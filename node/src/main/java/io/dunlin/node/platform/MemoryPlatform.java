@@ -22,7 +22,11 @@ public final class MemoryPlatform extends PortablePlatform {
     private final MemoryUnderlay underlay;
     private final MemoryNetwork gossip;
 
-    /** @param passes tests whether packets from the first address currently reach the second */
+    /**
+     * Creates an in-memory platform whose connectivity is controlled by a predicate.
+     *
+     * @param passes tests whether packets from the first address currently reach the second
+     */
     public MemoryPlatform(BiPredicate<InetAddress, InetAddress> passes) {
         super("in memory");
         this.underlay = new MemoryUnderlay(passes);

@@ -14,7 +14,7 @@ import java.util.List;
 public record NamespaceInfo(String namespace, boolean hasIpv4Route, boolean hasIpv6Route) {
     public static final NamespaceInfo NONE = new NamespaceInfo("", false, false);
 
-    // Per thread, because each thread may be in a different namespace.
+    // The per-thread /proc directory is used because each thread may be in a different network namespace.
     private static final Path THREAD = Path.of("/proc/thread-self");
 
     /** The flag of an unreachable route (RTF_REJECT in the kernel's route.h). */
@@ -22,7 +22,7 @@ public record NamespaceInfo(String namespace, boolean hasIpv4Route, boolean hasI
 
     private static final int HEXADECIMAL = 16;
 
-    /** Reads the state of the calling thread's namespace. */
+    /** Reads the identity and default routes of the calling thread's network namespace. */
     public static NamespaceInfo read() throws IOException {
         String namespace = Files.readSymbolicLink(THREAD.resolve("ns/net")).toString();
         return new NamespaceInfo(

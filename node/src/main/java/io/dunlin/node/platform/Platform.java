@@ -66,8 +66,8 @@ public interface Platform {
             throws IOException;
 
     /**
-     * Creates a device in the node's own namespace, for another program to move to the workload's namespace and
-     * configure.
+     * Creates an unconfigured TUN device in the node's own network namespace. Another program is expected to move the
+     * device to the workload's namespace and configure it.
      *
      * @param name the initial name of the device
      */
@@ -104,24 +104,25 @@ public interface Platform {
     }
 
     /**
-     * Opens the loop with which the data path is warmed up.
+     * Opens a private loopback circuit (a socket and a device pair) for the JIT warm-up of the data path.
      *
-     * @return the loop, or null if this platform does not benefit from a warm-up
+     * @return the circuit, or null if this platform does not benefit from a warm-up
      */
     @Nullable
     Loop openLoop(IpAddress address, boolean offloads) throws IOException;
 
     /**
-     * A private loop from a device through a socket back to the same device.
+     * A private loopback circuit for the JIT warm-up. Packets travel from a device through a socket back to the same
+     * device.
      *
      * @param socket a socket that sends to its own port
-     * @param device the node's end of the device
-     * @param workload the workload's end of the device
+     * @param device the node's end of the device pair
+     * @param workload the workload's end of the device pair
      * @param isCompiling reports whether the JVM's optimizing compiler is busy
      */
     record Loop(UdpBatchSocket socket, PacketDevice device, PacketDevice workload, BooleanSupplier isCompiling) {}
 
-    /** Starts the node's gossip. */
+    /** Starts the node's gossip protocol. */
     default Gossip startGossip(GossipConfig config, GossipListener listener) throws IOException {
         return Gossip.start(config, listener);
     }
@@ -137,7 +138,9 @@ public interface Platform {
         throw new IOException("ping " + host + ": this platform has no ICMP sockets");
     }
 
-    /** Returns the state of a workload's network namespace before an endpoint is attached to it. */
+    /**
+     * Returns the identity and default routes of a workload's network namespace, before an endpoint is attached to it.
+     */
     default NamespaceInfo namespaceInfo(EndpointSpec.Place place) throws IOException {
         return NamespaceInfo.NONE;
     }

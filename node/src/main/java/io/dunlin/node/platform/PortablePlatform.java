@@ -23,7 +23,11 @@ import org.jspecify.annotations.Nullable;
 class PortablePlatform implements Platform {
     private final String remark;
 
-    /** @param remark the reason why this platform was chosen */
+    /**
+     * Creates the platform.
+     *
+     * @param remark the human-readable reason why this platform was chosen
+     */
     PortablePlatform(String remark) {
         this.remark = remark;
     }
@@ -34,7 +38,7 @@ class PortablePlatform implements Platform {
     }
 
     /**
-     * Returns 1. The JDK supports port sharing only on some systems, and one worker is enough for the throughput of
+     * Returns 1. The JDK supports SO_REUSEPORT only on some systems, and one worker is enough for the throughput of
      * this platform.
      */
     @Override

@@ -23,17 +23,17 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Probes the data path to every other node from a dedicated thread, and reports paths that are blocked although gossip
- * gets through. The workers send its probes and respond to those of other nodes. The same thread monitors the node's
- * own underlay address.
+ * Probes the data path to every other node from a dedicated thread, and reports peers that are reachable by gossip but
+ * not on the data-path port. The worker threads send the probes, and respond to the probes of other nodes. The prober's
+ * thread also monitors the node's own underlay address.
  */
 public final class PathProber implements ProbeStage.Prober {
 
     private static final Duration TICK = Duration.ofSeconds(1);
 
-    /** The parts of the cluster and the data path that probing needs. */
+    /** The cluster membership queries and data path operations that the prober needs. */
     public interface Node {
-        /** Returns the gossip rows of the live nodes. */
+        /** Returns the entries of the gossip node table for all live nodes. */
         List<Row> nodes();
 
         /** Returns a node's data-path address, or null if it is unknown. */
@@ -67,7 +67,7 @@ public final class PathProber implements ProbeStage.Prober {
 
     private final PathMtus mtus = new PathMtus();
 
-    // Confined to the prober's thread; initialized by watch and start.
+    // The following fields are confined to the prober's thread, and are initialized by watch() and start().
     private @Nullable PathSizes sizes;
     private int interfaceMtu;
     private @Nullable PeerPaths paths;
@@ -176,8 +176,8 @@ public final class PathProber implements ProbeStage.Prober {
     }
 
     /**
-     * Limits a probe to the size that the kernel accepts. A larger probe would reveal nothing that the kernel does not
-     * already know.
+     * Limits a probe's size to the largest packet that the kernel will send to the VTEP. A larger probe would be
+     * rejected locally, and would reveal nothing new about the path MTU.
      */
     private ProbeStage.Probe clampSize(ProbeStage.Probe probe) {
         int max = known().sendable(probe.to());
@@ -200,7 +200,7 @@ public final class PathProber implements ProbeStage.Prober {
             }
             IpAddress vtep = node.vtepOf(row.owner());
             if (vtep == null) {
-                isComplete = false; // its announcement has not been processed yet, or was rejected
+                isComplete = false; // The peer's gossip announcement has not been processed yet, or was rejected.
                 continue;
             }
             int number = NodeRecord.decode(row.value())
@@ -235,13 +235,14 @@ public final class PathProber implements ProbeStage.Prober {
                 .toList());
     }
 
-    /** Returns the state of the path to each other node, by node name. Thread-safe. */
+    /** Returns the data-path reachability of each other node, keyed by node name. Thread-safe. */
     public Map<String, PeerPath> paths() {
         return known;
     }
 
     /**
-     * Stops the prober's thread. The caller must not hold the node's lock, because that thread may be waiting for it.
+     * Stops the prober's thread. The caller must not hold the node's lock, because the prober's thread may be waiting
+     * for that lock.
      */
     public void stop() {
         agent.stop();

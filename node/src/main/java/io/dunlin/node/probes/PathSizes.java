@@ -10,12 +10,12 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * Tracks the path MTU to each VTEP and publishes it to the workers. It combines what the kernel has learned from
- * routers and interfaces with the results of {@link SizeSearch}. Not thread-safe.
+ * Tracks the path MTU to each VTEP and publishes it to the workers. It combines the kernel's path MTU, learned from
+ * routers and interfaces, with the results of probing by {@link SizeSearch}. Not thread-safe.
  */
 final class PathSizes {
     /**
-     * The interval between checks whether the kernel has expired a learned path MTU, which it does after ten minutes
+     * The interval at which learned path MTUs are queried again. The kernel expires them after ten minutes
      * (net.ipv4.route.mtu_expires).
      */
     static final Duration POLL_INTERVAL = Duration.ofSeconds(10);
@@ -28,6 +28,8 @@ final class PathSizes {
     private final Map<IpAddress, Integer> found = new HashMap<>();
 
     /**
+     * Creates a tracker with no reduced path MTUs.
+     *
      * @param interfaceMtu the size of the largest packet that this host sends
      * @param log receives a log message for each change
      */
@@ -38,7 +40,9 @@ final class PathSizes {
         this.log = log;
     }
 
-    /** Queries the kernel's path MTU for the VTEPs to which it rejected packets as too big. */
+    /**
+     * Refreshes the kernel's path MTU for the given VTEPs, after the kernel has rejected packets to them as too big.
+     */
     void refused(List<IpAddress> vteps) {
         vteps.forEach(this::queryKernel);
         publish();
@@ -57,7 +61,9 @@ final class PathSizes {
         try {
             put(kernelMtus, vtep, routes.mtuTo(vtep));
         } catch (IOException e) {
-            return; // currently no route, which the data path counts; keep the old value for when the route returns
+            // There is currently no route to the VTEP; the data path counts those drops. Keep the old MTU in case the
+            // route is restored.
+            return;
         }
         logChange(vtep, before);
     }

@@ -17,19 +17,20 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state of the data path to each peer. It schedules probes, and infers from the responses which paths are open and
- * which are blocked. The caller supplies the time. Not thread-safe.
+ * Tracks the data-path reachability of each peer. It schedules probes, and infers from the responses which network
+ * paths are open and which are blocked. The caller supplies the time. Not thread-safe.
  *
- * <p>A path is blocked when {@value #MAX_CONSECUTIVE_LOSSES} consecutive probes are lost while gossip considers the peer alive.
- * A crashed peer is suspected by then, and gossip reports that separately.
+ * <p>A path is considered blocked when {@value #MAX_CONSECUTIVE_LOSSES} consecutive probes are lost while gossip
+ * considers the peer alive. If the peer had crashed, the gossip failure detector would suspect it by then, and report
+ * that separately.
  */
 final class PeerPaths {
     /** The number of consecutive lost probes after which a path counts as blocked. */
     static final int MAX_CONSECUTIVE_LOSSES = 5;
 
     /**
-     * The time from a response to the next probe, with ±25% jitter. With many peers, {@link #MAX_PEERS_PER_TICK} makes it
-     * longer.
+     * The delay between a probe response and the next probe to that peer, with ±25% jitter. In a large cluster the
+     * effective interval is longer, because of {@link #MAX_PEERS_PER_TICK}.
      */
     static final Duration PROBE_INTERVAL = Duration.ofSeconds(10);
 
@@ -45,12 +46,12 @@ final class PeerPaths {
     private final long timeoutNanos;
     private final RandomGenerator random;
 
-    /** The paths by peer name, least recently probed first. */
+    /** The probe state of each peer, keyed by peer name, least recently probed first. */
     private final Map<String, Path> paths = new LinkedHashMap<>();
 
     private final Map<Integer, Path> byNumber = new HashMap<>();
 
-    /** The last known state of departed peers, for which the time of last contact is of most interest. */
+    /** The last known state of departed peers, retained mainly to report the time of last contact. */
     private final Map<String, PeerPath> departed = new LinkedHashMap<>() {
         @Override
         protected boolean removeEldestEntry(Map.Entry<String, PeerPath> eldest) {
@@ -63,9 +64,10 @@ final class PeerPaths {
     private final int interfaceMtu;
 
     /**
-     * Another node.
+     * A remote node to be probed.
      *
-     * @param discriminator the discriminator that probes to the node must carry, or 0 if it does not respond to probes
+     * @param discriminator the BFD discriminator that probes to the node must carry, or 0 if it does not respond to
+     *     probes
      */
     record Peer(String name, IpAddress vtep, int discriminator) {}
 
@@ -96,10 +98,13 @@ final class PeerPaths {
     }
 
     /**
-     * @param timeout the response timeout. {@value #MAX_CONSECUTIVE_LOSSES} times this value must be enough for gossip to
-     *     suspect a crashed peer
+     * Creates an instance with no peers.
+     *
+     * @param timeout the probe response timeout. {@value #MAX_CONSECUTIVE_LOSSES} times this value must be long enough
+     *     for gossip to suspect a crashed peer
      * @param interfaceMtu the size of the largest packet that this host sends
-     * @param random the source of jitter and of the probe identifiers that a forger would have to guess
+     * @param random the source of jitter and of the probe identifiers, which an attacker would have to guess to forge a
+     *     response
      */
     PeerPaths(Duration timeout, int interfaceMtu, RandomGenerator random) {
         this.timeoutNanos = timeout.toNanos();
@@ -135,7 +140,7 @@ final class PeerPaths {
         var path = new Path(peer, number, nowNanos, interfaceMtu);
         if (before != null) {
             byNumber.remove(before.number);
-            // stays blocked, so that its recovery is logged
+            // A blocked path keeps its state, so that its recovery is logged.
             path.state = before.state == State.BLOCKED ? State.BLOCKED : State.UNKNOWN;
             path.lastContact = before.lastContact;
         }
@@ -167,7 +172,7 @@ final class PeerPaths {
             path.isWaiting = true;
             path.dueNanos = nowNanos + (path.state == State.BLOCKED ? jitteredInterval() : timeoutNanos);
             paths.remove(path.peer.name);
-            paths.put(path.peer.name, path); // moves the entry to the end
+            paths.put(path.peer.name, path); // Reinserting moves the peer to the end of the probe order.
         }
         return probes;
     }
@@ -199,7 +204,8 @@ final class PeerPaths {
             return;
         }
         if (!isAlive.test(path.peer.name)) {
-            path.lost = 0; // the host or the whole network may be down
+            // Do not count the loss: gossip cannot reach the peer either, so its host or the whole network may be down.
+            path.lost = 0;
             return;
         }
         path.lost++;
@@ -271,7 +277,7 @@ final class PeerPaths {
         return taken;
     }
 
-    /** Returns a snapshot of all paths by peer name, including those of departed peers. */
+    /** Returns a snapshot of the data-path reachability of all peers, including departed ones, keyed by peer name. */
     Map<String, PeerPath> all() {
         var all = new HashMap<>(departed);
         paths.forEach((name, path) -> all.put(name, new PeerPath(path.peer.vtep, path.state, path.lastContact)));

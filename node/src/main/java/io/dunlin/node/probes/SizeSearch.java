@@ -5,23 +5,26 @@ import java.util.Arrays;
 import java.util.stream.IntStream;
 
 /**
- * Discovers the path MTU to one peer, even if a router drops oversized packets silently. Probes are padded (RFC 9764).
- * If the padded probe is lost while the short one is answered, all common underlay MTUs are probed at once (RFC 8899).
- * Not thread-safe.
+ * Discovers the path MTU to one peer, even if a router drops oversized packets silently. Probes are padded to the size
+ * under test (RFC 9764). If padded probes are lost while unpadded ones are answered, all common underlay MTUs are
+ * probed at once (RFC 8899). Not thread-safe.
  */
 final class SizeSearch {
     /**
-     * The maximum number of sizes. The low bits of a probe's identifier encode the size, with 0 for the unpadded probe.
+     * The maximum number of candidate packet sizes. The low bits of a probe's identifier select the candidate, with 0
+     * for the unpadded probe.
      */
     static final int MAX_SIZES = 31;
 
     /** The number of consecutive lost padded probes after which other sizes are tried. */
     static final int MAX_CONSECUTIVE_LOSSES = 3;
 
-    /** The time after which larger sizes are tried again, as kernels do (RFC 8201 section 4). */
+    /**
+     * The interval after which larger path MTUs are probed again, as operating system kernels do (RFC 8201 section 4).
+     */
     static final Duration RAISE_INTERVAL = Duration.ofMinutes(10);
 
-    /** In the steady state, one round in this many includes a padded probe. */
+    /** The number of probe rounds per padded probe while the path MTU is stable. */
     private static final int PADDED_PROBE_PERIOD = 3;
 
     /** The largest MTU of a physical link. An interface with a larger MTU is local to the host. */
@@ -33,18 +36,22 @@ final class SizeSearch {
         1320, 1300, 1280, 1200, 1100, 1000, 900, 800, 700, 576
     };
 
-    /** The candidate sizes in descending order; empty if no search is needed. */
+    /** The candidate MTUs in descending order; empty if path MTU discovery is not needed. */
     private final int[] sizes;
 
-    private int known; // the index of the largest size believed to get through
-    private int probed; // a bit mask with one bit per size
+    private int known; // the index of the largest candidate MTU that is believed to work
+    private int probed; // a bit mask of the candidate MTUs probed in the last round
     private int answered;
     private int lost;
     private int rounds;
     private boolean isSearching;
     private long searchedNanos;
 
-    /** @param interfaceMtu the size of the largest packet that this host sends */
+    /**
+     * Creates a search that starts from the interface MTU.
+     *
+     * @param interfaceMtu the size of the largest packet that this host sends
+     */
     SizeSearch(int interfaceMtu) {
         this.sizes = interfaceMtu > MAX_LINK_MTU
                 ? new int[0]
@@ -75,7 +82,7 @@ final class SizeSearch {
 
     private void evaluate(boolean wasAnswered, long nowNanos) {
         if (probed == 0 || !wasAnswered) {
-            return; // if nothing gets through, the size is not the cause
+            return; // If the unpadded probe was lost too, the packet size is not the cause of the loss.
         }
         if (isSearching) {
             isSearching = false;
@@ -95,8 +102,8 @@ final class SizeSearch {
     }
 
     /**
-     * Returns whether the last round should be evaluated soon, because responses are missing or several sizes were
-     * probed.
+     * Returns whether the last probe round should be evaluated soon, because a padded probe is still unanswered or
+     * several packet sizes were probed.
      */
     boolean isUndecided() {
         return probed != 0 && (isSearching || answered == 0);

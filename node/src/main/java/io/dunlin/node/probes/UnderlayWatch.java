@@ -33,7 +33,7 @@ public final class UnderlayWatch {
     private int previousMtu;
 
     /**
-     * Creates a monitor for an address that currently exists.
+     * Creates a monitor for an address that is currently assigned to this host.
      *
      * @param expected the size of the largest packet that the node sends
      * @param warnings receives a log message for each change
@@ -46,7 +46,7 @@ public final class UnderlayWatch {
         this.previousMtu = expected;
     }
 
-    /** Reports any change since the previous check. */
+    /** Checks the underlay address and its interface MTU, and logs any change since the previous check. */
     public void poll() {
         int now = Math.min(mtu(), expected); // a larger MTU than the node needs makes no difference
         if (now == previousMtu) {

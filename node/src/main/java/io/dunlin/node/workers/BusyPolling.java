@@ -7,34 +7,38 @@ import org.jspecify.annotations.Nullable;
  * than forwarding a packet, so a worker polls during request/response traffic: single packets that arrive from
  * alternating sources in quick succession. Bulk transfers, floods, sparse packets and idle periods never cause polling.
  *
- * <p>When polling stops, the worker sleeps between packets for a backoff period, which doubles each time. The backoff
- * is long from the start if the worker was preempted while polling, so a busy host hardly polls. It counts prompt
- * packets that need not be consecutive, because a machine that wakes slowly never sees thousands in a row
- * (docs/adr/0035). Confined to the worker's thread.
+ * <p>A packet is <em>on time</em> if it arrives within {@link #PROMPT_NANOS} of the previous one, and <em>late</em>
+ * otherwise. When polling stops, the worker sleeps between packets for a backoff period, which doubles each time. If
+ * the worker was preempted while polling, the backoff starts at a high value, so a busy host rarely polls. The backoff
+ * is measured in on-time packets. They need not be consecutive, because a machine with a high wake-up latency never
+ * sees thousands in a row (docs/adr/0035). Confined to the worker's thread.
  */
 final class BusyPolling {
     /**
-     * The longest time to poll for one packet. It allows for the wake-up latency of a sleeping peer; otherwise each of
-     * two nodes would wait for the other to start polling.
+     * The maximum time to busy-poll for one packet, in nanoseconds. It covers the wake-up latency of a sleeping peer.
+     * With a shorter time, neither of two communicating nodes would ever start polling.
      */
     static final long PROMPT_NANOS = 400_000;
 
     /**
-     * The total delay of late packets after which polling stops. In a virtual machine, the first few packets are often
-     * late.
+     * The accumulated delay of packets that miss the polling window, in nanoseconds, after which busy polling stops.
+     * Some delay is tolerated because the first few packets are often late in a virtual machine.
      */
     static final long MAX_LATE_NANOS = 20_000_000;
 
     /**
-     * A poll that takes longer than this was preempted for another process's time slice, a delay that a sleeping worker
-     * avoids.
+     * The threshold for detecting preemption, in nanoseconds. If a poll takes longer, the worker was descheduled for
+     * another process's time slice. A sleeping worker would not have suffered that delay.
      */
     static final long PREEMPTION_NANOS = 1_000_000;
 
-    /** The number of consecutive prompt packets that start polling. */
+    /** The number of consecutive packets that must arrive within the polling window before busy polling starts. */
     static final int START_THRESHOLD = 16;
 
-    /** The number of further consecutive prompt packets that reset the accumulated delay and the backoff. */
+    /**
+     * The number of consecutive packets that must arrive within the polling window, once busy polling has started, to
+     * reset the accumulated delay and the backoff.
+     */
     static final int RESET_THRESHOLD = 64;
 
     /**
@@ -54,7 +58,10 @@ final class BusyPolling {
     private int successes;
     private long lateNanos;
 
-    /** The number of prompt packets that remain in the current backoff. */
+    /**
+     * The remaining backoff: the number of packets that must still arrive within the polling window before busy polling
+     * may resume.
+     */
     private int backoff;
 
     private int nextBackoff = MIN_BACKOFF;
@@ -81,7 +88,7 @@ final class BusyPolling {
         pollsLeft = isActive() ? MAX_POLLS : 0;
     }
 
-    /** Records a poll that found nothing. */
+    /** Records a poll that returned no packets. */
     void onIdle(long nowNanos) {
         onPoll(nowNanos);
         pollsLeft = nowNanos - lastNanos > PROMPT_NANOS ? 0 : Math.max(pollsLeft - 1, 0);

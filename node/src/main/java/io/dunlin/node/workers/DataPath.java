@@ -31,35 +31,44 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One worker and the resources that it owns: a socket on the data-path port, both paths with their buffers, and
- * counters. A node has one or more, which share only the forwarding table and the service flows. Each flow between
- * endpoints is handled by one worker.
+ * One worker thread and the resources that it owns: a socket on the data-path port, the inbound and outbound paths with
+ * their buffers, and counters. A node has one or more workers, which share only the forwarding table and the
+ * load-balancing state. Each flow between endpoints is handled by one worker.
  *
  * <p>Methods may be called from any thread, but not concurrently.
  */
 public final class DataPath implements AutoCloseable {
-    /** The number of receive operations per batch. More amortize system calls better, and fewer reduce latency. */
+    /**
+     * The number of receive buffers per packet batch. A larger value amortizes system calls better, and a smaller value
+     * reduces latency.
+     */
     private static final int SLOTS = 64;
 
     /**
-     * The number of device reads per batch when the kernel supports UDP GSO: the maximum number of segments in one
-     * message. This forwards 8% more small packets than half that number does.
+     * The number of device reads per packet batch when the kernel supports UDP GSO. It equals the maximum number of
+     * segments in one GSO send. Small-packet throughput is 8% higher than with half this value.
      */
     private static final int GSO_SLOTS = PacketBatch.MAX_SEGMENTS;
-    /** The maximum number of packets in a batch after GRO or segmentation: enough for 16 calls with UDP_SEGMENT. */
+    /**
+     * The maximum number of packets in a batch after GRO or segmentation: enough for 16 full sends with UDP_SEGMENT.
+     */
     private static final int BATCH = 16 * PacketBatch.MAX_SEGMENTS;
-    /** The size of a slot in bytes, which fits any IP packet. Untouched slots use only address space. */
+    /**
+     * The size of a packet buffer in bytes, which fits any IP packet. Buffers that are never written use only virtual
+     * address space.
+     */
     private static final int SLOT_SIZE = 65_535;
 
     /**
-     * The number of batches to take from one source before serving the others. Their acknowledgments then return in one
-     * message, which wakes the peer only once.
+     * The maximum number of consecutive packet batches to read from one device or socket before handling the others.
+     * The acknowledgments for these batches are then returned together, which wakes the peer only once.
      */
     private static final int BATCHES_PER_SOURCE = 2;
 
     /**
-     * The number of bytes at which a batch is full: seven GSO packets, which a device may accept as one. The saving
-     * outweighs the extra L2 cache misses (docs/adr/0035).
+     * The number of bytes at which a packet batch counts as full. It corresponds to seven GSO packets, which a device
+     * may accept as a single coalesced packet. The time saved by coalescing outweighs the extra L2 cache misses
+     * (docs/adr/0035).
      */
     static final int FULL_BATCH_BYTES = 400 << 10;
 
@@ -74,7 +83,7 @@ public final class DataPath implements AutoCloseable {
     private final OutboundPath outbound;
     private final Counters counters = new Counters();
 
-    /** The active trace, or null. Confined to the worker's thread. */
+    /** The active packet trace, or null. Confined to the worker's thread. */
     private @Nullable PacketTrace trace;
 
     /**
@@ -127,7 +136,8 @@ public final class DataPath implements AutoCloseable {
                 try {
                     return inbound.run(table.getAcquire(), trace, now);
                 } catch (IOException e) {
-                    // The worker stops using the socket, so this failure never repeats.
+                    // The worker stops using the socket, so the error occurs only once. Raise an alarm so that it stays
+                    // visible.
                     errors.raise("data path", "its socket failed (" + e.getMessage() + "): restart the node");
                     throw e;
                 }
@@ -138,7 +148,10 @@ public final class DataPath implements AutoCloseable {
         }
     }
 
-    /** Returns a duty that keeps reading from a source while it fills batches, for up to {@link #BATCHES_PER_SOURCE} batches. */
+    /**
+     * Returns a poll handler that keeps reading from a device or socket as long as each read fills the batch, up to
+     * {@link #BATCHES_PER_SOURCE} batches.
+     */
     private Poller.Duty batchedDuty(PacketBatch batch, Poller.Duty path) {
         return now -> {
             int received = 0;
@@ -189,8 +202,8 @@ public final class DataPath implements AutoCloseable {
     }
 
     /**
-     * Installs the associations. When this method returns, they are in use, the prepared keys of all others are wiped,
-     * and the packets that were waiting for them have been sent.
+     * Installs the given security associations. When this method returns, they are in use, the keys of all removed
+     * associations have been zeroed, and the packets that were waiting for the new associations have been sent.
      */
     void adopt(SecurityAssociations associations, AeadEngine engine) throws IOException {
         worker.call(() -> {
@@ -200,7 +213,10 @@ public final class DataPath implements AutoCloseable {
         });
     }
 
-    /** Triggers a flow sweep after services have changed, because flows may have to be closed. Thread-safe. */
+    /**
+     * Triggers a sweep of the load balancer's flow table after services have changed, because flows may have to be
+     * closed. Thread-safe.
+     */
     void sweep() {
         worker.wake();
     }

@@ -104,7 +104,7 @@ public final class DataPaths implements AutoCloseable {
         return all;
     }
 
-    /** Implements {@code OverlayNode.socketKind}. */
+    /** Returns a description of the underlay socket implementation, as reported by {@code OverlayNode.socketKind}. */
     public String socketKind() {
         return socketKind;
     }
@@ -149,19 +149,22 @@ public final class DataPaths implements AutoCloseable {
         all.getFirst().sendProbes(localAddress, probes);
     }
 
-    /** Triggers a {@linkplain DataPath#sweep flow sweep}, which the first worker performs for all. */
+    /** Triggers a {@linkplain DataPath#sweep sweep of the shared flow table}, which the first worker performs. */
     public void sweep() {
         all.getFirst().sweep();
     }
 
-    /** See {@link DataPath#adopt}. */
+    /** Installs the given security associations on every worker. See {@link DataPath#adopt}. */
     public void adopt(SecurityAssociations associations, AeadEngine engine) throws IOException {
         for (DataPath path : all) {
             path.adopt(associations, engine);
         }
     }
 
-    /** See {@code OverlayNode.trace}. */
+    /**
+     * Starts tracing the given number of packets on all workers, or stops tracing if the number is 0. See
+     * {@code OverlayNode.trace}.
+     */
     public void trace(int packets, Consumer<String> lines) throws IOException {
         var shared = new PacketTrace.Lines(packets, lines);
         for (DataPath path : all) {

@@ -74,7 +74,7 @@ public final class Devices {
     public void release(PacketDevice device) throws IOException {
         try {
             for (DataPath path : dataPaths) {
-                path.release(device); // also waits for any batch that still uses the old routes
+                path.release(device); // This also waits for any packet batch that is still using the old routes.
             }
         } finally {
             device.close();

@@ -7,8 +7,8 @@ import io.dunlin.vxlan.ForwardingTable;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * Schedules the sweep of the service flows: every second, and immediately after services change. The sweep runs in
- * slices, so that packets never wait for a full pass. Only one worker of a node runs it.
+ * Schedules the sweep of the load balancer's flow table: every second, and immediately after services change. The sweep
+ * runs incrementally, so that packets never wait for a full scan of the table. Only one worker of a node runs it.
  */
 final class SweepAlarm implements Worker.Alarm {
     private final ServiceFlows shared;
@@ -16,7 +16,9 @@ final class SweepAlarm implements Worker.Alarm {
     private final OutboundPath outbound;
     private final AtomicReference<ForwardingTable> routes;
 
-    /** When the alarm last fired. Work that is due immediately is treated as due since then. */
+    /**
+     * The time when the alarm last fired, in nanoseconds. It is used as the deadline when a sweep is due immediately.
+     */
     private long lastFiredNanos;
 
     SweepAlarm(

@@ -37,19 +37,20 @@ import org.jspecify.annotations.Nullable;
  * <p>Confined to the thread that creates it.
  */
 public final class WarmUp implements AutoCloseable {
-    /** The discriminator with which the warm-up occasionally probes itself, to exercise the probe code. */
+    /** The BFD discriminator of the probes that the warm-up occasionally sends to itself to exercise the probe code. */
     private static final int DISCRIMINATOR = 1;
 
     /**
-     * The minimum number of rounds, most of which have at most {@value #MAX_PACKETS} packets. The optimizing compiler
-     * needs at least 5,000 invocations of a method, and compiles inlined methods first. With fewer rounds, the last
-     * methods would not be compiled.
+     * The minimum number of warm-up rounds. Most rounds send at most {@value #MAX_PACKETS} packets. The optimizing JIT
+     * compiler compiles a method only after at least 5,000 invocations, and compiles inlined methods first, so with
+     * fewer rounds some methods would remain uncompiled.
      */
     private static final int ROUNDS = 20_000;
 
     /**
-     * The maximum number of rounds. A queued method is dropped from the compile queue if it is not called, so the
-     * rounds continue until the compiler is idle. They are bounded because it may have unrelated work.
+     * The maximum number of warm-up rounds. The JVM removes a method from its compile queue if the method stops being
+     * called, so the warm-up continues until the JIT compiler is idle. This limit is needed because the compiler may
+     * stay busy with unrelated code.
      */
     private static final int MAX_ROUNDS = 3 * ROUNDS;
 
@@ -57,17 +58,20 @@ public final class WarmUp implements AutoCloseable {
     private static final int COMPILER_CHECK_ROUNDS = 512;
 
     /**
-     * The number of consecutive idle checks which show that the compiler has finished, and is not just between two
-     * methods.
+     * The number of consecutive checks that must find the JIT compiler idle. A single check might fall between two
+     * compilations.
      */
     private static final int IDLE_CHECKS = 3;
 
     private static final int MAX_PACKETS = 4;
 
-    /** One round in this many fills the batch with small packets. */
+    /** The average interval, in warm-up rounds, between full batches of small packets. */
     private static final int BURST = 16;
 
-    /** One round in this many fills the batch with a bulk stream, which takes as long as twenty other rounds. */
+    /**
+     * The average interval, in warm-up rounds, between full batches of bulk data. A bulk round takes as long as
+     * twenty other rounds.
+     */
     private static final int BULK = 64;
 
     private static final int SLOTS = 16;
@@ -89,7 +93,7 @@ public final class WarmUp implements AutoCloseable {
     private final PacketDevice workload;
     private final BooleanSupplier isCompiling;
 
-    /** Creates a warm-up that takes ownership of the loop. */
+    /** Creates a warm-up that takes ownership of the given loopback socket and devices. */
     public WarmUp(Platform.Loop loop) {
         this.socket = loop.socket();
         this.device = loop.device();
@@ -128,7 +132,8 @@ public final class WarmUp implements AutoCloseable {
                     services.there(),
                     counters,
                     limit,
-                    probes); // keeps the compiler from speculating that there is only one batch
+                    // A second instance keeps the JIT compiler from speculating that there is only one batch object.
+                    probes);
             ForwardingTable here = table(WarmUpTraffic.HERE, WarmUpTraffic.THERE);
             ForwardingTable there = table(WarmUpTraffic.THERE, WarmUpTraffic.HERE);
             int round = 0;
@@ -151,7 +156,8 @@ public final class WarmUp implements AutoCloseable {
                 if (round / 4 % BURST == 0) {
                     next.fillWithSmall(outboundBatch);
                 } else if (round / 4 % BULK == 1) {
-                    // Two batches, as a worker would read: more data arrives than fits in one packet for a device.
+                    // Send two batches, as a worker would, so that more data arrives than fits in one coalesced packet
+                    // for a device.
                     next.fillWithBulk(outboundBatch);
                     send(outboundBatch, outbound, network, here, round);
                     next.fillWithBulk(outboundBatch);
@@ -159,7 +165,9 @@ public final class WarmUp implements AutoCloseable {
                     next.fill(outboundBatch, 1 + round / 4 % MAX_PACKETS);
                 }
                 send(outboundBatch, outbound, network, here, round);
-                for (int i = 0; i < MAX_PACKETS; i++) { // the last calls find nothing, as in production
+                // The last iterations receive no packets, which exercises the empty case that also occurs in
+                // production.
+                for (int i = 0; i < MAX_PACKETS; i++) {
                     (round % 8 == 0 ? other : inbound).run(there, null, round);
                 }
                 do {
@@ -176,7 +184,8 @@ public final class WarmUp implements AutoCloseable {
         workload.send(batch, 0, batch.count());
         path.run(device, network, table, null, round);
         if (batch.isFull()) {
-            path.run(device, network, table, null, round); // finds nothing, as a worker's second read may
+            // This read returns no packets, as a worker's second read sometimes does in production.
+            path.run(device, network, table, null, round);
         }
     }
 
@@ -210,8 +219,8 @@ public final class WarmUp implements AutoCloseable {
     }
 
     /**
-     * Returns security associations of the socket with itself. The key need not be secret, because the packets are
-     * synthetic and never leave the host.
+     * Returns security associations for traffic that the socket sends to itself. The key need not be secret, because
+     * the packets are synthetic and never leave the host.
      */
     private SecurityAssociations associations() {
         var spi = new Spi(SPI);

@@ -22,9 +22,9 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * The services of the warm-up: one on each side, with the same virtual IP. The {@linkplain WarmUpTraffic traffic} flows
- * in only one direction but plays two roles: requests from local clients to a remote backend, and replies from a local
- * backend to remote clients.
+ * The services used by the JIT warm-up: one on each of the two simulated hosts, with the same virtual IP. The
+ * {@linkplain WarmUpTraffic synthetic traffic} flows in only one direction. The sending host treats it as requests from
+ * local clients to a remote backend, and the receiving host treats it as replies from a backend on the sending host.
  * <pre>
  *   here:50000 → VIP:5201    becomes    here:50000 → there:5201    becomes    VIP:50000 → there:5201
  * </pre>
@@ -41,7 +41,11 @@ final class WarmUpServices {
     private final ServiceStage there;
     private final int[] vnis;
 
-    /** @param vnis the networks that have the services */
+    /**
+     * Creates the services on both simulated hosts.
+     *
+     * @param vnis the VNIs of the networks in which to create the services
+     */
     WarmUpServices(Counters counters, IcmpErrorLimit limit, int... vnis) {
         this.here = stage(WarmUpTraffic.THERE, counters, limit, vnis);
         this.there = stage(WarmUpTraffic.HERE, counters, limit, vnis);
@@ -65,12 +69,12 @@ final class WarmUpServices {
         return new ServiceStage(new ServiceFlows(flows, new AtomicReference<>(table), networks), counters, limit);
     }
 
-    /** Returns the balancing stage for the clients on the sending side. */
+    /** Returns the load-balancing stage of the simulated sending host. */
     ServiceStage here() {
         return here;
     }
 
-    /** Returns the balancing stage for the clients on the receiving side. */
+    /** Returns the load-balancing stage of the simulated receiving host. */
     ServiceStage there() {
         return there;
     }

@@ -15,10 +15,11 @@ import java.util.List;
 
 /**
  * Generates the mix of packets that a workload's kernel sends from {@link #HERE}: bulk data, acknowledgments and small
- * datagrams, of many lengths, over IPv4 and IPv6. The compiler assumes that any case missing here never occurs, so the
- * first such packet causes a deoptimization.
+ * datagrams, of many lengths, over IPv4 and IPv6. The JIT compiler assumes that any case not covered by this traffic
+ * never occurs, so the first real packet of such a kind causes a deoptimization.
  *
- * <p>The packets are off-heap, as in production, because code that has also been profiled with arrays is slower.
+ * <p>The packets are stored off-heap, as in production, because compiled code is slower if it has also been profiled
+ * with heap arrays.
  */
 final class WarmUpTraffic {
     /** One address of each IP version, from the documentation ranges (RFC 5737, RFC 3849). */
@@ -44,10 +45,13 @@ final class WarmUpTraffic {
     private static final int SMALL = 1000;
     private static final int ECHO = 64;
 
-    /** The number of bulk GSO packets from one irregular packet to the next. */
+    /** The interval, in GSO packets, at which the bulk stream contains a packet of irregular size. */
     private static final int STEADY = 11;
 
-    /** The number of consecutive segments with unfinished checksums, which is enough for them to be coalesced. */
+    /**
+     * The number of consecutive TCP segments to generate with partial (offloaded) checksums, which is enough for them
+     * to be coalesced.
+     */
     private static final int UNFINISHED = 3;
 
     private static final int PORTS = SOURCE_PORT << 16 | DESTINATION_PORT;
@@ -61,13 +65,19 @@ final class WarmUpTraffic {
     private int sequence;
 
     /**
+     * A prebuilt packet that is copied into batches.
+     *
      * @param transport the offset of the transport header, from which the checksum is computed
      * @param checksumAt the offset of a partial checksum, or {@link #NO_CHECKSUM}
      * @param segment the payload bytes per segment of a GSO packet, or 0 for an ordinary packet
      */
     private record Template(Memory packet, int protocol, int transport, int checksumAt, int segment) {}
 
-    /** @param destinations the destination addresses, one of each IP version */
+    /**
+     * Builds the packet templates.
+     *
+     * @param destinations the destination addresses, one of each IP version
+     */
     WarmUpTraffic(List<IpAddress> destinations) {
         int segment = MTU - Ipv4Header.LENGTH - TCP_HEADER;
         for (int payload : new int[] {
@@ -84,7 +94,8 @@ final class WarmUpTraffic {
             IpAddress from = HERE.get(version);
             IpAddress to = destinations.get(version);
             int full = MTU - IpHeader.length(from) - TCP_HEADER;
-            for (int i = 0; i < 2; i++) { // the second packet finds the first one's GRO packet full
+            // Add two packets, so that the second one arrives when the GRO packet is already full.
+            for (int i = 0; i < 2; i++) {
                 templates.add(udp(from, to, PacketBatch.MAX_SEGMENTS * 64, 64));
             }
             templates.add(udp(from, to, 7 * 1200, 1200));
@@ -142,7 +153,9 @@ final class WarmUpTraffic {
         return new Template(packet, protocol, at, NO_CHECKSUM, 0);
     }
 
-    /** Returns the packet with a complete checksum, like one that the workload forwards. */
+    /**
+     * Returns the packet with a fully computed checksum, as in packets that a workload forwards rather than originates.
+     */
     private static Template complete(Template partial) {
         Memory packet = partial.packet;
         InternetChecksum.complete(packet, partial.transport, partial.checksumAt, packet.size());
@@ -150,9 +163,9 @@ final class WarmUpTraffic {
     }
 
     /**
-     * Returns the packet with an unfinished checksum, as a Linux peer on a veth sends it
-     * ({@link io.dunlin.vxlan.PeerOffloads}). One in 65,536 complete checksums looks the same, so every node sees this
-     * case within a second of bulk traffic.
+     * Returns the packet with a partial checksum that is not flagged as partial, as a Linux peer on a veth interface
+     * sends it ({@link io.dunlin.vxlan.PeerOffloads}). One in 65,536 complete checksums happens to look like a partial
+     * one, so every node hits this case within a second of bulk traffic.
      */
     private static Template unfinished(Template partial) {
         return new Template(partial.packet, partial.protocol, partial.transport, NO_CHECKSUM, 0);
@@ -178,7 +191,7 @@ final class WarmUpTraffic {
         }
     }
 
-    /** Fills the batch with small packets, so that it runs out of slots before it reaches its byte limit. */
+    /** Fills the batch with small packets, so that it reaches its packet limit before its byte limit. */
     void fillWithSmall(PacketBatch batch) {
         batch.clear();
         while (!batch.isFull()) {
@@ -214,7 +227,8 @@ final class WarmUpTraffic {
         if (template.protocol == IpProtocol.TCP) {
             batch.memory().i32(transport + TcpHeader.SEQUENCE, sequence);
             batch.memory()
-                    .i32(transport + TcpHeader.ACKNOWLEDGMENT, nextTemplate / 3); // changes in only some of the packets
+                    // The acknowledgment number changes in only some of the packets.
+                    .i32(transport + TcpHeader.ACKNOWLEDGMENT, nextTemplate / 3);
             batch.memory().i32(transport + ECHOED_TIMESTAMP, nextTemplate / 5);
             sequence += template.packet.size() - template.transport - TCP_HEADER;
         }

@@ -26,7 +26,7 @@ import java.util.function.LongSupplier;
 final class Worker implements AutoCloseable {
     private static final long NO_TIMEOUT = -1;
 
-    /** Work that is triggered by a deadline rather than by a ready source. Confined to the worker's thread. */
+    /** A timer: work that is triggered by a deadline rather than by I/O readiness. Confined to the worker's thread. */
     interface Alarm {
         boolean isSet();
 
@@ -50,6 +50,8 @@ final class Worker implements AutoCloseable {
     private boolean stopped;
 
     /**
+     * Creates a worker without starting its thread.
+     *
      * @param poller the poller, which the worker takes ownership of
      * @param nanoClock a monotonic clock
      */
@@ -73,10 +75,10 @@ final class Worker implements AutoCloseable {
     }
 
     /**
-     * Registers a source. If the source fails permanently, the failure is logged and the source is removed, while the
-     * others keep running.
+     * Registers a device or socket to be polled. If it fails permanently, the failure is logged and it is unregistered,
+     * while the other devices and sockets keep running.
      *
-     * @param description a description of the source, for the error log
+     * @param description a description of the device or socket, for the error log
      */
     void add(String description, Pollable source, Poller.Duty duty) throws IOException {
         call(() -> {
@@ -94,7 +96,10 @@ final class Worker implements AutoCloseable {
         });
     }
 
-    /** Unregisters a source, and returns once the worker has stopped using it. Does nothing if it is not registered. */
+    /**
+     * Unregisters a device or socket, and returns once the worker has stopped using it. Does nothing if it is not
+     * registered.
+     */
     void remove(Pollable source) throws IOException {
         call(() -> {
             unregister(source);
@@ -173,7 +178,8 @@ final class Worker implements AutoCloseable {
                 runReady();
             }
         } finally {
-            tasks.shutDown(); // however the thread exits, no caller must be left waiting
+            // Cancel the pending tasks regardless of how the thread exits, so that no caller is left waiting.
+            tasks.shutDown();
         }
     }
 
@@ -202,7 +208,7 @@ final class Worker implements AutoCloseable {
 
     @SuppressWarnings("ThreadPriorityCheck") // the yield affects only performance
     private int pollNow() throws IOException {
-        Thread.yield(); // the workload that must respond may be waiting for this processor
+        Thread.yield(); // Yield, because the workload that will send the next packet may be waiting for this CPU.
         return poller.poll(0);
     }
 
@@ -247,7 +253,8 @@ final class Worker implements AutoCloseable {
                     try {
                         thread.join();
                     } catch (InterruptedException e) {
-                        interrupted = true; // keep waiting: the thread's memory is freed next
+                        // Keep waiting, because the buffers that the thread uses are freed after this method returns.
+                        interrupted = true;
                     }
                 }
             }
@@ -259,7 +266,7 @@ final class Worker implements AutoCloseable {
         }
     }
 
-    /** The queue of tasks from other threads, which the poller treats as another source. */
+    /** The queue of tasks submitted by other threads. The poller polls it like a device or socket. */
     private final class Tasks implements Pollable, Poller.Duty {
         private final Queue<FutureTask<?>> queue = new ConcurrentLinkedQueue<>();
         private boolean isClosed; // guarded by this

@@ -6,13 +6,16 @@ import java.io.InputStream;
 import java.util.ArrayDeque;
 import java.util.Optional;
 
-/** Reads a bounded part of a container's log, however large the log is. A note in the text marks omitted output. */
+/**
+ * Reads a size-limited part of a container's log, regardless of the log's total size. If output is omitted, a marker
+ * line is inserted in its place.
+ */
 final class ContainerOutput {
     static final String OMITTED = "(earlier output omitted: size limit reached)\n";
 
     /**
-     * The number of entries in the first request. The engine can limit only entries, not bytes, so more are requested
-     * if these do not fill the limit.
+     * The number of log entries to fetch in the first request. The container engine can limit only the number of
+     * entries, not bytes, so more entries are requested if the first ones do not reach the size limit.
      */
     private static final int FIRST_TAIL = 256;
 
@@ -21,10 +24,10 @@ final class ContainerOutput {
     /** The minimum size limit, which leaves space for the omission and truncation notes and some output. */
     private static final int MIN_SIZE = 128;
 
-    /** A container's log in the engine. */
+    /** Provides access to a container's log through the Engine API. */
     @FunctionalInterface
     interface Log {
-        /** Opens the stream of frames for a query parameter, {@code tail=…} or {@code since=…}. */
+        /** Opens the multiplexed log stream with the given query parameter, {@code tail=…} or {@code since=…}. */
         InputStream open(String parameter) throws IOException;
     }
 
@@ -41,7 +44,10 @@ final class ContainerOutput {
         this.maxSize = Math.max(MIN_SIZE, maxSize);
     }
 
-    /** Returns as many of the lines after a position as fit. The next call continues with the rest. */
+    /**
+     * Returns the log lines after the given position, up to the size limit. The result includes the position at which
+     * to continue.
+     */
     TaskOutput after(LogPosition start) throws IOException {
         try (InputStream frames = log.open("since=" + start.since())) {
             var lines = new LogLines(frames, start, maxSize);
@@ -60,7 +66,7 @@ final class ContainerOutput {
         }
     }
 
-    /** Returns as many of the last {@code count} lines as fit. */
+    /** Returns the last {@code count} log lines, or fewer if they exceed the size limit. */
     TaskOutput last(int count) throws IOException {
         // Request one extra entry to find out whether the first line is complete.
         int entries = Math.min(FIRST_TAIL, count + 1);
@@ -74,9 +80,10 @@ final class ContainerOutput {
     }
 
     /**
-     * The result of one tail request.
+     * The result of one request for the end of the log.
      *
-     * @param isComplete whether earlier entries would change neither the text nor the position
+     * @param isComplete whether enough entries were fetched, so that fetching earlier ones would change neither the
+     *     output nor the log position
      */
     private record Tail(TaskOutput output, boolean isComplete) {}
 

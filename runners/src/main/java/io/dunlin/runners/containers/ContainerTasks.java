@@ -44,7 +44,10 @@ public final class ContainerTasks implements TaskRunner, NodeExtension {
     private final Path directory;
     private @Nullable HostEngine found; // guarded by this
 
-    /** Creates a runner for the engine whose socket is, or will be, {@code docker.sock} or {@code podman/podman.sock} in the directory. */
+    /**
+     * Creates a runner that uses the container engine at {@code docker.sock} or {@code podman/podman.sock} in the given
+     * directory. The socket need not exist yet.
+     */
     public ContainerTasks(Path directory) {
         this(
                 List.of(
@@ -68,7 +71,7 @@ public final class ContainerTasks implements TaskRunner, NodeExtension {
         return new ContainerTasks(List.of(absolute), Objects.requireNonNull(absolute.getParent()));
     }
 
-    /** Starts Docker's network driver, through which Docker attaches containers. Podman needs none. */
+    /** Starts the Docker network driver, through which Docker attaches containers. Podman does not need a driver. */
     @Override
     public Closeable startOn(
             OverlayNode node, NetworkReconciler reconciler, JoinPolicy participation, Path state, Consumer<String> log)

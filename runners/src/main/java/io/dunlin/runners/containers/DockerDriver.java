@@ -9,7 +9,7 @@ import java.security.SecureRandom;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** Starts Docker's network driver on a node whose networks a reconciler manages. */
+/** Starts the Docker network driver on a node whose networks are managed by a reconciler. */
 public final class DockerDriver {
     private static final String STATE_FILE = "docker.json";
 

@@ -40,7 +40,8 @@ final class DockerNetworks implements Participation {
             var _ = networks.change(desired -> joined(desired, network));
         } catch (RejectedStateException e) {
             networks.release(network.name(), DOCKER);
-            joined.remove(network.name()); // if a command creates the network later, it must remain when Docker leaves
+            // If a command creates this network later, the network must not be removed when Docker stops using it.
+            joined.remove(network.name());
             throw new IllegalStateException(DesiredState.withoutCommandPrefix(e).getMessage(), e);
         }
         return networks.network(network.name())

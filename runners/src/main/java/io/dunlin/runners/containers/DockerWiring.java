@@ -13,7 +13,8 @@ record DockerWiring(TaskEngine engine) implements Wiring {
     @Override
     public synchronized void describe(TaskOrder task, ObjectNode hostConfig) throws IOException {
         hostConfig.put("NetworkMode", engine.network(task.network().spec().name()));
-        // Docker queries these servers through the container's interface, so a task does not depend on the DNS proxy.
+        // Use the gateway as the container's DNS server. Docker sends these queries through the container's interface,
+        // so the task does not depend on the DNS proxy.
         task.network().spec().subnets().stream()
                 .filter(subnet -> subnet.base().isIpv4())
                 .findFirst()

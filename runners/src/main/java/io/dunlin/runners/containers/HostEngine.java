@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** The host's container engine: its API client, and the means of attaching its containers. */
+/** The host's container engine: its API client, and the strategy for attaching its containers to overlay networks. */
 record HostEngine(TaskEngine api, Wiring wiring) {
     static final String DOCKER = "docker.sock";
     static final String PODMAN = "podman.sock";

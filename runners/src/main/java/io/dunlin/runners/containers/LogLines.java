@@ -10,11 +10,11 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * Reads the lines of a container's log from the engine's stream, in bounded memory. Not thread-safe.
+ * Reads the lines of a container's log from the engine's multiplexed stream, in bounded memory. Not thread-safe.
  *
- * <p>Each frame has a header of eight bytes, with the stream's type first and the length last (Docker Engine API, "Stream format"), and
- * holds one entry: a timestamp, a space and text. Engines split a long line into several entries, of which only the last ends with a line
- * break.
+ * <p>Each frame has an 8-byte header that starts with the stream type and ends with the payload length (Docker Engine
+ * API, "Stream format"). The payload is one log entry: a timestamp, a space and the message. Container engines split a
+ * long line into several entries, and only the last of them ends with a line break.
  */
 final class LogLines {
     static final String TRUNCATED = " (line truncated)\n";
@@ -129,12 +129,12 @@ final class LogLines {
         }
     }
 
-    /** Returns the position after the line that was read last. */
+    /** Returns the log position after the most recently read line. */
     LogPosition position() {
         return position;
     }
 
-    /** Returns how many entries were read, including skipped ones. */
+    /** Returns the number of log entries read so far, including skipped ones. */
     int entries() {
         return entries;
     }

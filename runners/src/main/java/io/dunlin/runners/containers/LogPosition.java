@@ -8,11 +8,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A position in a container's log. A timestamp is not sufficient, because the parts of a long line share one, and
- * Podman before 5.8 reports whole seconds.
+ * A position in a container's log. A timestamp alone is not sufficient, because all parts of a split line have the same
+ * timestamp, and Podman before 5.8 reports only whole seconds.
  *
  * @param time the latest timestamp before this position
- * @param entries the number of entries with that timestamp before this position
+ * @param entries the number of log entries with that timestamp before this position
  */
 record LogPosition(Instant time, int entries) {
     static final LogPosition START = new LogPosition(Instant.EPOCH, 0);
@@ -21,8 +21,8 @@ record LogPosition(Instant time, int entries) {
     private static final Pattern FORMAT = Pattern.compile("(\\d{1,12})\\.(\\d{9})(?:\\+(\\d{1,9}))?");
 
     /**
-     * The margin subtracted from {@code since}, because engines differ in whether it is inclusive and in how they round
-     * it.
+     * The margin subtracted from the {@code since} query parameter, because container engines differ in whether the
+     * parameter is inclusive and in how they round it.
      */
     private static final Duration OVERLAP = Duration.ofMillis(1);
 
@@ -37,12 +37,18 @@ record LogPosition(Instant time, int entries) {
                 parts.group(3) == null ? 0 : Integer.parseInt(parts.group(3)));
     }
 
-    /** Returns the position after one more entry. Stdout and stderr are stamped independently, so time can go backwards. */
+    /**
+     * Returns the position after the next log entry, given its timestamp. Stdout and stderr are timestamped
+     * independently, so timestamps can go backward.
+     */
     LogPosition after(Instant stamp) {
         return stamp.isBefore(time) ? this : new LogPosition(stamp, stamp.equals(time) ? entries + 1 : 1);
     }
 
-    /** Returns a value of the parameter {@code since} that includes all entries from this time on. */
+    /**
+     * Returns a value for the {@code since} query parameter that selects all log entries at or after this position's
+     * timestamp.
+     */
     String since() {
         Instant earlier = time.minus(OVERLAP);
         return seconds(earlier.isBefore(Instant.EPOCH) ? Instant.EPOCH : earlier);

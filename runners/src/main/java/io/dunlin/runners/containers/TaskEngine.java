@@ -148,7 +148,7 @@ record TaskEngine(EngineClient client) {
 
     /**
      * Creates a Podman container's namespaces, if necessary, without starting its program (podman-init(1)). Returns the
-     * PID of the process in them.
+     * PID of the container's main process.
      */
     long initialize(String container) throws IOException {
         if (pid(container) == 0) {

@@ -5,7 +5,7 @@ import io.dunlin.node.OverlayNetwork;
 import io.dunlin.swarm.TaskOrder;
 import java.io.IOException;
 
-/** Connects the containers of one engine to overlay networks. */
+/** Connects containers to overlay networks. There is one implementation for each container engine. */
 sealed interface Wiring permits DockerWiring, PodmanWiring {
     /** Adds the network settings to the {@code HostConfig} of a container that is about to be created. */
     void describe(TaskOrder task, ObjectNode hostConfig) throws IOException;

@@ -8,7 +8,7 @@ import java.util.concurrent.CompletableFuture;
 /**
  * A program that exited while the node was not running.
  *
- * @param cleanup removes the task's leftovers from the host
+ * @param cleanup removes the task's remaining resources from the host
  */
 record ExitedProgram(int code, ProgramTask.Cleanup cleanup) implements RunningTask {
     @Override

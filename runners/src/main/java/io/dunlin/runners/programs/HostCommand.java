@@ -35,7 +35,7 @@ final class HostCommand {
                 .toString();
     }
 
-    /** Prepares a command whose first word is the name or absolute path of a tool. */
+    /** Returns a process builder for a command whose first element is the name or absolute path of a system tool. */
     static ProcessBuilder builder(List<String> command) throws IOException {
         var absolute = new ArrayList<>(command);
         absolute.set(0, require(command.getFirst()));

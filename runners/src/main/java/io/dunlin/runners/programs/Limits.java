@@ -26,8 +26,8 @@ record Limits(Path root) {
     /**
      * Creates the cgroups of a task.
      *
-     * @return the {@code cgroup.procs} files that a process writes its PID to in order to join; empty if the task has
-     *     no limits
+     * @return the {@code cgroup.procs} files to which a process must write its PID to join the cgroups; empty if the
+     *     task has no limits
      * @throws IOException if the limits cannot be set on this host
      */
     List<Path> create(String task, TaskSpec spec) throws IOException {

@@ -55,8 +55,8 @@ public final class NamespaceSockets {
     }
 
     /**
-     * Returns whether the process has left the node's network namespace. Until then, the sockets it sees are the
-     * node's.
+     * Returns whether the process is in a different network namespace than the node. Until the process has switched
+     * namespaces, its /proc entry lists the node's sockets.
      */
     private static boolean hasOwnNamespace(long pid) {
         try {

@@ -7,25 +7,26 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The disk space for the output of a node's programs, in bytes. All tasks get equal shares.
+ * The disk quota for the output of a node's program tasks, in bytes. All tasks get equal shares.
  *
- * @param total the space for all tasks together
- * @param minShare the minimum space per task, even if the sum exceeds the total
- * @param maxShare the maximum space per task
+ * @param total the quota for all tasks together
+ * @param minShare the minimum quota per task, even if the sum exceeds the total
+ * @param maxShare the maximum quota per task
  */
 record OutputBudget(long total, long minShare, long maxShare) {
     static final OutputBudget DEFAULT = new OutputBudget(256 << 20, 64 << 10, 8 << 20);
 
     /**
-     * Returns each task's share, in bytes, for the given number of tasks. {@link OutputLogger} uses the same formula.
+     * Returns the disk quota per task, in bytes, for the given number of tasks. {@link OutputLogger} uses the same
+     * formula.
      */
     long share(int tasks) {
         return Math.clamp(total / Math.max(1, tasks), minShare, maxShare);
     }
 
     /**
-     * Trims every task's output to its share. A new task reduces the shares, and the logger of a task that has stopped
-     * printing would not notice.
+     * Trims the stored output of every task to its disk quota. Starting a task lowers the quota of all others, but a
+     * task's logger process applies the new quota only when the task writes more output.
      *
      * @param tasks the directory that contains one subdirectory per task
      */

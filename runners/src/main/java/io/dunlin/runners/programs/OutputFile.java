@@ -15,15 +15,15 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
- * The most recent output of a program, stored in the segments that {@link OutputLogger} writes. The first segment is
- * {@code path}; each later one has its offset in the whole output as a suffix. The logger may delete a segment at any
- * time.
+ * The most recent output of a program, stored in segment files that {@link OutputLogger} writes. The first segment is
+ * at {@code path}. The file name of each later segment has a suffix with its byte offset in the total output. The
+ * logger may delete a segment at any time.
  */
 record OutputFile(Path path) {
     /** The maximum number of bytes per read. */
     private static final int CHUNK = 256 << 10;
 
-    /** Returns the segments, keyed by offset. */
+    /** Returns the segment files, keyed by their byte offset in the total output. */
     NavigableMap<Long, Path> segments() throws IOException {
         var segments = new TreeMap<Long, Path>();
         String base = path.getFileName().toString();
@@ -80,7 +80,7 @@ record OutputFile(Path path) {
     private static void fill(ByteBuffer bytes, FileChannel file, long from) throws IOException {
         file.position(from);
         while (bytes.hasRemaining() && file.read(bytes) > 0) {
-            // until the buffer is full or the file ends
+            // Keep reading until the buffer is full or the end of the file is reached.
         }
     }
 
@@ -154,13 +154,15 @@ record OutputFile(Path path) {
     private static int jsonSize(byte value) {
         return switch (value) {
             case '\n', '\r', '\t', '"', '\\' -> 2;
-            default -> value < 0 ? 3 : value < ' ' ? 6 : 1; // the replacement character, or an escape
+            // A non-ASCII byte may become a 3-byte replacement character, and a control character becomes a 6-byte
+            // escape.
+            default -> value < 0 ? 3 : value < ' ' ? 6 : 1;
         };
     }
 
     /**
-     * Returns the length of the complete lines in the buffer. A partial line is included only if it fills an entire
-     * read.
+     * Returns the length of the complete lines in the buffer. A partial line is included only if it alone fills the
+     * whole read limit.
      */
     private static int wholeLines(ByteBuffer bytes, int max) {
         int end = bytes.limit();

@@ -7,11 +7,12 @@ import java.util.NavigableMap;
 
 /**
  * The process that copies a task's output from a pipe to its {@link OutputFile}. Like the task, it outlives the node,
- * so the output stays bounded while the node is down. It exits when the last writer has closed the pipe.
+ * so the stored output stays bounded while the node is down. It exits when the last writer has closed the pipe.
  *
- * <p>Each iteration copies at most an eighth of the task's {@linkplain OutputBudget#share share}. When a segment
- * reaches three eighths of the share, the logger starts a new one and deletes the previous one, so the two segments
- * never exceed the share. If a write fails, output is discarded, so the program is neither blocked nor killed.
+ * <p>Each iteration copies at most an eighth of the task's {@linkplain OutputBudget#share disk quota}. When the current
+ * segment file reaches three eighths of the quota, the logger rotates to a new file and deletes the older of the
+ * existing two, so the total never exceeds the quota. If a write fails, output is discarded, so the program is neither
+ * blocked nor killed.
  */
 final class OutputLogger {
     /**

@@ -16,7 +16,7 @@ import java.util.Optional;
  * Starts a task's program through a chain of helpers, each of which executes the next:
  *
  * <ol>
- *   <li>{@code setsid} starts a session, and {@link #JOIN_GROUPS} joins the task's control groups.
+ *   <li>{@code setsid} starts a session, and {@link #JOIN_GROUPS} joins the task's cgroups.
  *   <li>{@code ip netns exec} enters the network namespace, and creates a mount namespace.
  *   <li>{@link #RESTORE_GROUPS} and {@link #MOUNT_SECRETS} add mounts to the mount namespace.
  *   <li>{@link #SUPERVISE} stays as the parent, to record the exit code.
@@ -28,9 +28,9 @@ import java.util.Optional;
  * their environment or in any argument. Everything that is printed goes through a pipe to the {@link OutputLogger}.
  *
  * @param task the task ID
- * @param namespace the name of its network namespace
- * @param groups the {@code cgroup.procs} files of its control groups
- * @param secrets the directory with its secrets
+ * @param namespace the name of the task's network namespace
+ * @param groups the {@code cgroup.procs} files of the task's cgroups
+ * @param secrets the directory with the task's secrets
  */
 record ProgramLauncher(
         String task,
@@ -66,11 +66,13 @@ record ProgramLauncher(
             """;
 
     /**
-     * Records the exit code, which a restarted node could not get from the kernel. The trap keeps the shell alive when
-     * the whole session is signaled; the program does not inherit it.
+     * The shell script that runs the program and writes its exit code to a file, because a restarted node is not the
+     * program's parent and cannot wait for it. The trap keeps the shell alive when the whole session is signaled; the
+     * program does not inherit the trap.
      *
-     * <p>Root enters the working directory only if its path contains no symbolic link, because the task's user may
-     * control that link. Otherwise the {@link ProgramScript} enters it, with the user's permissions.
+     * <p>The script changes to the working directory as root only if the path contains no symbolic link, because the
+     * task's user may control that link. Otherwise the {@link ProgramScript} changes the directory, with the user's
+     * permissions.
      */
     private static final String SUPERVISE = """
             status=$1; directory=$2; shift 2
@@ -80,10 +82,10 @@ record ProgramLauncher(
             """;
 
     /**
-     * Starts the program and its logger, and records both in the task's files.
+     * Starts the program and its logger process, and records their PIDs in the task's state files.
      *
      * @param directory the absolute path of the working directory
-     * @return the leader of the task's session
+     * @return the task's session leader process
      */
     Process start(List<String> command, Map<String, String> environment, Path directory) throws IOException {
         byte[] script = ProgramScript.of(command, environment, directory).getBytes(StandardCharsets.UTF_8);
@@ -103,7 +105,8 @@ record ProgramLauncher(
             both.forEach(Process::destroyForcibly);
             throw e;
         }
-        // A script that is larger than the pipe's buffer blocks the writer until the last helper reads it.
+        // Write the script on a separate thread: if it is larger than the pipe buffer, the write blocks until the final
+        // shell reads it.
         Thread.ofVirtual().name("dunlin-task-environment").start(() -> send(script, leader));
         return leader;
     }
@@ -112,13 +115,14 @@ record ProgramLauncher(
         try (OutputStream input = leader.getOutputStream()) {
             input.write(script);
         } catch (IOException e) {
-            // A helper has failed before the script was read. The task's exit code and output report that.
+            // One of the launch helper processes failed before the script was read. The task's exit code and output
+            // report the failure.
         }
     }
 
     /**
-     * Returns the command prefix that starts a session and joins the task's cgroups. The logger uses it too, so that
-     * the cost of a task's output counts against its limits.
+     * Returns the command prefix that starts a new session and joins the task's cgroups. The logger process uses the
+     * same prefix, so that the resources it uses count against the task's limits.
      */
     private List<String> inSession() throws IOException {
         var words = new ArrayList<>(List.of("setsid"));

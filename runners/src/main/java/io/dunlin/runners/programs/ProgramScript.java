@@ -17,28 +17,32 @@ final class ProgramScript {
 
     private ProgramScript() {}
 
-    /** Returns the script for this host. */
+    /** Returns the launch script, using {@code env -S} to set the variables if this host supports it. */
     static String of(List<String> command, Map<String, String> environment, Path directory) {
         // env would treat a program path that contains "=" as a variable assignment.
         return of(environment, directory, command.getFirst().contains("=") ? Optional.empty() : expandingEnv());
     }
 
-    /** Finds an {@code env} with the option {@code -S}, which GNU coreutils has and BusyBox lacks. */
+    /**
+     * Returns the path of an {@code env} that supports the option {@code -S}, or empty if there is none. GNU coreutils
+     * has this option and BusyBox does not.
+     */
     static Optional<String> expandingEnv() {
         try {
             return HostCommand.run("env", "-i", "-S", "-- A=${PATH}").equals("A=" + HostCommand.PATH)
                     ? Optional.of(HostCommand.require("env"))
                     : Optional.empty();
         } catch (IOException e) {
-            return Optional.empty(); // the shell sets the variables instead
+            return Optional.empty(); // Without "env -S", the shell sets the variables itself.
         }
     }
 
     /**
-     * Returns the script.
+     * Returns the launch script for the given environment and working directory.
      *
-     * @param env the path of an {@code env} that expands variable references. It can set names that a shell rejects or
-     *     reserves, such as {@code log.level} and {@code UID}, without exposing their values in its arguments
+     * @param env the path of an {@code env} program that expands variable references. It can set variables whose names
+     *     a shell rejects or reserves, such as {@code log.level} and {@code UID}, without exposing their values on its
+     *     command line
      */
     static String of(Map<String, String> environment, Path directory, Optional<String> env) {
         String place = quoted(directory.toString());
@@ -65,7 +69,7 @@ final class ProgramScript {
     }
 
     private static String quoted(String text) {
-        if (text.indexOf('\0') >= 0) { // a shell would drop it silently
+        if (text.indexOf('\0') >= 0) { // A shell would silently drop the NUL character.
             throw new IllegalArgumentException(
                     "an environment variable or the working directory of the task contains a NUL character");
         }

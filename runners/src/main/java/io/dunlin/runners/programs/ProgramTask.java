@@ -29,7 +29,10 @@ final class ProgramTask implements RunningTask {
         Endpoint attach(OverlayNetwork network, long pid) throws IOException;
     }
 
-    /** Kills the processes that have left the task's session, and removes the task's leftovers from the host. */
+    /**
+     * Kills any processes that have escaped the task's session, and removes the task's remaining resources from the
+     * host.
+     */
     interface Cleanup {
         void run() throws IOException;
     }
@@ -60,8 +63,8 @@ final class ProgramTask implements RunningTask {
     }
 
     /**
-     * Trims the output periodically. A program started by version 0.2.0 has no logger and writes directly to its file
-     * until it restarts.
+     * Trims the output file periodically. This is needed for a program started by version 0.2.0, which has no logger
+     * process and writes directly to its output file until the program is restarted.
      */
     private void trimPeriodically(OutputFile output) {
         while (!ended.isDone()) {
@@ -79,7 +82,7 @@ final class ProgramTask implements RunningTask {
         try {
             output.trim(OutputBudget.DEFAULT.maxShare());
         } catch (IOException e) {
-            // retried at the next interval; monitoring disk space is left to the host
+            // Ignored: trimming is retried at the next interval, and monitoring disk space is left to the host.
         }
     }
 
@@ -124,12 +127,15 @@ final class ProgramTask implements RunningTask {
         }
     }
 
-    /** Signals the program's process group. A failure to send is treated like an ignored signal. */
+    /**
+     * Sends a signal to the program's process group. If sending fails, the caller proceeds as if the program had
+     * ignored the signal.
+     */
     private void signal(String name) {
         try {
             var _ = HostCommand.run("sh", "-c", "kill -s \"$1\" -- \"-$2\"", "sh", name, Long.toString(process.pid()));
         } catch (IOException e) {
-            // the process has already exited, or SIGKILL follows
+            // Ignored: either the process has already exited, or the caller will send SIGKILL next.
         }
     }
 

@@ -36,11 +36,12 @@ public record Programs(Path directory) implements TaskRunner {
     private static final Path CONTROL_GROUPS = Path.of("/sys/fs/cgroup");
     private static final int EXIT_OF_KILLED = 137; // 128 + SIGKILL, as shells report it
 
-    /** The maximum time for a logger to drain its pipe. */
+    /** The maximum time to wait for a task's logger process to drain its pipe. */
     private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(2);
 
     public Programs {
-        directory = directory.toAbsolutePath(); // helpers do not run in the node's working directory
+        // The path must be absolute, because the launch helper processes do not run in the node's working directory.
+        directory = directory.toAbsolutePath();
     }
 
     /** Returns why this host cannot run programs, or empty if it can. */
@@ -112,8 +113,8 @@ public record Programs(Path directory) implements TaskRunner {
     /**
      * Returns the handle for a running program.
      *
-     * @param exit completes with the exit code of the supervising shell, which is used if the shell recorded none for
-     *     the program
+     * @param exit completes with the exit code of the supervising shell, which is used if the shell did not record the
+     *     program's own exit code
      */
     private RunningTask running(
             TaskOrder task,
@@ -133,8 +134,9 @@ public record Programs(Path directory) implements TaskRunner {
     }
 
     /**
-     * Reattaches a program that outlived the node. Its namespace is identified by PID, because the restarted node may
-     * be in a mount namespace where earlier namespace names are not visible.
+     * Reattaches a program that kept running while the node was down. Its network namespace is identified by PID,
+     * because the restarted node may be in a mount namespace where the earlier named network namespaces are not
+     * visible.
      */
     private RunningTask adopt(TaskOrder task, TaskFiles files, Started started) throws IOException {
         ProcessHandle process = started.process()
@@ -184,7 +186,10 @@ public record Programs(Path directory) implements TaskRunner {
 
     // ------------------------------------------------------------------ stopping
 
-    /** Kills a task's processes, then removes everything except its output. */
+    /**
+     * Kills a task's processes, then removes its network namespace, cgroups, secrets and process state. Its output is
+     * kept.
+     */
     private void clean(String task) throws IOException {
         String namespace = NAMESPACE + task;
         new TaskProcesses(task, namespace).kill();
@@ -198,8 +203,8 @@ public record Programs(Path directory) implements TaskRunner {
     }
 
     /**
-     * Lets a logger write the program's last lines, which usually explain a failure, and kills it if it does not exit
-     * in time.
+     * Waits for a logger process to write the program's last lines of output, which usually explain a failure. Kills
+     * the logger if it does not exit in time.
      */
     private static void drain(ProcessHandle logger) {
         var _ = logger.onExit()

@@ -22,7 +22,10 @@ public record SecretFiles(String task) {
         return ROOT.resolve(task);
     }
 
-    /** Returns the host path of a secret. Slashes in the target become percent signs, which a target cannot contain. */
+    /**
+     * Returns the path of a secret's file on the host. Slashes in the secret's target path are replaced with percent
+     * signs, which a target path cannot contain.
+     */
     public Path file(TaskSecret secret) {
         return directory().resolve(secret.target().replace('/', '%'));
     }
@@ -36,8 +39,8 @@ public record SecretFiles(String task) {
         remove();
         Files.createDirectories(directory());
         Files.setPosixFilePermissions(ROOT, PosixFilePermissions.fromString("rwx------"));
-        // Mount a tmpfs only if /run is not one already: a container engine cannot see mounts made by a node that
-        // systemd sandboxes.
+        // Mount a tmpfs only if /run is not already a tmpfs. If the node runs in a systemd sandbox, the container
+        // engine cannot see the node's mounts.
         if (!Files.getFileStore(ROOT).type().equals(IN_MEMORY)) {
             HostCommand.run(
                     "mount",

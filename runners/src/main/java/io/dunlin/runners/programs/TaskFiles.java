@@ -45,7 +45,10 @@ record TaskFiles(Path directory) {
         }
     }
 
-    /** Creates the directory. Only root may enter it, so no task can read another's output or plant a link there. */
+    /**
+     * Creates the task's directory. Only root may access it, so no task can read another task's output or create a link
+     * in it.
+     */
     void create() throws IOException {
         Files.setPosixFilePermissions(Files.createDirectories(directory), PosixFilePermissions.fromString("rwx------"));
     }
@@ -70,12 +73,15 @@ record TaskFiles(Path directory) {
         Files.move(fresh, directory.resolve(name), StandardCopyOption.ATOMIC_MOVE);
     }
 
-    /** Returns the most recently started program, or empty if there is none. */
+    /** Returns the PID and start time of the task's most recently started program, or empty if there is none. */
     Optional<Started> started() {
         return read("started");
     }
 
-    /** Returns the program's {@link OutputLogger}, or empty if version 0.2.0 started the program. */
+    /**
+     * Returns the PID and start time of the program's {@link OutputLogger} process, or empty if the program was started
+     * by version 0.2.0, which had no logger.
+     */
     Optional<Started> logger() {
         return read("logger");
     }

@@ -7,9 +7,9 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * Finds and kills all processes of a task, including those that left its session. They are identified by the task's
- * named network namespace and by an inherited environment variable, because PIDs and namespace inode numbers are
- * reused.
+ * Finds and kills all processes of a task, including those that left its session. The processes are identified by the
+ * task's named network namespace and by an inherited environment variable. PIDs and namespace inode numbers are not
+ * used, because the kernel reuses them.
  *
  * @param task the task ID
  * @param namespace the name of the task's network namespace (ip-netns(8))
@@ -20,7 +20,7 @@ record TaskProcesses(String task, String namespace) {
 
     private static final String VARIABLE = "DUNLIN_TASK_ID";
 
-    /** Returns the variable, as {@code NAME=VALUE}. */
+    /** Returns the environment variable that marks the task's processes, as {@code NAME=VALUE}. */
     private String marker() {
         return VARIABLE + "=" + task;
     }
@@ -47,7 +47,8 @@ record TaskProcesses(String task, String namespace) {
                     .flatMap(pid -> ProcessHandle.of(Long.parseLong(pid.strip())).stream())
                     .toList();
         } catch (IOException | NumberFormatException e) {
-            // the name is not visible, for example because the node was restarted in another mount namespace
+            // The named network namespace is not visible, for example because the node was restarted in another mount
+            // namespace.
             return List.of();
         }
     }
