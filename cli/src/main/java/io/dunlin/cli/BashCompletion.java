@@ -58,8 +58,8 @@ final class BashCompletion {
     }
 
     /**
-     * Returns a shell function that sets {@code entries} to a command's lines of the table, and fails for an unknown
-     * command. The zsh script uses the same function.
+     * Returns a shell function that sets {@code entries} to a command's lines in the completion table, and fails for an
+     * unknown command. The zsh script uses the same function.
      */
     static String entries(Map<String, List<String>> table) {
         return table.entrySet().stream()

@@ -66,7 +66,7 @@ abstract class ClientCommand implements Callable<Integer> {
         spec.commandLine().getErr().println(PrintableText.of(line));
     }
 
-    /** Returns whether to send the request again. May block until it is time to do so. */
+    /** Returns whether to repeat the request, as in watch mode. May block until the next request is due. */
     boolean shouldRepeat(PrintWriter out) {
         return false;
     }

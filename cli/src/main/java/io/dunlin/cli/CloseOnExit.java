@@ -49,7 +49,8 @@ final class CloseOnExit<T extends Closeable> {
         try {
             started.complete(factory.call());
         } catch (Exception e) {
-            if (!isShuttingDown) { // During shutdown the caller is about to exit too, and should print no error.
+            // A failure during JVM shutdown is not propagated, so that the exiting command prints no error.
+            if (!isShuttingDown) {
                 started.completeExceptionally(e);
             }
         } finally {

@@ -6,7 +6,10 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** A command that only groups subcommands. Running it without one is a usage error that lists them. */
+/**
+ * A command that only groups subcommands. Running it without a subcommand is a usage error, whose message lists the
+ * subcommands.
+ */
 abstract class CommandGroup implements Runnable {
     @Spec
     @SuppressWarnings("NullAway.Init") // set by picocli

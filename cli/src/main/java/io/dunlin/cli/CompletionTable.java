@@ -31,7 +31,9 @@ final class CompletionTable {
 
     private CompletionTable() {}
 
-    /** Returns the lines of each command, keyed by the command's qualified name without the program name. */
+    /**
+     * Returns the completion entries of each command, keyed by the command's qualified name without the program name.
+     */
     static Map<String, List<String>> of(CommandSpec program) {
         var table = new LinkedHashMap<String, List<String>>();
         add(table, "", program);
@@ -77,8 +79,8 @@ final class CompletionTable {
     }
 
     /**
-     * Formats a line of the table. Only the first sentence of the description is kept, because shells show it on one
-     * line.
+     * Formats one completion entry. Only the first sentence of the description is kept, because shells display it on
+     * one line.
      */
     private static String line(String word, String takes, String... description) {
         return word + ":" + takes + ":"

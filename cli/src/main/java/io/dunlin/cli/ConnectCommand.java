@@ -50,7 +50,10 @@ final class ConnectCommand implements Callable<Integer> {
     @SuppressWarnings("NullAway.Init") // set by picocli
     private CommandSpec spec;
 
-    /** A message from the node: first the socket that it listens on for this command, then any errors. */
+    /**
+     * An event reported by the node. The first event gives the Unix domain socket to connect to; later events report
+     * errors.
+     */
     private sealed interface Event {
         record Listening(Path socket) implements Event {}
 

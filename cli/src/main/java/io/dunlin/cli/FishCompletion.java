@@ -65,7 +65,9 @@ final class FishCompletion {
                 + entries(table) + COMPLETE;
     }
 
-    /** Returns a fish function that prints a command's lines of the table, and fails for an unknown command. */
+    /**
+     * Returns a fish function that prints a command's lines in the completion table, and fails for an unknown command.
+     */
     private static String entries(Map<String, List<String>> table) {
         return table.entrySet().stream()
                 .map(command -> "        case '" + command.getKey() + "'\n            printf '%s\\n'"

@@ -64,7 +64,8 @@ final class ForwardingOptions {
             throw new BadInput(
                     "--join cannot be combined with --node or --control: it starts a temporary node instead of using a running one");
         }
-        ProgramLog.configure(LogLevel.ERROR, LogFormat.TEXT); // The command prints its own progress messages.
+        // Log only errors, because the command prints its own progress messages.
+        ProgramLog.configure(LogLevel.ERROR, LogFormat.TEXT);
         GossipConfig gossip = join.config(HostName.temporary(), notes);
         var readiness = (TemporaryNode.Readiness) node ->
                 new Readiness(node::waitsFor, System::nanoTime, Thread::sleep).await("node " + node.name(), notes);

@@ -10,7 +10,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The gossip options that must match on all members, for commands that join a cluster themselves. */
+/** The gossip options for commands that join a cluster directly. These options must match on all members. */
 final class GossipOptions {
     @Option(
             names = "--key-file",

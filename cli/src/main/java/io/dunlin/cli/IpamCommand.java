@@ -27,7 +27,7 @@ final class IpamCommand extends CommandGroup {
             description = {
                 "List address pools and their usage.",
                 "Shows the size of each pool and network, and how much of it is allocated (granted) or in quarantine. A network's addresses are"
-                        + " counted by the node that owns it."
+                        + " counted only on the node that allocates them."
             },
             footer = {"  overlay-node ipam ls", "  overlay-node ipam ls --node host1 --json | jq .networks"})
     static final class Ls extends ClientCommand {
@@ -42,7 +42,7 @@ final class IpamCommand extends CommandGroup {
             name = "reclaim",
             description = {
                 "Release the addresses of a permanently failed node.",
-                "Applies to the networks that this node owns. Without this command, the addresses are released after pools.reclaimAfter. The addresses of a"
+                "Applies to the networks whose addresses this node allocates. Without this command, the addresses are released after pools.reclaimAfter. The addresses of a"
                         + " live node are never released."
             },
             footer = {"  overlay-node ipam reclaim host3", "  overlay-node ipam reclaim host3 --node host1 --json"})

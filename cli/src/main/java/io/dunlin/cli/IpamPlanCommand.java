@@ -29,7 +29,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code overlay-node ipam plan}: shows the subnets that unused pools would allocate, in order. */
+/** {@code overlay-node ipam plan}: shows, in order, the subnets that would be allocated from empty address pools. */
 @Command(
         name = "plan",
         description = {
@@ -69,7 +69,7 @@ final class IpamPlanCommand implements Callable<Integer> {
     @SuppressWarnings("NullAway.Init") // set by picocli
     private CommandSpec spec;
 
-    /** An allocated subnet in the output. */
+    /** One output row, which describes an allocated subnet. */
     record Row(String subnet, String gateway, String endpoints) {
         static Row of(IpamState state, Subnet subnet) {
             Usage usage = state.usage(subnet).orElseThrow();

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** The {@code --join} options, with which a command runs its own temporary node instead of using a running one. */
+/** The {@code --join} options, which make a command start its own temporary node instead of using a running node. */
 final class JoinOptions {
     @Option(
             names = "--join",

@@ -16,7 +16,7 @@ public final class Main {
     private Main() {}
 
     public static void main(String[] arguments) {
-        // System.out has the terminal's charset, whereas PrintWriter would default to UTF-8.
+        // Use the terminal's charset, as System.out does. PrintWriter would default to UTF-8.
         Charset out = System.out.charset();
         int code = run(new PrintWriter(System.out, true, out), new PrintWriter(System.err, true, out), arguments);
         System.exit(code);
@@ -57,8 +57,9 @@ public final class Main {
     }
 
     /**
-     * Escapes {@code @FILE} arguments after {@code --}. picocli expands them to the file's contents, but there they
-     * belong to another program, as in {@code curl -d @FILE}. picocli removes the added {@code @}.
+     * Escapes {@code @FILE} arguments that follow {@code --} by doubling the {@code @}. picocli would otherwise replace
+     * them with the file's contents, although they are meant for another program, as in {@code curl -d @FILE}. picocli
+     * removes the extra {@code @} during parsing.
      */
     private static String[] escapeAtFiles(String... arguments) {
         int end = List.of(arguments).indexOf("--");

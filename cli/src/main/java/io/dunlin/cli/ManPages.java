@@ -59,7 +59,7 @@ final class ManPages {
 
     private static Stream<CommandLine> subcommands(CommandLine command) {
         return command.getSubcommands().values().stream()
-                .distinct() // A command with an alias is listed twice.
+                .distinct() // picocli lists a command once more for each alias.
                 .filter(each -> !each.getCommandSpec().usageMessage().hidden());
     }
 

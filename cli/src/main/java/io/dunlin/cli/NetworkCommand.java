@@ -215,7 +215,7 @@ final class NetworkCommand extends CommandGroup {
             try {
                 UnderlayWarnings underlay = UnderlayWarnings.of(node.send(new GetStatus()));
                 created.networks().forEach(each -> underlay.check(each).forEach(this::printNotice));
-                // The network has been created, so this is only a warning.
+                // The network has already been created, so a failed check only prints a warning.
             } catch (IOException | BadInput | IllegalArgumentException e) {
                 printNotice("warning: cannot compare the network with the underlay: " + OneLine.of(e));
             }

@@ -65,7 +65,7 @@ final class NodeCommand extends CommandGroup {
         /** Returns the lines to print for a node after its request has succeeded. */
         abstract List<String> lines(NodesReply.Node node);
 
-        /** Returns whether the command took the manager role from the node that the reply describes. */
+        /** Returns whether this command revoked the manager role of the given node. */
         boolean endsManagerRole(NodesReply.Node node) {
             return false;
         }

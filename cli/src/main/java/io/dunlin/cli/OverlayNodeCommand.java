@@ -32,7 +32,7 @@ import picocli.CommandLine.Command;
         })
 final class OverlayNodeCommand extends RootCommand {
 
-    /** The commands that describe other commands, and therefore need the complete model. */
+    /** The commands that describe other commands, and therefore need the picocli model of all subcommands. */
     private static final Set<Class<?>> NEED_ALL = Set.of(HelpCommand.class, CompletionCommand.class);
 
     /**
@@ -44,7 +44,8 @@ final class OverlayNodeCommand extends RootCommand {
         for (Class<?> command :
                 OverlayNodeCommand.class.getAnnotation(Command.class).subcommands()) {
             if (command.getAnnotation(Command.class).name().equals(first) && !NEED_ALL.contains(command)) {
-                // Given a class, addSubcommand would not run its model transformer.
+                // Pass a CommandLine rather than the class, because addSubcommand does not run the model transformer of
+                // a class.
                 return new CommandLine(new RootCommand()).addSubcommand(new CommandLine(command));
             }
         }

@@ -20,7 +20,7 @@ final class Pipe {
     static long join(Path socket, InputStream in, OutputStream out) throws IOException {
         try (var channel = SocketChannel.open(StandardProtocolFamily.UNIX)) {
             channel.connect(UnixDomainSocketAddress.of(socket));
-            // A daemon thread, because the input may never end.
+            // Use a daemon thread, because reading the input may block forever.
             Thread.ofPlatform().daemon().name("standard-input").start(() -> send(in, channel));
             return Channels.newInputStream(channel).transferTo(out);
         }
@@ -31,7 +31,8 @@ final class Pipe {
             in.transferTo(Channels.newOutputStream(channel));
             channel.shutdownOutput();
         } catch (IOException e) {
-            // The peer has closed the connection, which the reading thread detects too.
+            // Safe to ignore: the peer has closed the connection, and the thread that reads the socket also detects
+            // this.
         }
     }
 }

@@ -14,7 +14,7 @@ import picocli.CommandLine.Option;
         name = "reload",
         description = {
             "Reload a node's configuration file.",
-            "Creates the networks, endpoints, remotes and services that were added to the file, and removes those that were deleted from it."
+            "Creates the networks, local and remote endpoints, and services that were added to the file, and removes those that were deleted from it."
                     + " Everything else keeps running with its connections, including objects created by command. An invalid file changes nothing."
                     + " SIGHUP has the same effect."
         },

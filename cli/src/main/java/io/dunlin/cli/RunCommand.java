@@ -79,14 +79,14 @@ final class RunCommand implements Callable<Integer> {
     }
 
     /**
-     * A documentation address (RFC 5737) that replaces an interface's address under {@code --check}, which may run on
-     * another host.
+     * A documentation address (RFC 5737) that stands in for an interface's address during {@code --check}, because the
+     * check may run on a host without that interface.
      */
     private static final IpAddress PLACEHOLDER_ADDRESS = IpAddress.parse("192.0.2.1");
 
     /**
-     * The maximum time before readiness is reported to the service manager. An endpoint may wait for its address
-     * indefinitely, but the service manager delays dependent units until the node is ready, and kills a service that
+     * The maximum time to wait before reporting readiness to the service manager. An endpoint may wait indefinitely for
+     * an address, but the service manager delays dependent units until the node is ready, and kills a service that
      * starts too slowly.
      */
     private static final Duration READY_TIMEOUT = Duration.ofSeconds(30);
@@ -213,7 +213,7 @@ final class RunCommand implements Callable<Integer> {
             Optional<NodeSupervisor> node = host.start(plan);
             if (!SighupHandler.install(() -> notifier.reload(() -> host.reload("SIGHUP")))) {
                 out.println(
-                        "cannot handle SIGHUP, so it stops the node: use \"overlay-node reload\" to reload the configuration");
+                        "cannot install a SIGHUP handler, so that signal will stop the node: use \"overlay-node reload\" to reload the configuration");
             }
             if (changes != null) {
                 changes.start(() -> host.reload(config + " has changed"));
@@ -271,7 +271,7 @@ final class RunCommand implements Callable<Integer> {
                 .orElse("the file has only comments, so the node waits for a swarm");
     }
 
-    /** Checks the options that would otherwise be read only once the node has started, or has joined a swarm. */
+    /** Validates, up front, the options that are not used until the node has started or has joined a swarm. */
     private void checkOptions(Optional<NodePlan> plan) {
         try {
             var _ = UpstreamConfig.of(List.of())
@@ -365,7 +365,10 @@ final class RunCommand implements Callable<Integer> {
         return withOverrides(withPools(NodeFile.read(Objects.requireNonNull(config), interfaces)));
     }
 
-    /** Applies the overrides that also affect a node without a configuration file. */
+    /**
+     * Applies the {@code --dns} and {@code --docker} overrides, which also apply to a node without a configuration
+     * file.
+     */
     private NodePlan withOverrides(NodePlan plan) {
         NodePlan served = withServers(plan);
         return docker == null ? served : served.docker(docker.toAbsolutePath());

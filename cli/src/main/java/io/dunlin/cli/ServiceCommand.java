@@ -220,7 +220,7 @@ final class ServiceCommand extends CommandGroup {
         @SuppressWarnings("NullAway.Init") // set during validation
         private ServiceSpec serviceSpec;
 
-        /** The tasks to run, or null if the service runs none. */
+        /** The task settings of the service, or null if the service has no tasks. */
         private @Nullable TaskChange running;
 
         @Override
@@ -270,7 +270,7 @@ final class ServiceCommand extends CommandGroup {
                     node.sendAndWait(
                             CreateService.of(network(), serviceSpec, PublishedChange.parse(published), running),
                             () -> printNotice(
-                                    "waiting for the node that owns the network, for up to pools.patience (Ctrl-C stops waiting but does not cancel the request)")));
+                                    "waiting for the cluster to create the service (Ctrl-C stops waiting but does not cancel the request)")));
         }
     }
 

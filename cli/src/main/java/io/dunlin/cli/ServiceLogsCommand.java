@@ -57,7 +57,8 @@ final class ServiceLogsCommand extends ServiceCommand.SingleServiceCommand {
             if (!task.position().isEmpty()) {
                 positions.put(task.id(), task.position());
             } else if (!task.text().isEmpty() && !task.node().isEmpty()) {
-                isIncomplete = true; // Output always has a position, so this text is an error message.
+                // Real log output always comes with a position, so text without one is an error message.
+                isIncomplete = true;
             }
         }
         return new Output(output, output.tasks(), text);

@@ -54,7 +54,7 @@ final class ServiceUpdateCommand extends ServiceCommand.SingleServiceCommand {
     @Option(names = "--image", paramLabel = "IMAGE", description = "Set the container image.")
     private @Nullable String image;
 
-    /** Consumes the next word verbatim, even if it looks like an option. */
+    /** Consumes the next command-line argument verbatim, even if it looks like an option. */
     static final class VerbatimConsumer implements IParameterConsumer {
         @Override
         public void consumeParameters(Stack<String> words, ArgSpec option, CommandSpec command) {

@@ -6,12 +6,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * Handles SIGHUP, which asks a daemon to reload its configuration, and terminates a program whose terminal has been
- * closed.
+ * Handles SIGHUP. By convention, this signal makes a daemon reload its configuration, and terminates a program whose
+ * terminal has been closed.
  *
  * <p>The JDK has no supported API for signal handlers. {@code sun.misc.Signal} remains in module jdk.unsupported until
- * there is one (JEP 260). It is called by reflection, because direct use causes a compiler warning that cannot be
- * suppressed.
+ * there is one (JEP 260). That class is called by reflection, because direct use causes a compiler warning that cannot
+ * be suppressed.
  */
 final class SighupHandler {
     private static final Path TERMINAL = Path.of("/dev/tty");
@@ -54,7 +54,7 @@ final class SighupHandler {
         }
     }
 
-    /** Returns whether the process has a controlling terminal, which is when it can open {@code /dev/tty} (tty(4)). */
+    /** Returns whether the process has a controlling terminal, by trying to open {@code /dev/tty} (tty(4)). */
     private static boolean hasTerminal() {
         try (var _ = Files.newInputStream(TERMINAL)) {
             return true;

@@ -35,7 +35,7 @@ final class StatsCommand extends ClientCommand {
         lines.add("node " + stats.node() + ", data path: " + stats.socket());
         for (var network : stats.networks()) {
             lines.add("network " + network.name() + ": VNI " + network.vni() + ", MTU " + network.mtu()
-                    + ", endpoints here " + network.endpoints() + ", remote " + network.remotes()
+                    + ", local endpoints " + network.endpoints() + ", remote " + network.remotes()
                     + text(network.traffic()));
         }
         ClusterStats cluster = stats.cluster();

@@ -110,7 +110,7 @@ final class StatusCommand extends ClientCommand {
 
     private static void addPeers(List<String> lines, List<StatusReply.Peer> peers) {
         if (peers.isEmpty()) {
-            lines.add("no other node is known");
+            lines.add("no known peers");
             return;
         }
         var table = new Table("PEER", "STATE", "DATA PATH", "PACKETS", "LAST CONTACT", "ENDPOINTS");

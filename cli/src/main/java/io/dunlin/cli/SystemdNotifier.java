@@ -34,7 +34,7 @@ record SystemdNotifier(Optional<String> socket, Consumer<String> onError) {
         send("READY=1");
     }
 
-    /** Runs {@code reload}, and reports its start and its end. */
+    /** Runs {@code reload}, and notifies the service manager before and after it. */
     void reload(Runnable reload) {
         // On Linux, System.nanoTime reads CLOCK_MONOTONIC, which is the clock that systemd expects.
         send("RELOADING=1\nMONOTONIC_USEC=" + TimeUnit.NANOSECONDS.toMicros(System.nanoTime()));
@@ -58,7 +58,7 @@ record SystemdNotifier(Optional<String> socket, Consumer<String> onError) {
             try {
                 UnixDatagram.offer(address, ("STATUS=" + PrintableText.of(line) + "\n").getBytes(UTF_8));
             } catch (IOException | IllegalArgumentException e) {
-                // An unusable socket is reported once, by ready().
+                // Safe to ignore: ready() reports an unusable notification socket once.
             }
         });
     }

@@ -82,10 +82,10 @@ record TaskCommand(String service, List<String> image, List<String> program) {
     }
 
     /**
-     * Returns the tasks to request, or null if the service runs nothing.
+     * Returns the task settings to send to the node, or null if the service has no tasks.
      *
      * @param hasTaskMode whether {@code --mode} is {@code replicated} or {@code global}
-     * @throws BadInput if task options are given although there is nothing to run
+     * @throws BadInput if task options are given without an image or a program
      */
     @Nullable
     TaskChange checked(TaskChange tasks, boolean hasTaskMode) {

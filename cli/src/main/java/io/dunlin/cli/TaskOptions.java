@@ -99,7 +99,10 @@ final class TaskOptions {
                 directory == null ? defaultDirectory : directory, user, cpus, memory, signal, grace, restart);
     }
 
-    /** Returns the placement options, combined with those whose flags differ between {@code create} and {@code update}. */
+    /**
+     * Returns the placement settings. The options that differ between {@code service create} and {@code service update}
+     * are passed as arguments.
+     */
     TaskPlacement placement(
             boolean isGlobal, List<String> constraints, List<String> withoutConstraints, List<String> preferences) {
         return new TaskPlacement(

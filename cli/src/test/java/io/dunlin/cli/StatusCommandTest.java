@@ -77,7 +77,7 @@ class StatusCommandTest {
 
         assertThat(StatusCommand.lines(status))
                 .hasSize(25)
-                .startsWith("node host1, data path , everything is up", "no other node is known")
+                .startsWith("node host1, data path , everything is up", "no known peers")
                 .endsWith("  and 280 more (use --json to list all)");
     }
 }

@@ -95,7 +95,7 @@ class SupervisorLiveTest {
                 () -> text(notifications),
                 () -> text(notifications).lastIndexOf("READY=1\n")
                         > text(notifications).indexOf("RELOADING"));
-        awaitText(said, "SIGHUP: nothing is changed: no node runs here");
+        awaitText(said, "SIGHUP: nothing to reload: no node is running");
 
         processes.getFirst().destroy();
         awaitText(notifications, "STOPPING=1\n");

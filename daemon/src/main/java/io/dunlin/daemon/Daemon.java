@@ -43,7 +43,10 @@ import java.util.function.UnaryOperator;
  * <p>Thread-safe.
  */
 public final class Daemon implements AutoCloseable {
-    /** The maximum time that a start waits for readiness. An endpoint may wait for its address indefinitely. */
+    /**
+     * The maximum time that {@code start} waits for the node to become ready. The limit is needed because an endpoint
+     * may wait indefinitely for an address to be allocated.
+     */
     private static final Duration READY_TIMEOUT = Duration.ofSeconds(30);
 
     private final NodeHost host;
@@ -54,12 +57,13 @@ public final class Daemon implements AutoCloseable {
     }
 
     /**
-     * Starts a daemon with the default state directory of {@code overlay-node run}. It logs to the {@link System.Logger} named {@code io.dunlin.daemon}.
-     * Otherwise the same as {@link #start(Path, Path, Consumer)}.
+     * Starts a daemon with the default state directory of {@code overlay-node run}. The daemon logs to the
+     * {@link System.Logger} named {@code io.dunlin.daemon}. In all other respects this method behaves like
+     * {@link #start(Path, Path, Consumer)}.
      *
      * @param nodeYaml the node's configuration file
      * @throws IllegalArgumentException if the configuration is invalid
-     * @throws IOException if the file cannot be read, or the host refuses something that it asks for
+     * @throws IOException if the file cannot be read, or a configured resource cannot be acquired on this host
      */
     public static Daemon start(Path nodeYaml) throws IOException {
         System.Logger logger = System.getLogger(Daemon.class.getPackageName());
@@ -70,14 +74,17 @@ public final class Daemon implements AutoCloseable {
     }
 
     /**
-     * Starts a daemon, and resumes its swarm membership if the state directory holds one. Waits for as long as the host lacks the data-path address, and then
-     * up to 30 seconds for the node to become ready. What is still pending after that is retried in the background. A failed start leaves nothing running.
+     * Starts a daemon, and resumes its swarm membership if one is stored in the state directory. Blocks until the
+     * data-path address is assigned to the host, and then waits up to 30 seconds for the node to become ready. Anything
+     * still pending after that is retried in the background. A failed start leaves nothing running.
      *
      * @param nodeYaml the node's configuration file
-     * @param stateDirectory the directory for the swarm membership, tasks and container state; it is created when first needed
-     * @param log receives one line for each event, on any thread
+     * @param stateDirectory the directory for the swarm membership, tasks and container state; it is created when first
+     *     needed
+     * @param log receives one log line for each event; may be called from any thread
      * @throws IllegalArgumentException if the configuration is invalid
-     * @throws IOException if the file cannot be read, or the host refuses something that it asks for, such as a port that is in use
+     * @throws IOException if the file cannot be read, or a configured resource cannot be acquired on this host, for
+     *     example because a port is in use
      */
     public static Daemon start(Path nodeYaml, Path stateDirectory, Consumer<String> log) throws IOException {
         return start(nodeYaml, _ -> stateDirectory, log);
@@ -126,7 +133,10 @@ public final class Daemon implements AutoCloseable {
         }
     }
 
-    /** Converts the internal exception: throws an {@link IOException} if one caused it, and otherwise returns the exception to throw. */
+    /**
+     * Translates an internal {@link BadInput} into an exception of the public API. Throws {@link IOException} if the
+     * cause was an I/O error; otherwise returns an {@link IllegalArgumentException} for the caller to throw.
+     */
     private static IllegalArgumentException exported(BadInput failure) throws IOException {
         for (Throwable cause = failure.getCause(); cause != null; cause = cause.getCause()) {
             if (cause instanceof IOException && !(cause instanceof JacksonException)) {
@@ -148,12 +158,14 @@ public final class Daemon implements AutoCloseable {
     }
 
     /**
-     * Reads the file again and applies the differences, as {@code overlay-node reload} does. Unchanged items, and those that commands have created, are not
-     * affected. If this method throws an exception for the file, nothing has changed.
+     * Rereads the configuration file and applies the changes, as {@code overlay-node reload} does. Networks, endpoints
+     * and services that are unchanged or were created by commands are not affected. If the file is unreadable or is
+     * rejected, nothing is changed.
      *
      * @return the keys of the changed settings that take effect only after a restart, such as {@code dataPath.port}
      * @throws IllegalArgumentException if the configuration is invalid, or cannot be applied to the running node
-     * @throws IllegalStateException if the daemon is closed, or its node is between two addresses
+     * @throws IllegalStateException if the daemon is closed, or its node has stopped for an address change and has not
+     *     restarted yet
      * @throws IOException if the file cannot be read
      */
     public List<String> reload() throws IOException {

@@ -17,9 +17,9 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Prints events as JSON, one object per line. Printing has its own thread, so that a slow reader cannot stall the
- * member and get it declared dead. Events that overflow the queue are dropped, and their number is reported in a line
- * {@code {"ev":"lost","n":…}}.
+ * Prints events as JSON, one object per line. Printing runs on a separate thread, so that a slow reader cannot stall
+ * the gossip member and cause it to be declared dead. Events that overflow the queue are dropped, and their number is
+ * reported in a line {@code {"ev":"lost","n":…}}.
  */
 final class EventLines implements AutoCloseable {
     private static final int QUEUE_CAPACITY = 10_000;
@@ -28,7 +28,7 @@ final class EventLines implements AutoCloseable {
     private final JsonMapper mapper = JsonMapper.builder()
             .enable(JsonWriteFeature.ESCAPE_NON_ASCII) // keeps the output valid in any ASCII-compatible charset
             .build();
-    /** The events to print. An empty element marks the end. */
+    /** The queue of events to print. An empty {@code Optional} is the end-of-stream marker. */
     private final BlockingQueue<Optional<Map<String, Object>>> queue = new ArrayBlockingQueue<>(QUEUE_CAPACITY);
 
     private final AtomicLong lost = new AtomicLong();

@@ -50,7 +50,7 @@ public final class GossipAgent {
     public static GossipAgent start(GossipConfig config, PrintWriter out) {
         var events = new EventLines(out);
         try {
-            // start without seeds and join separately, so that the result can be reported
+            // start without seeds and join afterwards, so that the result of the join can be reported
             GossipConfig alone = config.seeds(List.of());
             var agent = new GossipAgent(Gossip.start(alone, new EventPrinter(events)), events);
             events.event("ready")
@@ -244,9 +244,12 @@ public final class GossipAgent {
             };
             switch (outcome) {
                 case DONE, UNCHANGED -> {}
-                case UNKNOWN_KEY -> throw new BadInput("the key is not in the ring: add it first");
-                case PRIMARY_KEY -> throw new BadInput("cannot remove the primary key: use another one first");
-                case FULL -> throw new BadInput("the ring has " + KeyRing.MAX_KEYS + " keys: remove one first");
+                case UNKNOWN_KEY -> throw new BadInput("the key is not in the keyring: add it first");
+                case PRIMARY_KEY ->
+                    throw new BadInput(
+                            "cannot remove the primary key: select another primary key with keyring use first");
+                case FULL ->
+                    throw new BadInput("the keyring is full with " + KeyRing.MAX_KEYS + " keys: remove one first");
             }
         } else if (!rest.equals("list")) {
             throw new BadInput("expected keyring add|use|remove KEY or keyring list");

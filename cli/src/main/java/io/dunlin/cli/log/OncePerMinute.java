@@ -49,7 +49,7 @@ final class OncePerMinute extends Handler {
     }
 
     /**
-     * Publishes the counts that are due, without waiting for another event to trigger them. Reschedules itself while
+     * Publishes the repeat counts that are due, without waiting for another log event. Reschedules itself while any
      * counts are pending.
      */
     private synchronized void publishCounts() {

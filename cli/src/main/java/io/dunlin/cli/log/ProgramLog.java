@@ -10,12 +10,15 @@ import java.util.logging.Logger;
 
 /** Sends the library's log to standard error through {@code java.util.logging}. The settings apply to the whole JVM. */
 public final class ProgramLog {
-    /** A strong reference, because the JDK garbage-collects unreferenced loggers and loses their levels. */
+    /**
+     * The root logger. Loggers are held by strong references, because the JDK garbage-collects unreferenced loggers and
+     * their levels would be lost.
+     */
     private static final Logger ROOT = Logger.getLogger("");
 
     private static final Logger DUNLIN = Logger.getLogger("io.dunlin");
 
-    /** Configured separately, because MicroRaft logs routine changes among the managers as warnings. */
+    /** MicroRaft's logger. Its level is set separately, because MicroRaft logs routine Raft events as warnings. */
     private static final Logger MICRORAFT = Logger.getLogger("io.microraft");
 
     private ProgramLog() {}

@@ -17,13 +17,13 @@ final class RepeatedEvents {
     static final Duration WINDOW = Duration.ofMinutes(1);
 
     /**
-     * The maximum number of distinct events tracked, because remote peers can influence what is logged. Further events
-     * are not suppressed.
+     * The maximum number of distinct log events tracked. The limit bounds memory, because remote peers can influence
+     * what is logged. Events beyond the limit are not deduplicated.
      */
     private static final int MAX_TRACKED = 512;
 
     /**
-     * The identity of an event.
+     * The key by which log events are deduplicated.
      *
      * @param failure the exception as a string; the same message with a different exception is a different event
      */

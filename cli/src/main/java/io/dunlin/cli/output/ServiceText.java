@@ -54,7 +54,8 @@ public final class ServiceText {
         }
         for (ServicesReply.Backend backend : service.backends()) {
             lines.add("  " + backend.name() + " on " + backend.node() + ": " + String.join(", ", backend.addresses())
-                    + ", weight " + backend.weight() + ", " + backend.state() + ", flows from here " + backend.flows());
+                    + ", weight " + backend.weight() + ", " + backend.state() + ", flows from this node "
+                    + backend.flows());
         }
         return lines;
     }
@@ -63,7 +64,7 @@ public final class ServiceText {
         if (!service.nodes().isEmpty()) {
             return ", announced by " + String.join(", ", service.nodes());
         }
-        return service.maker().equals(ServicesReply.SWARM) ? "" : ", whose node is gone";
+        return service.maker().equals(ServicesReply.SWARM) ? "" : ", not announced by any node";
     }
 
     private static String published(ServicesReply.Service service) {

@@ -166,7 +166,7 @@ class GossipAgentTest {
         assertThat(ring.keys()).hasSize(1);
         assertThat(ring.primary().getEncoded()).hasSize(32);
         lines.await("refused", event -> event.get("err").textValue().contains("primary"));
-        lines.await("refused", event -> event.get("err").textValue().contains("not in the ring"));
+        lines.await("refused", event -> event.get("err").textValue().contains("not in the keyring"));
         lines.await("refused", event -> event.get("err").textValue().contains("invalid base64"));
         lines.await("refused", event -> event.get("err").textValue().contains("expected keyring"));
         assertThat(lines.await("keyring", event -> event.get("keys").size() == 1)

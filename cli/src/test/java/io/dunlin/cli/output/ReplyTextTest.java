@@ -41,7 +41,7 @@ class ReplyTextTest {
                         "service web of network backend, created by n, announced by n",
                         "  VIP 10.0.0.4, ports 80:8080/tcp, 53/udp, least-flows, prefers local",
                         "  health: tcp:8080 every 500 ms, timeout 500 ms, 3 retries",
-                        "  web.1 on n: 10.0.0.2, weight 2, healthy, flows from here 0");
+                        "  web.1 on n: 10.0.0.2, weight 2, healthy, flows from this node 0");
     }
 
     @Test

@@ -13,7 +13,10 @@ import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 import java.util.Optional;
 
-/** The server's end of one control connection: reads the request and writes the replies, each within the server's timeout. */
+/**
+ * The server side of one control socket connection. Reads the request and writes the replies; each read and write is
+ * subject to the server's timeout.
+ */
 final class ClientConnection implements Response.Client {
     private static final String TOO_LARGE = "the request is too large: the maximum is "
             + ControlServer.MAX_REQUEST_BYTES + " bytes. Pass large settings to tasks in files or secrets";
@@ -51,7 +54,10 @@ final class ClientConnection implements Response.Client {
         }
     }
 
-    /** Avoids the parser's own message, which quotes the offending text. That text may be a password. */
+    /**
+     * Describes a JSON syntax error by its position. The parser's own message is not used because it quotes the
+     * offending input, which may be a password.
+     */
     private static String describe(JacksonException failure) {
         String message = String.valueOf(failure.getOriginalMessage());
         JsonLocation at = failure.getLocation();
@@ -60,7 +66,7 @@ final class ClientConnection implements Response.Client {
                 : "syntax error near line " + at.getLineNr() + ", column " + at.getColumnNr();
     }
 
-    /** Returns whether the request was sent in a way that permits only queries. */
+    /** Returns whether the request is restricted to read-only queries, as an HTTP GET request is. */
     boolean isReadOnly() {
         return framing.isReadOnly();
     }
@@ -70,7 +76,10 @@ final class ClientConnection implements Response.Client {
         write(HttpStatus.OK, framing.line(value));
     }
 
-    /** Sends an error line. The status is dropped if part of the response has been sent already. */
+    /**
+     * Sends an error message as one line of JSON. The HTTP status is ignored if the response headers have already been
+     * sent.
+     */
     void sendError(HttpStatus status, String message) throws IOException {
         write(
                 status,
@@ -89,10 +98,11 @@ final class ClientConnection implements Response.Client {
     @Override
     public void awaitDisconnect() {
         try {
-            // A client sends nothing after its request, so any result of the read means that it is done.
+            // A client sends nothing after its request, so the client is considered disconnected as soon as this read
+            // returns.
             channel.read(ByteBuffer.allocate(1));
         } catch (IOException e) {
-            // A failed read is a disconnect too.
+            // A read error also means that the client has disconnected.
         }
     }
 }

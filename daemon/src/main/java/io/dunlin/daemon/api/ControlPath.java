@@ -15,8 +15,8 @@ import java.util.Map;
 /** Locates the control sockets of nodes. */
 public final class ControlPath {
     /**
-     * The size of {@code sun_path} (unix(7)) without its terminating zero, minus the extra length of the hidden path at
-     * which the socket is first bound.
+     * The maximum length of a socket path in bytes: the size of {@code sun_path} (unix(7)) without the terminating NUL,
+     * minus the extra bytes needed for the temporary path to which the socket is initially bound.
      */
     private static final int MAX_PATH_BYTES = 107 - SocketFile.TEMPORARY_PATH_OVERHEAD;
 
@@ -34,10 +34,9 @@ public final class ControlPath {
     }
 
     /**
-     * Returns the control sockets on which a node is listening, and deletes the stale ones that killed nodes left
-     * behind.
+     * Returns the control sockets on which a node is listening, and deletes stale sockets left behind by killed nodes.
      *
-     * @param directory a directory that holds only control sockets, such as {@link #directory}
+     * @param directory a directory that contains only control sockets, such as {@link #directory}
      */
     public static List<Path> live(Path directory) throws IOException {
         var live = new ArrayList<Path>();

@@ -44,18 +44,24 @@ import org.jspecify.annotations.Nullable;
 public final class ControlServer implements AutoCloseable {
     static final int MAX_REQUEST_BYTES = 1 << 16;
 
-    /** Bounds memory: a waiting connection holds at most one request and its headers. */
+    /**
+     * The maximum number of concurrent connections. It bounds memory usage, because each connection buffers at most one
+     * request and its headers.
+     */
     static final int MAX_CONNECTIONS = 128;
 
-    /** Kept low because the reply to a query can be several megabytes. */
+    /** The maximum number of concurrent queries. It is low because the reply to a query can be several megabytes. */
     static final int MAX_QUERIES = 8;
 
     static final int MAX_COMMANDS = 32;
 
-    /** A stream may never end, so one beyond this limit is rejected rather than queued. */
+    /**
+     * The maximum number of concurrent streaming requests. Further streaming requests are rejected rather than queued,
+     * because a stream may never end.
+     */
     static final int MAX_STREAMS = 32;
 
-    /** The time that a client has to send its request, and to read each line of the response. */
+    /** The timeout for a client to send its request, and to read each line of the response. */
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     private static final SocketFile.Purpose PURPOSE = new SocketFile.Purpose(
@@ -71,9 +77,9 @@ public final class ControlServer implements AutoCloseable {
     private @Nullable LocalServer server;
 
     /**
-     * The routes in effect.
+     * The current route table and the error message for requests that match no route.
      *
-     * @param fallback the error for a request without a route, or empty to list the known requests
+     * @param fallback the error message for an unknown request, or empty for a message that lists the known requests
      */
     private record Routing(RouteTable routes, String fallback) {
         String notFound(String name) {
@@ -90,9 +96,9 @@ public final class ControlServer implements AutoCloseable {
     }
 
     /**
-     * Starts listening at {@code path}. A stale socket left by a dead node is replaced.
+     * Starts listening at {@code path}. A stale socket left behind by a terminated node is replaced.
      *
-     * @throws BadInput if a running node listens there, or the path is taken by something other than a socket
+     * @throws BadInput if another node is listening at the path, or the path exists and is not a socket
      */
     public static ControlServer start(RouteTable routes, Path path) throws IOException {
         return start(routes, path, TIMEOUT);
@@ -110,18 +116,18 @@ public final class ControlServer implements AutoCloseable {
     }
 
     /**
-     * Replaces all routes.
+     * Replaces the route table.
      *
-     * @param fallback the error for a request without a route, or empty to list the known requests
+     * @param fallback the error message for an unknown request, or empty for a message that lists the known requests
      */
     void setRoutes(RouteTable routes, String fallback) {
         routing = new Routing(routes, fallback);
     }
 
     /**
-     * Executes a query on behalf of this process, without a connection.
+     * Executes a query in-process, without going through the socket.
      *
-     * @throws BadInput if the query currently has no route
+     * @throws BadInput if no route is currently registered for the query
      */
     <R> R query(Request<R> request) throws IOException {
         Routing current = routing;
@@ -143,7 +149,7 @@ public final class ControlServer implements AutoCloseable {
         return request.replyType().cast(replies.getFirst());
     }
 
-    /** Returns one line for each internal error that has occurred repeatedly and recently. */
+    /** Returns one message for each recent, recurring internal error. */
     List<String> recentErrors() {
         return errors.current().entrySet().stream()
                 .map(error -> error.getKey() + ": " + error.getValue())
@@ -173,7 +179,7 @@ public final class ControlServer implements AutoCloseable {
             } catch (IOException e) {
                 client.sendError(
                         HttpStatus.INTERNAL_SERVER_ERROR,
-                        OneLine.of(e)); // This fails too if the client has disconnected.
+                        OneLine.of(e)); // If the client has disconnected, sending the error fails as well.
             } catch (RuntimeException | VirtualMachineError e) {
                 errors.record(activity, e);
                 client.sendError(
@@ -199,11 +205,12 @@ public final class ControlServer implements AutoCloseable {
         } else if (!lane.tryEnter(channel)) {
             client.sendError(
                     HttpStatus.SERVICE_UNAVAILABLE,
-                    MAX_STREAMS + " commands such as trace and forward are running already: stop one of them");
+                    MAX_STREAMS
+                            + " streaming commands, such as trace and forward, are already running: stop one of them");
             return;
         }
         try {
-            // The node may have been replaced while the request waited.
+            // Look up the route again, because the node may have been restarted while the request was queued.
             routing.routes()
                     .find(route.name())
                     .orElse(route)

@@ -7,16 +7,19 @@ import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The control socket of the daemon. It stays open while nodes start and stop, and switches between their routes. Thread-safe. */
+/**
+ * The daemon's control socket. The socket stays open across node restarts; only its route table is replaced.
+ * Thread-safe.
+ */
 public final class ControlSocket implements AutoCloseable {
     private final Path path;
     private final RouteTable hostRoutes;
-    private volatile @Nullable ControlServer server; // written under this
+    private volatile @Nullable ControlServer server; // writes are guarded by this
 
     /**
-     * Creates the object without opening the socket, which the first call of {@link #serve} or {@link #serveHostOnly} does.
+     * Creates an unbound control socket. The first call to {@link #serve} or {@link #serveHostOnly} binds it.
      *
-     * @param hostRoutes the routes that are served whether or not a node runs
+     * @param hostRoutes the daemon-level routes, which are available even when no node is running
      */
     public ControlSocket(Path path, RouteTable hostRoutes) {
         this.path = path;
@@ -28,18 +31,19 @@ public final class ControlSocket implements AutoCloseable {
     }
 
     /**
-     * Serves a node's routes in addition to the host's, until {@link #serveHostOnly} is called. A node's route replaces a host route of the same name.
+     * Serves a node's routes in addition to the daemon-level routes, until {@link #serveHostOnly} is called. A node
+     * route overrides a daemon-level route with the same name.
      *
-     * @throws BadInput if a running node listens at the path, or the path is taken by something other than a socket
+     * @throws BadInput if another node is listening at the path, or the path exists and is not a socket
      */
     public synchronized void serve(RouteTable nodeRoutes) throws IOException {
         route(hostRoutes.and(nodeRoutes), "");
     }
 
     /**
-     * Serves only the host's routes, for the time that no node runs.
+     * Serves only the daemon-level routes. Used while no node is running.
      *
-     * @param reason the error that every other request receives
+     * @param reason the error message returned for all other requests
      */
     public synchronized void serveHostOnly(String reason) throws IOException {
         route(hostRoutes, reason);
@@ -52,9 +56,9 @@ public final class ControlSocket implements AutoCloseable {
     }
 
     /**
-     * Executes a query on behalf of this process, for the metrics port and the web page.
+     * Executes a query in-process. Used by the metrics endpoint and the web UI.
      *
-     * @throws BadInput if no node can answer at the moment; the message has the reason
+     * @throws BadInput if no node is currently available; the message gives the reason
      */
     public <R> R query(Request<R> request) throws IOException {
         ControlServer current;
@@ -67,7 +71,7 @@ public final class ControlSocket implements AutoCloseable {
         return current.query(request);
     }
 
-    /** Returns one line for each internal error that has occurred repeatedly and recently. */
+    /** Returns one message for each recent, recurring internal error. */
     public List<String> recentErrors() {
         ControlServer current = server;
         return current == null ? List.of() : current.recentErrors();

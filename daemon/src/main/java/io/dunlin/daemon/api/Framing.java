@@ -9,14 +9,20 @@ import io.dunlin.node.local.HttpRequest;
 import io.dunlin.node.local.LineChannel;
 import java.io.IOException;
 
-/** How requests and replies are framed on one connection: as lines of JSON, or as {@linkplain HttpFraming HTTP} with the same JSON. */
+/**
+ * The framing of requests and replies on one connection: either newline-delimited JSON, or the same JSON over
+ * {@linkplain HttpFraming HTTP}.
+ */
 interface Framing {
-    /** Created when the first client connects, which keeps some 250 classes out of a node's startup. */
+    /**
+     * The JSON mapper. It is initialized when the first client connects, which avoids loading about 250 classes at node
+     * startup.
+     */
     JsonMapper JSON = JsonMapper.builder()
             .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
             .build();
 
-    /** One line of JSON for the request, and one for each reply. */
+    /** Newline-delimited JSON framing: one line for the request and one line for each reply. */
     Framing LINES = new Framing() {
         @Override
         public JsonNode request(String first, LineChannel lines) throws IOException {
@@ -48,10 +54,12 @@ interface Framing {
      */
     JsonNode request(String first, LineChannel lines) throws IOException;
 
-    /** Returns whether the request was sent in a way that permits only queries. */
+    /** Returns whether the request is restricted to read-only queries, as an HTTP GET request is. */
     boolean isReadOnly();
 
-    /** Returns the text that precedes the first line of the response. */
+    /**
+     * Returns the response header, which is written before the first reply. It is empty if the framing has no header.
+     */
     String head(HttpStatus status);
 
     /** Formats one reply as JSON, unless the client requested another format. */

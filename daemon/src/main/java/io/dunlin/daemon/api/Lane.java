@@ -13,9 +13,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Limits how many requests of one kind are executed at a time, which also bounds the memory of their replies. Further
- * requests wait in order of arrival. While one is waiting, any client that does not read its reply is disconnected.
- * Thread-safe.
+ * A concurrency limiter for one kind of control request. The limit also bounds the memory used by replies. Excess
+ * requests wait in FIFO order. While a request is waiting, stalled clients that hold a permit but do not read their
+ * reply are disconnected. Thread-safe.
  */
 final class Lane {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
@@ -23,7 +23,10 @@ final class Lane {
     private final Semaphore permits;
     private final Set<SocketChannel> holders = ConcurrentHashMap.newKeySet();
 
-    /** Held by the first waiting request, so that it keeps its position while it polls for stalled clients. */
+    /**
+     * The fair lock held by the request at the head of the wait queue, so that this request keeps its position while it
+     * polls for stalled clients.
+     */
     private final ReentrantLock head = new ReentrantLock(true);
 
     Lane(int width) {
@@ -52,7 +55,7 @@ final class Lane {
         }
     }
 
-    /** Acquires a permit if one is free, and returns whether it did. */
+    /** Tries to acquire a permit without blocking, and returns whether it succeeded. */
     boolean tryEnter(SocketChannel connection) {
         return permits.tryAcquire() && holders.add(connection);
     }

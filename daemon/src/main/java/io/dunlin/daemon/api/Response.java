@@ -24,7 +24,10 @@ public interface Response {
         /** Blocks until the client closes its end of the connection. */
         void awaitDisconnect();
 
-        /** Starts a thread that interrupts the current one when the client disconnects. The caller stops that thread by interrupting it. */
+        /**
+         * Starts a watcher thread that interrupts the calling thread when the client disconnects. To stop watching,
+         * interrupt the returned thread.
+         */
         default Thread interruptOnDisconnect() {
             Thread caller = Thread.currentThread();
             return Thread.ofVirtual().start(() -> {

@@ -8,10 +8,10 @@ import io.dunlin.daemon.errors.BadInput;
 import java.io.IOException;
 
 /**
- * Connects the name of a request to the code that executes it.
+ * Maps a request name to its handler.
  *
  * @param name the value of the request's {@code "ask"} field
- * @param handler executes the request, which it receives as unchecked JSON
+ * @param handler executes the request, which is passed as unvalidated JSON
  */
 public record Route(String name, Operation.Kind kind, Handler<JsonNode, Response> handler) {
     /**
@@ -22,7 +22,7 @@ public record Route(String name, Operation.Kind kind, Handler<JsonNode, Response
      */
     public interface Handler<Q, R> {
         /**
-         * Executes a request. The client receives the message of either exception.
+         * Executes a request. If one of the exceptions below is thrown, its message is sent to the client.
          *
          * @throws BadInput if the request is rejected
          * @throws IOException if the request is valid but fails
@@ -42,8 +42,9 @@ public record Route(String name, Operation.Kind kind, Handler<JsonNode, Response
     }
 
     /**
-     * Returns a route that treats {@link IllegalStateException} as a rejection rather than as an internal error. The library throws it for a conflict
-     * with the current state, such as a name that is taken.
+     * Returns a route that reports {@link IllegalStateException} as a client error rather than as an internal error.
+     * The library throws that exception if a request conflicts with the current state, for example if a name is already
+     * in use.
      */
     public Route rejectingConflicts() {
         return new Route(name, kind, json -> {

@@ -8,15 +8,19 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The routes of a control server, by name. They are created on first use, so that starting a node loads no request or handler class. Thread-safe. */
+/**
+ * The routes of a control server, keyed by request name. The routes are created lazily, so that no request or handler
+ * class is loaded at node startup. Thread-safe.
+ */
 public final class RouteTable {
     private final Supplier<List<Route>> source;
     private @Nullable Map<String, Route> routes; // guarded by this
 
     /**
-     * Creates a table.
+     * Creates a route table.
      *
-     * @param source called at most once; of two routes with the same name, the later one is used
+     * @param source supplies the routes, and is called at most once; if two routes have the same name, the later one
+     *     wins
      */
     public RouteTable(Supplier<List<Route>> source) {
         this.source = source;
@@ -26,7 +30,7 @@ public final class RouteTable {
         return new RouteTable(() -> List.of(routes));
     }
 
-    /** Returns a table with the routes of both, in which those of {@code other} take precedence. */
+    /** Returns a table that merges this table with {@code other}. The routes of {@code other} take precedence. */
     public RouteTable and(RouteTable other) {
         return new RouteTable(
                 () -> Stream.concat(all().stream(), other.all().stream()).toList());

@@ -17,9 +17,9 @@ import java.util.List;
  *
  * @param configuration the name of the runtime's network configuration
  * @param network the name of the overlay network
- * @param endpoint the endpoint, in the JSON form of {@link EndpointJson}
- * @param inode the inode of the container's network namespace. It detects that a path such as {@code /proc/PID/ns/net}
- *     refers to another namespace after a reboot, possibly the host's
+ * @param endpoint the endpoint, in the JSON format of {@link EndpointJson}
+ * @param inode the inode of the container's network namespace. It is used to detect that, after a reboot, a path such
+ *     as {@code /proc/PID/ns/net} refers to a different namespace, possibly the host's
  */
 record CniAttachment(String configuration, String container, String network, ObjectNode endpoint, long inode) {
     /** The inode value for a path that does not exist. */

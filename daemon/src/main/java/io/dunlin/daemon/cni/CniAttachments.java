@@ -25,7 +25,7 @@ final class CniAttachments {
     private final JoinPolicy participation;
     private final CniState state;
 
-    /** The networks that were created only for containers. */
+    /** The names of the networks that were created implicitly when a container was attached. */
     private final Set<String> created = new HashSet<>(); // guarded by this
 
     CniAttachments(NetworkReconciler networks, JoinPolicy participation, CniState state) {
@@ -65,8 +65,8 @@ final class CniAttachments {
     }
 
     /**
-     * Joins a network, creating it if necessary; networks created under the same name on several hosts are one network.
-     * Whether the network is internal is known only after joining.
+     * Joins a network, creating it if necessary. Networks created with the same name on different hosts form a single
+     * network. The node must join first to learn whether the network is internal.
      */
     private void join(String network) {
         if (networks.wanted().network(network).isEmpty()) {
@@ -75,7 +75,7 @@ final class CniAttachments {
         }
     }
 
-    /** Leaves a network after attaching an endpoint to it has failed. */
+    /** Leaves a network after a failed attempt to attach an endpoint. */
     private void leave(String network) {
         applyRemoval(desired -> left(desired, network));
     }
@@ -112,8 +112,8 @@ final class CniAttachments {
     }
 
     /**
-     * Returns the desired state after a container has left the network. The network is kept if a command created it or
-     * added services to it.
+     * Returns the desired state after a container has left the network. The network is kept if it was created by a
+     * command, or if it has services.
      */
     private DesiredState left(DesiredState desired, String network) {
         DesiredState left = participation.left(desired, network);
@@ -124,7 +124,7 @@ final class CniAttachments {
     }
 
     /**
-     * An attachment whose endpoint exists.
+     * A CNI attachment together with its attached endpoint and network.
      *
      * @param spec the endpoint, with its allocated addresses
      */
@@ -134,7 +134,7 @@ final class CniAttachments {
     synchronized Attached add(CniAttachment attachment) throws IOException, CniException {
         Optional<CniAttachment> before = find(attachment.configuration(), attachment.container(), attachment.device());
         if (before.isPresent()) {
-            remove(before.get()); // left over from an earlier call whose response was lost
+            remove(before.get()); // remove the stale attachment from an earlier ADD call whose response was lost
         }
         join(attachment.network());
         try {

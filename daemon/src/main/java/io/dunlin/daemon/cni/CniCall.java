@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A CNI invocation by a container runtime.
  *
- * @param request the network configuration merged with the plugin's environment variables, which keep their names
+ * @param request the network configuration JSON, with each of the plugin's environment variables added as a field of
+ *     the same name
  */
 record CniCall(JsonNode request) {
     /** The supported CNI versions, oldest first. Up to 0.4.0, each address in a result includes its IP version. */
@@ -102,7 +103,10 @@ record CniCall(JsonNode request) {
         return requested.map(address -> address.replaceFirst("/.*", "")).toList();
     }
 
-    /** Returns the result of the preceding plugins in the chain, or a missing node if this plugin is the first. */
+    /**
+     * Returns the result of the preceding plugins in the chain, or Jackson's {@code MissingNode} if this plugin is the
+     * first.
+     */
     JsonNode previousResult() {
         return request.path("prevResult");
     }
@@ -127,8 +131,8 @@ record CniCall(JsonNode request) {
     }
 
     /**
-     * Returns the pod name, qualified with its Kubernetes namespace where needed, because it is unique only within that
-     * namespace.
+     * Returns the pod name, qualified with its Kubernetes namespace where needed, because pod names are unique only
+     * within a namespace.
      */
     private static String pod(Map<String, String> arguments) {
         String name = arguments.getOrDefault("K8S_POD_NAME", "");

@@ -9,7 +9,10 @@ final class CniException extends Exception {
     static final int INVALID_CONFIGURATION = 7;
     static final int TRY_AGAIN_LATER = 11;
 
-    /** The interface is missing or differs from its attachment. Codes from 100 up are plugin-specific. */
+    /**
+     * The error code for an interface that is missing or does not match its recorded attachment. Codes from 100 up are
+     * plugin-specific.
+     */
     static final int NOT_AS_ATTACHED = 100;
 
     private final int code;

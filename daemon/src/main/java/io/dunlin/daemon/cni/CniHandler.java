@@ -15,8 +15,8 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * Handles the calls that the CNI plugin forwards to the node. The plugin prints the response as is; an error response
- * starts with its code.
+ * Handles the calls that the CNI plugin forwards to the node. The plugin prints the response verbatim. In an error
+ * response, {@code code} is the first field.
  */
 record CniHandler(CniAttachments attachments) {
 
@@ -59,7 +59,7 @@ record CniHandler(CniAttachments attachments) {
             case "CHECK" ->
                 InterfaceCheck.require(attachments.check(call.configuration(), call.container(), call.device()));
             case "GC" -> attachments.collect(call.configuration(), valid(call));
-            case "STATUS" -> {} // a node that responds is ready
+            case "STATUS" -> {} // nothing to check: a node that can respond is ready
             default ->
                 throw new CniException(
                         CniException.INVALID_ENVIRONMENT,
@@ -70,8 +70,8 @@ record CniHandler(CniAttachments attachments) {
     }
 
     /**
-     * Returns the attachments to keep. A missing list is an error, because treating it as empty would detach every
-     * container.
+     * Returns the attachments that a GC call lists as still valid. A missing list is an error, because treating it as
+     * empty would detach every container.
      */
     private static List<ValidAttachment> valid(CniCall call) throws CniException {
         JsonNode valid = call.request().path("cni.dev/valid-attachments");

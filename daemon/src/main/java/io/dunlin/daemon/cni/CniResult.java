@@ -44,7 +44,8 @@ final class CniResult {
         ArrayNode nameservers = copy(previous.path("dns"), dns, "nameservers");
         for (IpAddress address : spec.addresses()) {
             Cidr subnet = network.spec().subnetOf(address).orElseThrow();
-            String gateway = subnet.address(1).toString(); // also the address of the node's DNS server
+            // the gateway address is also the address of the node's DNS server
+            String gateway = subnet.address(1).toString();
             ObjectNode ip = addresses.addObject().put("address", address + "/" + subnet.prefix());
             ip.put("gateway", gateway).put("interface", index);
             if (version.compareTo(LAST_WITH_IP_VERSIONS) <= 0) {

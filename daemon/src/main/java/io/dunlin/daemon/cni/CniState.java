@@ -22,7 +22,7 @@ final class CniState {
 
     private static final int MAX_FILE_BYTES = 1 << 24;
 
-    /** Holds the mapper lazily, so that a node without containers never loads it. */
+    /** A lazy holder for the JSON mapper, so that a node without containers never loads it. */
     private static final class Json {
         static final JsonMapper MAPPER = new JsonMapper();
     }
@@ -82,7 +82,7 @@ final class CniState {
         }
     }
 
-    /** Writes the file. The directory is created on demand, because most nodes have no containers. */
+    /** Writes the state file. Its parent directory is created on demand, because most nodes have no containers. */
     private void save() throws IOException {
         ObjectNode json = Json.MAPPER.createObjectNode().put("version", VERSION);
         ArrayNode all = json.putArray("attachments");

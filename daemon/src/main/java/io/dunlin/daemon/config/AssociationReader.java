@@ -17,8 +17,8 @@ import java.util.function.LongSupplier;
  */
 final class AssociationReader {
     /**
-     * The size of the anti-replay window, in packets. It exceeds the reordering caused by peers that send from several
-     * threads.
+     * The size of the anti-replay window, in packets. It is large enough to tolerate the reordering caused by peers
+     * that send from several threads.
      */
     private static final int REPLAY_WINDOW = 4032;
 

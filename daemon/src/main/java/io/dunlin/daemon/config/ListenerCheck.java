@@ -10,13 +10,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Detects two listeners of one node that would bind the same port. At startup, such a conflict would be reported only
- * as "Address already in use".
+ * Detects port conflicts between the listeners of one node. Without this check, a conflict would be reported at startup
+ * only as "Address already in use".
  */
 public final class ListenerCheck {
     private record Listener(String name, HostPort address) {
         boolean collidesWith(Listener other) {
-            InetAddress own = address.address().getAddress(); // null for a host name
+            InetAddress own = address.address().getAddress(); // null if the host is an unresolved name
             InetAddress others = other.address.address().getAddress();
             boolean isSameHost = own == null || others == null
                     ? address.host().equalsIgnoreCase(other.address.host())

@@ -60,7 +60,10 @@ final class MappingReader {
                         new BadInput(location() + "\"" + key + "\" is missing (e.g. " + key + ": " + example + ")"));
     }
 
-    /** Returns the value of a required key, validated as the name of a {@code kind} such as a node or network. */
+    /**
+     * Returns the value of a required key after validating it as a name. {@code kind} is the type of object being
+     * named, such as "node" or "network".
+     */
     String name(String key, String kind, String example) {
         return required(key, example, text -> {
             LegalName.check(kind, text);
@@ -73,7 +76,7 @@ final class MappingReader {
         return entry == null ? Optional.empty() : Optional.of(parsed(path + key, entry.value(), example, parse));
     }
 
-    /** Returns the integer value of {@code key}, or {@code otherwise} if the key is absent. */
+    /** Returns the integer value of {@code key}, or {@code defaultValue} if the key is absent. */
     int integer(String key, int example, int defaultValue) {
         var entry = mapping.entries().get(key);
         return entry == null ? defaultValue : integer(key, entry.value(), example);

@@ -73,8 +73,8 @@ public final class NamesReader {
     }
 
     /**
-     * Parses an IP address. A link-local address needs its interface as the zone, as in {@code fe80::1%eth0} (RFC 4007
-     * section 11).
+     * Parses an IP address. A link-local IPv6 address needs its interface as the zone ID, as in {@code fe80::1%eth0}
+     * (RFC 4007 section 11).
      */
     private static InetAddress address(String text) {
         int percent = text.indexOf('%');

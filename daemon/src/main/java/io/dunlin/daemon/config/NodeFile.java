@@ -37,8 +37,7 @@ public final class NodeFile {
     private static final SecureRandom RANDOM = new SecureRandom();
 
     /**
-     * The maximum key rotation interval. It is added to the current time in milliseconds, and the sum must not
-     * overflow.
+     * The maximum key rotation interval, chosen so that adding it to the current time in milliseconds cannot overflow.
      */
     private static final Duration MAX_KEY_INTERVAL = Duration.ofMillis(Long.MAX_VALUE / 2);
 
@@ -71,8 +70,9 @@ public final class NodeFile {
     }
 
     /**
-     * Returns whether the file contains only comments, like the one that the package installs, and so configures no
-     * node. Returns false for an empty file, which may have been truncated by a crash and must be rejected as invalid.
+     * Returns whether the file contains only comments and therefore configures no node, like the default file installed
+     * by the package. Returns false for an empty file, which may have been truncated by a crash and must be rejected as
+     * invalid.
      *
      * @throws BadInput if the file cannot be read
      */
@@ -202,9 +202,10 @@ public final class NodeFile {
                 .map(this::network)
                 .toList();
         Optional<Path> control = top.optional("control", "/run/dunlin/host1.sock", files::generatedFile);
-        // validation only; see NodePlan.metrics
+        // Only validate the address here; NodePlan.metrics() parses it again when it is needed.
         var _ = top.optional("metrics", "127.0.0.1:9464", ListenAddress::parse);
-        var _ = top.optional("ui", "127.0.0.1:8642", ListenAddress::parse); // validation only; see NodePlan.ui
+        // only validated here; NodePlan.ui() parses it again
+        var _ = top.optional("ui", "127.0.0.1:8642", ListenAddress::parse);
         var associations = AssociationReader.read(top, RANDOM::nextLong, files);
         Optional<Path> docker = top.optional("docker", "true", NodeFile::docker).flatMap(Function.identity());
         return new NodePlan(
@@ -290,8 +291,8 @@ public final class NodeFile {
     }
 
     /**
-     * Parses the {@code docker} key into the runtime directory of the Docker daemon to serve. Returns empty for
-     * {@code false}.
+     * Parses the value of the {@code docker} key, and returns the Docker daemon's runtime directory, or empty if the
+     * value is {@code false}.
      */
     private static Optional<Path> docker(String text) {
         if (text.startsWith("/")) {

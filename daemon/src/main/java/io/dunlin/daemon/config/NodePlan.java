@@ -15,13 +15,12 @@ import java.util.Optional;
 /**
  * The parsed configuration of a node. Each part records its location in the file, as a prefix for error messages.
  *
- * @param settings the settings that only a restart can change, which is everything except the networks, as strings by
- *     key, such as {@code dataPath.port}
+ * @param settings all settings except the networks, keyed by dotted path such as {@code dataPath.port}; changing any of
+ *     them requires a restart
  * @param associations the static security associations; the code that runs the node wipes their keys on shutdown
  * @param control the path of the control socket, if configured
  * @param notes warnings for the user that do not prevent the node from starting, one line each
- * @param docker the runtime directory of the Docker daemon for which the node is a network driver, or empty if there is
- *     none
+ * @param docker the Docker daemon's runtime directory, or empty if the node does not act as a Docker network driver
  */
 public record NodePlan(
         String place,
@@ -79,7 +78,7 @@ public record NodePlan(
                 place, settings, node.names(names), options, control, associations, networks, notes, docker);
     }
 
-    /** Returns a copy that serves the Docker daemon with the given runtime directory. */
+    /** Returns a copy that enables the network driver for the Docker daemon with the given runtime directory. */
     public NodePlan docker(Path run) {
         return new NodePlan(place, settings, node, options, control, associations, networks, notes, Optional.of(run));
     }

@@ -12,8 +12,8 @@ import java.util.List;
  * Resolves the paths in a configuration file. Relative paths are resolved against the directory of that file, so they
  * do not depend on where the node is started.
  *
- * <p>Version 0.1.0 resolved them against the working directory. Files there are still found, with a warning that says
- * where to move them.
+ * <p>Version 0.1.0 resolved relative paths against the working directory. For compatibility, files in the working
+ * directory are still found, with a warning that says where to move them.
  */
 final class PathResolver {
     private final String nodeFile;
@@ -57,8 +57,8 @@ final class PathResolver {
     }
 
     /**
-     * Resolves the path of a state file. If the file exists in both directories, the more recently modified one is
-     * used.
+     * Resolves the path of a state file. If the file exists in both the configuration directory and the working
+     * directory, the more recently modified file is used.
      */
     Path stateFile(String path) {
         Path preferred = configDirectory.resolve(path);

@@ -10,8 +10,8 @@ import java.util.function.IntFunction;
 
 /**
  * Decodes a text file in UTF-8 or UTF-16, with or without a byte order mark. The encoding is detected from the first
- * bytes (YAML 1.2, section 5.2), which works because these files start with an ASCII character. Other encodings cannot
- * be detected and are rejected.
+ * bytes (YAML 1.2, section 5.2), which works because configuration and key files start with an ASCII character. Other
+ * encodings cannot be detected and are rejected.
  */
 public final class PlainText {
     private static final char BYTE_ORDER_MARK = '\uFEFF';

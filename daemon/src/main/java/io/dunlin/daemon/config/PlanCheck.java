@@ -51,8 +51,9 @@ public final class PlanCheck {
     }
 
     /**
-     * Runs {@link #check(NodePlan)} and the checks that apply only to files. If a command requests a device from a
-     * portable node, the node itself rejects it.
+     * Runs {@link #check(NodePlan)} and also rejects endpoints that need a TUN device on a node with a portable socket.
+     * The extra check applies only to configuration files, because the node itself rejects such an endpoint when a
+     * command requests it.
      *
      * @throws BadInput for the first error
      */
@@ -222,7 +223,7 @@ public final class PlanCheck {
         services(network, addresses);
     }
 
-    /** Checks the services of a network. A service may share its name with an endpoint, but not its address. */
+    /** Checks the services of a network. A service may have the same name as an endpoint, but not the same address. */
     private static void services(DesiredNetwork network, Map<IpAddress, String> addresses) {
         var names = new HashMap<String, Named>();
         for (var service : network.services()) {
@@ -256,7 +257,7 @@ public final class PlanCheck {
     /**
      * Checks that the addresses are unique, inside a subnet and not reserved.
      *
-     * @param all the addresses in use so far, each mapped to its owner
+     * @param all the addresses seen so far, each mapped to the endpoint or service that uses it
      */
     private static void addresses(
             DesiredNetwork network,
@@ -302,7 +303,7 @@ public final class PlanCheck {
             case EndpointSpec.Place.NamespacePath(var path) -> "namespace " + path;
             case EndpointSpec.Place.NamespacePid(long pid) -> "the namespace of process " + pid;
             case EndpointSpec.Place.OwnNamespace() -> "the node's own namespace";
-            // has no device, so it cannot conflict with another endpoint
+            // an in-memory endpoint has no device, so its device name cannot conflict
             case EndpointSpec.Place.InMemory() -> "the memory of " + spec.name();
         };
         String other = devices.put(where + " " + spec.device(), spec.name());

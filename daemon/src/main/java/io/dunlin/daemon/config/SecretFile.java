@@ -16,9 +16,9 @@ import java.util.Set;
 /**
  * Reads key files and checks that only their owner has access.
  *
- * <p>Callers read the file first and check its permissions only after it has proved to contain a key. Otherwise the
- * error would recommend {@code chmod 600} for a directory or system file that was named by mistake, which would lock
- * other users out of it.
+ * <p>Callers check the permissions only after they have read the file and found a valid key. Otherwise, if the user
+ * specified a directory or system file by mistake, the error message would recommend a {@code chmod 600} that locks out
+ * other users.
  */
 public final class SecretFile {
     private static final Set<PosixFilePermission> OWNER_ONLY =

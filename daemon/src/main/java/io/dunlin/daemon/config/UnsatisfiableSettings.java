@@ -15,9 +15,9 @@ import java.util.HashSet;
 import java.util.List;
 
 /**
- * Finds settings that allow a node to start but can never take effect, so that the node would wait for them forever.
- * {@code run --check} and the commands reject such settings. {@code run} only warns, because the rest of such a file
- * worked in earlier releases, and an upgrade must not stop the node.
+ * Finds settings that do not prevent a node from starting but can never take effect, and would stay pending forever.
+ * {@code run --check} and the other commands reject such settings. {@code run} only warns, because earlier releases
+ * accepted such files, and an upgrade must not prevent the node from starting.
  */
 public final class UnsatisfiableSettings {
     /**
@@ -79,8 +79,8 @@ public final class UnsatisfiableSettings {
     }
 
     /**
-     * Checks a subnet. One that the allocator rejects, such as a link-local subnet, still works with static addresses
-     * unless it is a multicast or loopback range.
+     * Checks that a subnet is usable. A subnet that the address allocator rejects, such as a link-local subnet, still
+     * works with static addresses unless it is a multicast or loopback range.
      */
     private void subnet(DesiredNetwork network, Cidr subnet) {
         InetAddress base = subnet.base().toInetAddress();

@@ -27,8 +27,8 @@ sealed interface YamlNode {
         }
 
         /**
-         * Flattens the mapping into strings by dotted key, such as {@code dataPath.port}, omitting the key
-         * {@code leftOut}.
+         * Flattens this mapping into a map keyed by dotted path, such as {@code dataPath.port}. The top-level key
+         * {@code excludedKey} is omitted.
          */
         Map<String, String> settings(String excludedKey) {
             var settings = new TreeMap<String, String>();
@@ -73,7 +73,7 @@ sealed interface YamlNode {
         }
     }
 
-    /** The value of a key that has none (YAML null). */
+    /** A YAML null, which represents a key without a value. */
     record Empty(int line) implements YamlNode {
         @Override
         public String kind() {

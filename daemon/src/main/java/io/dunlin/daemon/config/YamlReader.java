@@ -32,8 +32,8 @@ final class YamlReader {
     private final YAMLParser parser;
 
     /**
-     * The last position looked up, as a char index and as the parser's code point offset. It is cached because counting
-     * from the start of a large file for every value takes minutes.
+     * The position of the last lookup, as a char index and as the parser's code point offset. The position is cached
+     * because converting every offset from the start of a large file would take minutes.
      */
     private int foundIndex;
 
@@ -53,7 +53,7 @@ final class YamlReader {
      */
     static YamlNode.Mapping read(String file, String text) {
         var limits = new LoaderOptions();
-        limits.setCodePointLimit(MAX_BYTES); // the default limit is lower
+        limits.setCodePointLimit(MAX_BYTES); // SnakeYAML's default limit is lower than MAX_BYTES
         try (var parser = YAMLFactory.builder().loaderOptions(limits).build().createParser(text)) {
             return new YamlReader(file, text, parser).document();
         } catch (JacksonException e) {

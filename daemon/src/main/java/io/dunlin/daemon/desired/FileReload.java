@@ -25,10 +25,16 @@ import org.jspecify.annotations.Nullable;
  * @param file reads and parses the file, as at startup
  */
 public record FileReload(Supplier<NodePlan> file, PlanRules rules, NetworkReconciler networks) {
-    /** The maximum time to wait for new items, which usually take milliseconds. Slower ones are reported as waiting. */
+    /**
+     * The maximum time that a reload waits for new networks, endpoints and services, which usually start within
+     * milliseconds. Any that take longer are reported as pending.
+     */
     private static final Duration APPLY_TIMEOUT = Duration.ofSeconds(5);
 
-    /** Creates the reconciler for a node that was started with the plan. Nothing is applied before {@link NetworkReconciler#start}. */
+    /**
+     * Creates a reloader and its reconciler for a node that was started with the given configuration. Nothing is
+     * applied until {@link NetworkReconciler#start} is called.
+     */
     public static FileReload of(
             OverlayNode node, NodePlan plan, Supplier<NodePlan> file, ReconcileLoop loop, Consumer<String> log) {
         var rules = new PlanRules(plan);
@@ -39,7 +45,7 @@ public record FileReload(Supplier<NodePlan> file, PlanRules rules, NetworkReconc
      * The result of a reload or of a dry run.
      *
      * @param needsRestart the keys of the changed settings that take effect only after a restart
-     * @param waiting the items that are not up yet, with their reasons
+     * @param waiting the networks, endpoints and services that are still pending, each with the reason
      */
     public record Outcome(StateDiff difference, List<String> needsRestart, List<Waiting> waiting) {
         public Outcome {
@@ -48,7 +54,7 @@ public record FileReload(Supplier<NodePlan> file, PlanRules rules, NetworkReconc
         }
     }
 
-    /** An item that is not up, and the reason. */
+    /** A network, endpoint or service that is still pending, and the reason. */
     public record Waiting(StateDiff.Item item, String why) {}
 
     /**
@@ -66,7 +72,8 @@ public record FileReload(Supplier<NodePlan> file, PlanRules rules, NetworkReconc
     }
 
     /**
-     * Removes the items that the file no longer contains, and creates the new ones.
+     * Applies the configuration file: removes the networks, endpoints and services that were deleted from it, and
+     * creates those that were added.
      *
      * @throws BadInput if the file is invalid or cannot be applied; nothing has changed in that case
      */
@@ -90,7 +97,8 @@ public record FileReload(Supplier<NodePlan> file, PlanRules rules, NetworkReconc
 
     private NodePlan read() {
         NodePlan plan = file.get();
-        plan.associations().wipe(); // the node keeps the security associations that it was started with
+        // wipe the keys just read: the node keeps using the security associations from startup
+        plan.associations().wipe();
         return plan;
     }
 
@@ -99,7 +107,7 @@ public record FileReload(Supplier<NodePlan> file, PlanRules rules, NetworkReconc
             CompletableFuture.allOf(some.toArray(CompletableFuture[]::new))
                     .get(APPLY_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException | ExecutionException e) {
-            // Each item that is not up reports its own reason.
+            // Safe to ignore: the caller reports the reason for each resource that is still pending.
         }
     }
 }

@@ -12,9 +12,9 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * Applies the checks of a configuration file to every later desired state of the node.
+ * Validates each change to a node's desired state with the same checks that apply to its configuration file.
  *
- * @param plan the configuration with which the node was started
+ * @param plan the node's startup configuration
  */
 public record PlanRules(NodePlan plan) implements DesiredState.Rules {
     /** Returns the desired state of a node that has just started. */
@@ -37,9 +37,10 @@ public record PlanRules(NodePlan plan) implements DesiredState.Rules {
     }
 
     /**
-     * Returns the state with the file's items replaced by those of a new version of the file.
+     * Returns the desired state with the networks, endpoints and services from the configuration file replaced by those
+     * in the new version of the file.
      *
-     * @throws BadInput if the file describes another node, or conflicts with what commands have created
+     * @throws BadInput if the file has a different node name, or conflicts with resources created by commands
      */
     public DesiredState reload(DesiredState state, NodePlan file) {
         String name = file.node().name();
@@ -52,7 +53,7 @@ public record PlanRules(NodePlan plan) implements DesiredState.Rules {
         } catch (RejectedStateException e) {
             throw new BadInput(
                     e.getMessage()
-                            + " (remove items created by commands with overlay-node endpoint detach, network rm or service rm)",
+                            + " (to remove a resource that a command created, run overlay-node endpoint detach, network rm or service rm)",
                     e);
         }
     }

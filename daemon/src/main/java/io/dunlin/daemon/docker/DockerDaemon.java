@@ -27,8 +27,8 @@ public record DockerDaemon(Path directory) implements Integration {
     private static final String GRANTS = "grants";
 
     /**
-     * Adds a state file for address allocations if none is configured, because containers keep running while the node
-     * restarts.
+     * Adds a state file for address allocations if none is configured. Allocations must be persistent, because
+     * containers keep running while the node restarts.
      */
     @Override
     public NodePlan configure(NodePlan plan) throws IOException {

@@ -1,8 +1,8 @@
 package io.dunlin.daemon.errors;
 
 /**
- * Signals a mistake that the user can correct. The message is one line that names the given value, the expected one and
- * the remedy.
+ * Signals an error that the user can correct. The message is one line that states the invalid value, the expected value
+ * and the remedy.
  */
 public final class BadInput extends RuntimeException {
     private static final long serialVersionUID = 1;
@@ -15,7 +15,7 @@ public final class BadInput extends RuntimeException {
         super(OneLine.of(message), cause);
     }
 
-    /** Reports a failure with its own message. */
+    /** Creates an exception that uses the message of its cause. */
     public BadInput(Throwable cause) {
         super(OneLine.of(cause), cause);
     }

@@ -16,7 +16,8 @@ public final class OneLine {
         text.strip().codePoints().forEach(c -> {
             if (isInvisible(c)) {
                 line.append(
-                        // For example, a no-break space copied from a web page looks like a space.
+                        // Show invisible characters as code points. For example, a no-break space copied from a web
+                        // page would look like an ordinary space.
                         "<U+%04X>".formatted(c));
             } else if (!Character.isISOControl(c)) {
                 line.appendCodePoint(c);
@@ -34,7 +35,8 @@ public final class OneLine {
     public static String json(String json) {
         var safe = new StringBuilder(json.length());
         json.chars().forEach(c -> {
-            if (c == '\n' || c == '\r' || PrintableText.isPrintable((char) c)) { // Line breaks come from indentation.
+            // Line breaks are kept, because they can only come from pretty-printing.
+            if (c == '\n' || c == '\r' || PrintableText.isPrintable((char) c)) {
                 safe.append((char) c);
             } else {
                 safe.append("\\u%04x".formatted(c));

@@ -9,7 +9,10 @@ import java.util.Optional;
 public final class Suggestion {
     private Suggestion() {}
 
-    /** Returns the closest known word, provided that its edit distance is at most 1 or a third of its length. */
+    /**
+     * Returns the known word with the smallest edit distance from {@code given}. A word qualifies only if the distance
+     * is at most 1, or at most a third of the word's length.
+     */
     public static Optional<String> of(String given, Collection<String> known) {
         return known.stream()
                 .filter(word -> distance(given, word) <= Math.max(1, word.length() / 3))

@@ -19,8 +19,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
 
 /**
- * The cluster settings that a temporary node needs before it can start. A gossip member without a data path discovers
- * them; the node then takes over that member's name and address.
+ * The cluster settings that a temporary node needs before it can start. They are discovered by a short-lived
+ * gossip-only member, whose name and address the node then reuses.
  *
  * @param gossip the gossip configuration, with a port that is free on this host
  * @param dataPathPort the UDP port that all nodes of the cluster use for the data path
@@ -31,8 +31,8 @@ record ClusterDiscovery(GossipConfig gossip, int dataPathPort) {
     private static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(1);
 
     /**
-     * The maximum wait for node records after a member has responded. They normally arrive within a fraction of a
-     * second.
+     * The maximum time to wait for gossip to deliver a {@link NodeRecord} after a member has responded. One normally
+     * arrives within a fraction of a second.
      */
     private static final Duration NODE_RECORD_TIMEOUT = Duration.ofSeconds(10);
 
@@ -138,7 +138,7 @@ record ClusterDiscovery(GossipConfig gossip, int dataPathPort) {
 
     private static void requireFree(String host, int port) throws IOException {
         try (var _ = new DatagramSocket(new InetSocketAddress(host, port))) {
-            // only a probe: the node binds the port when it starts
+            // only test that the port is free; the node binds it when it starts
         } catch (SocketException e) {
             throw new BadInput(
                     "the cluster's data path needs UDP port " + port + " on " + host + ", which is not available ("
@@ -155,7 +155,8 @@ record ClusterDiscovery(GossipConfig gossip, int dataPathPort) {
         } catch (InterruptedException _) {
             isInterrupted = true;
         } catch (ExecutionException _) {
-            // The announcement is a courtesy: the other members' failure detectors will notice the departure.
+            // The leave message is best effort: without it, the other members' failure detectors still notice the
+            // departure.
         }
         if (isInterrupted) {
             Thread.currentThread().interrupt();

@@ -87,11 +87,11 @@ public final class ForwardedPort implements Forwarding {
     private void admit(SocketChannel client) throws IOException {
         if (!permits.tryAcquire()) {
             client.close();
-            errors.accept("more than " + MAX_CONNECTIONS + " concurrent connections: refused a connection");
+            errors.accept("more than " + MAX_CONNECTIONS + " concurrent connections: rejected a new connection");
         } else if (!budget.tryReserve(CONNECTION_MEMORY)) {
             permits.release();
             reset(client);
-            errors.accept("the node's TCP memory is exhausted: refused a connection");
+            errors.accept("the node's TCP memory is exhausted: rejected a new connection");
         } else {
             Thread.ofVirtual().name("forwarded").start(() -> serve(client));
         }
@@ -116,7 +116,8 @@ public final class ForwardedPort implements Forwarding {
 
     private void proxy(SocketChannel client) throws IOException, InterruptedException {
         try (Socket workload = dialer.dial(client)) {
-            workload.setTcpNoDelay(true); // the sender has already chosen its write boundaries
+            // disable Nagle's algorithm, because the original sender has already decided how to batch its writes
+            workload.setTcpNoDelay(true);
             if (client.supportedOptions().contains(StandardSocketOptions.TCP_NODELAY)) {
                 client.setOption(StandardSocketOptions.TCP_NODELAY, true);
             }
@@ -178,7 +179,7 @@ public final class ForwardedPort implements Forwarding {
             try (workload) {
                 workload.setSoLinger(true, 0); // send a reset, so that truncated data does not look complete
             } catch (IOException closed) {
-                // the other direction has already closed the socket
+                // the thread that copies the opposite direction has already closed the socket
             }
         }
     }

@@ -87,7 +87,7 @@ public final class ForwardedUdpPort implements Forwarding {
     /** Opens an overlay socket for a new client, so that replies can be mapped back to it. */
     private OverlayDatagramSocket addClient(SocketAddress client) throws IOException {
         if (clients.size() >= MAX_CLIENTS) {
-            throw new IOException("more than " + MAX_CLIENTS + " concurrent clients: refused a client");
+            throw new IOException("more than " + MAX_CLIENTS + " concurrent clients: rejected a new client");
         }
         OverlayDatagramSocket socket = endpoint.datagramSocket(0);
         try {
@@ -98,7 +98,7 @@ public final class ForwardedUdpPort implements Forwarding {
         }
         if (!budget.tryReserveFlow(CLIENT_MEMORY)) {
             socket.close();
-            throw new IOException("the node's memory for connections is exhausted: refused a client");
+            throw new IOException("the node's memory for connections is exhausted: rejected a new client");
         }
         clients.put(client, socket);
         Thread.ofVirtual().name("forwarded-udp").start(() -> relayReplies(client, socket));

@@ -157,15 +157,15 @@ public final class TemporaryNode implements ForwardingNode {
     }
 
     /**
-     * Reports each unreachable peer once. Otherwise, a firewall or router that drops the packets would show only as
-     * connection timeouts.
+     * Logs each unreachable peer once. Without this message, the only symptom of a firewall or router that drops the
+     * packets would be connection timeouts.
      */
     private void watchPaths(Consumer<String> errors) throws InterruptedException {
         var reported = new HashSet<String>();
         while (!closed.await(PATH_POLL_SECONDS, TimeUnit.SECONDS)) {
             for (PeerStatus peer : node.peers().all()) {
                 if (peer.path().state() == PeerPath.State.BLOCKED && reported.add(peer.name())) {
-                    errors.accept("no packets pass between this host and node " + peer.name() + " at "
+                    errors.accept("data path traffic is blocked between this host and node " + peer.name() + " at "
                             + peer.path().vtep() + ": allow UDP port "
                             + node.config().port() + " in both directions");
                 }

@@ -5,7 +5,7 @@ import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.node.OverlayNode;
 
 /**
- * Handles the requests about the keys of encrypted networks.
+ * Handles the control API requests for the keys of encrypted networks.
  *
  * @param mayReveal whether clients may read the keys
  */
@@ -28,7 +28,7 @@ record KeyHandler(OverlayNode node, boolean mayReveal) {
     KeysReply.Revealed reveal() {
         if (!mayReveal) {
             throw new BadInput("node " + node.name()
-                    + " does not reveal its keys: start it with overlay-node run --unsafe-show-keys to allow that");
+                    + " does not allow key export: start it with overlay-node run --unsafe-show-keys to enable it");
         }
         return new KeysReply.Revealed(node.revealAssociations());
     }

@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Handles the requests about the member nodes of a swarm.
+ * Handles the control API requests for the nodes of a swarm.
  *
  * @param problems supplies the health report of this node
  */

@@ -7,7 +7,7 @@ import io.dunlin.daemon.api.request.NetworkRequests.RemoveNetwork;
 import io.dunlin.daemon.handlers.plane.ControlPlane;
 import java.io.IOException;
 
-/** Handles the requests about networks, with or without a swarm. */
+/** Handles the control API requests for networks, in both swarm and standalone mode. */
 record NetworkHandler(ControlPlane plane) {
     NetworksReply list(ListNetworks request) throws IOException {
         return plane.networks(request.network());

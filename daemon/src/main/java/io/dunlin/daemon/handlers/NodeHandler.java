@@ -23,7 +23,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.ArrayBlockingQueue;
 
-/** Handles the requests about the node's state, counters, configuration and address pools. */
+/** Handles the control API requests for the local node's status, counters, configuration and address pools. */
 record NodeHandler(OverlayNode node, FileReload configuration, LocalServices services) {
     private static final int MAX_TRACED_PACKETS = 10_000;
 
@@ -58,9 +58,10 @@ record NodeHandler(OverlayNode node, FileReload configuration, LocalServices ser
         return client -> sendTrace(packets, client);
     }
 
-    /** Returns after the last packet has been sent, or when the client disconnects. */
+    /** Streams the packet trace to the client, until the last trace line has been sent or the client disconnects. */
     private void sendTrace(int packets, Response.Client client) throws IOException {
-        // The queue holds every line of the trace, so a slow client neither blocks the worker nor loses a line.
+        // The queue has capacity for the whole trace, so a slow client cannot block the data path worker or cause lines
+        // to be dropped.
         var lines = new ArrayBlockingQueue<String>(packets);
         Thread watcher = client.interruptOnDisconnect();
         node.trace(packets, lines::offer);

@@ -64,7 +64,7 @@ import java.util.stream.Stream;
 public final class Routes {
     private Routes() {}
 
-    /** Returns the routes that are served whether or not a node runs. */
+    /** Returns the daemon-level routes, which are available even when no node is running. */
     public static RouteTable forHost(SwarmHost host) {
         return new RouteTable(() -> {
             var swarm = new SwarmHandler(host);
@@ -77,7 +77,8 @@ public final class Routes {
                     Route.of(ConfigureCa.class, swarm::configureCa).rejectingConflicts(),
                     Route.of(BackUpSwarm.class, swarm::backUp),
                     Route.of(RestoreSwarm.class, swarm::restore)));
-            // A running swarm node replaces these routes. Until then they explain why there is no swarm.
+            // Placeholder routes that return an error explaining why the swarm is unavailable. A running swarm node
+            // overrides them.
             routes.addAll(swarmResources(
                     () -> {
                         throw swarm.unavailable();
@@ -88,7 +89,7 @@ public final class Routes {
     }
 
     /**
-     * Returns the routes of a running node, and adds whatever its desired state is waiting for to its health report.
+     * Returns the routes of a running node. Also registers the node's pending resources with its health report.
      *
      * @param reload reloads the node's configuration file
      * @param mayReveal whether clients may read encryption keys

@@ -11,7 +11,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.function.Supplier;
 
-/** Handles the requests about the secrets of a swarm. */
+/** Handles the control API requests for swarm secrets. */
 record SecretHandler(Supplier<Swarm> swarm) {
     SecretsReply list(ListSecrets request) throws IOException {
         String name = request.secret();
@@ -30,7 +30,8 @@ record SecretHandler(Supplier<Swarm> swarm) {
     private static byte[] decode(String data) {
         try {
             return Base64.getDecoder().decode(data.replaceAll("\\s", ""));
-        } catch (IllegalArgumentException _) { // The decoder's message quotes a character of the secret.
+            // The cause is omitted, because the decoder's message quotes a character of the secret.
+        } catch (IllegalArgumentException _) {
             throw new BadInput("invalid value for \"data\": expected the secret's content in Base64 (RFC 4648)");
         }
     }

@@ -15,7 +15,10 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 
-/** Handles the requests about services, with or without a swarm. Draining always acts on this node, because it hosts the backend. */
+/**
+ * Handles the control API requests for services, in both swarm and standalone mode. Drain requests are always executed
+ * locally, because the backend must be on this node.
+ */
 record ServiceHandler(ControlPlane plane, LocalServices local) {
     ServicesReply list() throws IOException {
         return new ServicesReply(plane.services());
@@ -46,9 +49,10 @@ record ServiceHandler(ControlPlane plane, LocalServices local) {
 
     ServicesReply drain(DrainBackend request) {
         Long millis = request.millis();
-        if (request.resume() == (millis != null)) { // A default of zero would reset all connections at once.
+        // Require an explicit timeout, because defaulting to zero would reset all connections immediately.
+        if (request.resume() == (millis != null)) {
             throw new BadInput(
-                    "give either \"millis\", the time after which the remaining connections are reset, or \"resume\":true");
+                    "specify either \"millis\", the time after which the remaining connections are reset, or \"resume\":true");
         }
         OverlayNetwork network = local.network(request.network());
         List<String> backends = local.describe(network, request.service()).backends().stream()

@@ -29,7 +29,10 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Handles the requests about the host's membership in a swarm, and about the swarm's join tokens, root CA and backups. */
+/**
+ * Handles the control API requests for the host's swarm membership, and for the swarm's join tokens, root CA and
+ * backups.
+ */
 record SwarmHandler(SwarmHost host) {
     private static final List<String> DEFAULT_POOLS = List.of("10.0.0.0/8");
 
@@ -72,7 +75,7 @@ record SwarmHandler(SwarmHost host) {
             host.join(resolve(request.addresses()), token, managers);
         } else {
             throw new BadInput(
-                    "a token is missing: give --token or --token-file (\"overlay-node swarm join-token worker\" prints it on a manager)");
+                    "missing join token: specify --token or --token-file (\"overlay-node swarm join-token worker\" prints it on a manager)");
         }
         return status();
     }
@@ -118,7 +121,7 @@ record SwarmHandler(SwarmHost host) {
         return reply(host.credentials().joinToken(SwarmRole.WORKER));
     }
 
-    /** Returns the error for a request that needs a running swarm node while there is none. */
+    /** Returns the exception to throw when a request requires a swarm node but none is running. */
     BadInput unavailable() {
         return new BadInput(
                 host.isMember()

@@ -14,14 +14,20 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.function.Supplier;
 
-/** Handles the requests about the tasks that a swarm runs for a service. */
+/** Handles the control API requests for the tasks of a swarm service. */
 record TaskHandler(Supplier<Swarm> swarm) {
     private static final int MAX_LINES = 10_000;
 
-    /** The limit on the output of all tasks together. The reply is one line of JSON, of which a client reads at most 8 MiB. */
+    /**
+     * The maximum combined log output of all tasks, in bytes. The reply is a single line of JSON, and clients accept at
+     * most 8 MiB per line.
+     */
     private static final int MAX_OUTPUT_BYTES = 3 << 20;
 
-    /** Leaves space for an error message, however many tasks there are. */
+    /**
+     * The minimum number of characters kept per task when output is truncated, so that an error message fits regardless
+     * of the number of tasks.
+     */
     private static final int MIN_LENGTH = 256;
 
     TasksReply list(ListTasks request) throws IOException {
@@ -44,7 +50,10 @@ record TaskHandler(Supplier<Swarm> swarm) {
                 task.why());
     }
 
-    /** Collects the output of all tasks. If a task's node does not respond, the error takes the place of the output. */
+    /**
+     * Collects the log output of all tasks. If a task's node does not respond, an error message is returned instead of
+     * that task's output.
+     */
     OutputReply output(GetTaskOutput request) throws IOException {
         int lines = Objects.requireNonNullElse(request.lines(), MAX_LINES);
         if (lines < 0 || lines > MAX_LINES) {
@@ -64,7 +73,8 @@ record TaskHandler(Supplier<Swarm> swarm) {
         } catch (IOException | IllegalStateException e) {
             output = new TaskOutput("(" + e.getMessage() + ")\n", position);
         }
-        // The task's node was given the limit, but the manager's memory must not depend on that node honoring it.
+        // Enforce the size limit here as well, so that a node that ignores the limit cannot exhaust the manager's
+        // memory.
         String text = output.text().substring(0, Math.min(output.text().length(), Math.max(maxBytes, MIN_LENGTH)));
         return new OutputReply.Output(task.id(), task.name(), task.node(), text, output.position());
     }

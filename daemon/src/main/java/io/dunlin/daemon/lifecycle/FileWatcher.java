@@ -19,7 +19,7 @@ import java.util.concurrent.TimeUnit;
  * file, and also the directory of a symbolic link's target. Writes in quick succession count as one change.
  */
 public final class FileWatcher implements AutoCloseable {
-    /** The debounce time: a change is complete after this long without a write. */
+    /** The debounce interval: a change is reported once no further write has occurred for this long. */
     private static final Duration DEBOUNCE = Duration.ofMillis(200);
 
     /**
@@ -81,7 +81,10 @@ public final class FileWatcher implements AutoCloseable {
         return true;
     }
 
-    /** Watches the link's current target. If that fails, polling every {@link #POLL_INTERVAL} still detects changes. */
+    /**
+     * Watches the directories of the file and of its current symbolic link target. If registration fails, polling every
+     * {@link #POLL_INTERVAL} still detects changes.
+     */
     private void followLink() {
         try {
             register();

@@ -20,22 +20,22 @@ import java.util.function.Consumer;
 public record HostAddress(IpAddress address, Optional<String> device, Readiness.Sleeper pause) {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
-    /** An action that needs the address. */
+    /** A startup action that requires the data-path address to be assigned to the host. */
     @FunctionalInterface
     interface Start<T> {
         T run() throws IOException;
     }
 
-    /** Returns the data-path address of the plan's node. */
+    /** Creates an instance for the data-path address in the given configuration. */
     static HostAddress of(NodePlan plan, Readiness.Sleeper pause) {
         return new HostAddress(Objects.requireNonNull(plan.node().dataPath()), plan.device(), pause);
     }
 
     /**
-     * Runs the action, and retries it while the host does not have the address.
+     * Runs the action, and retries it for as long as the data-path address is not assigned to the host.
      *
      * @param log receives a log line if the address is missing
-     * @return the action's result, or empty if the interface has a different address by now
+     * @return the action's result, or empty if the interface's address has changed in the meantime
      * @throws IOException if the action fails although the host has the address
      */
     <T> Optional<T> await(Start<T> start, Consumer<String> log) throws IOException {

@@ -17,7 +17,7 @@ import java.util.stream.LongStream;
 record IdleCpuWait(Statistics statistics, Readiness.Sleeper pause) {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
 
-    /** Limits the wait, so that the work still runs on a machine that is always busy. */
+    /** The maximum number of polls, so that the deferred work still runs on a machine that is always busy. */
     private static final int MAX_POLLS = 60;
 
     /** The minimum fraction of CPU time that must be idle. */

@@ -49,12 +49,15 @@ public final class MonitoringPorts implements AutoCloseable {
             open.push(PageSite.serve(ui.get(), desk));
             InetSocketAddress at = open.element().address();
             addresses.add(at);
-            log.accept("page at http://" + HostPort.text(at) + "/"
+            log.accept("web UI at http://" + HostPort.text(at) + "/"
                     + (at.getAddress().isLoopbackAddress() ? "" : ", readable by anyone who can reach the port"));
         }
     }
 
-    /** Returns the plan with these ports blocked for workloads, which could otherwise read details of every network. */
+    /**
+     * Returns a copy of the configuration whose gateway rules block the monitoring ports. Otherwise, workloads could
+     * use these ports to read details of every network.
+     */
     synchronized NodePlan closedToWorkloads(NodePlan plan) {
         GatewayRules rules = plan.options().gateway();
         for (InetSocketAddress address : addresses) {

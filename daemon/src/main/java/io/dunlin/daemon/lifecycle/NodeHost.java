@@ -19,8 +19,8 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The top-level state of {@code overlay-node run}: the host's swarm membership and, once a file or a swarm configures
- * it, the node.
+ * The top-level object of {@code overlay-node run}. It holds the host's swarm membership and the node, which starts
+ * once a configuration file or a swarm provides its settings.
  */
 public final class NodeHost implements SwarmHost.Node, AutoCloseable {
     private static final String IDLE =
@@ -72,7 +72,8 @@ public final class NodeHost implements SwarmHost.Node, AutoCloseable {
 
     /** Opens the read-only metrics and web ports. They stay open across node restarts. */
     public void open(MonitoringPorts ports) throws IOException {
-        monitoringPorts = ports; // set first, so that close() releases the first port if the second is in use
+        // assigned before opening, so that close() releases the first port if binding the second fails
+        monitoringPorts = ports;
         ports.open(desk, log);
     }
 
@@ -160,11 +161,12 @@ public final class NodeHost implements SwarmHost.Node, AutoCloseable {
         IdleCpuWait.ofThisMachine().await();
         try {
             if (started.running().warmUp()) {
-                // Frees the warm-up's batches. The data path makes no garbage that would cause a collection.
+                // Collect the packet batches allocated by the warm-up. The data path allocates nothing, so it would
+                // never trigger a garbage collection itself.
                 System.gc();
                 log.accept("node " + name + " is warm");
             }
-        } catch (IOException e) { // the node still forwards packets
+        } catch (IOException e) { // not fatal: the node forwards packets without a warm-up
             log.accept("warm-up failed, so the first traffic will be slow: " + OneLine.of(e));
         }
     }
@@ -189,8 +191,9 @@ public final class NodeHost implements SwarmHost.Node, AutoCloseable {
         if (current != null) {
             current.reload(reason);
         } else {
-            log.accept(reason
-                    + ": nothing is changed: no node runs here. If the file now defines one, restart the daemon");
+            log.accept(
+                    reason
+                            + ": nothing to reload: no node is running. If the configuration file now defines a node, restart the daemon");
         }
     }
 

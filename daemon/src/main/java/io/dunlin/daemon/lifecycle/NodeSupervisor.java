@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Supervises the node of {@code overlay-node run}. If the configuration names an interface and that interface's address
- * changes, even during startup, the node is restarted on the new address. It keeps its desired state, including
+ * changes, even during startup, the node is restarted on the new address. The desired state is preserved, including
  * networks and endpoints created by commands, and workloads keep their addresses.
  */
 public final class NodeSupervisor implements AutoCloseable {
@@ -31,8 +31,8 @@ public final class NodeSupervisor implements AutoCloseable {
     private static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(2);
 
     /**
-     * Starts a node without waiting for its endpoints. Returns empty if the interface's address no longer matches the
-     * plan.
+     * Starts a node without waiting for its endpoints. Returns empty if the interface no longer has the configured
+     * data-path address.
      */
     @FunctionalInterface
     interface Start {
@@ -47,7 +47,7 @@ public final class NodeSupervisor implements AutoCloseable {
     // Written while holding this object's lock.
     private volatile NodePlan plan;
     private volatile RunningNode running;
-    private volatile boolean isDown; // stopped at the old address and not yet started at the new one
+    private volatile boolean isDown; // true after the node has stopped for a restart, until it has started again
 
     private final CompletableFuture<@Nullable Void> ready = new CompletableFuture<>();
     private final CountDownLatch closed = new CountDownLatch(1);
@@ -79,7 +79,9 @@ public final class NodeSupervisor implements AutoCloseable {
         return running;
     }
 
-    /** Starts the node, and retries with a new plan if the interface's address changes during the start. */
+    /**
+     * Starts the node. If the interface's address changes during startup, rereads the configuration and tries again.
+     */
     private RunningNode start(NodePlan first, UnaryOperator<NodePlan> completed) {
         NodePlan next = first;
         Optional<RunningNode> started = start.at(next);
@@ -145,12 +147,18 @@ public final class NodeSupervisor implements AutoCloseable {
         return e.getCause() instanceof RuntimeException failure ? failure : new IllegalStateException(e);
     }
 
-    /** Waits for any address change in progress, and then calls {@link RunningNode#reload}. */
+    /**
+     * Waits for any address change in progress, and then reloads the configuration file with
+     * {@link RunningNode#reload(String)}.
+     */
     void reload(String reason) {
         runningUnlessDown().ifPresent(node -> node.reload(reason));
     }
 
-    /** Waits for a move in progress and returns the node, or empty if it has not started at its new address. That start reads the file again. */
+    /**
+     * Waits for any address change in progress and returns the node, or empty if it has not yet restarted on its new
+     * address. In that case no reload is needed, because the restart rereads the configuration file.
+     */
     synchronized Optional<RunningNode> runningUnlessDown() {
         return isDown ? Optional.empty() : Optional.of(running);
     }
@@ -176,7 +184,7 @@ public final class NodeSupervisor implements AutoCloseable {
             awaitReady(running);
         } catch (BadInput e) {
             if (closed.getCount() > 0) {
-                log.accept("cannot move the node to its new address yet: " + e.getMessage());
+                log.accept("cannot restart the node on its new address yet: " + e.getMessage());
             }
         }
     }
@@ -223,8 +231,8 @@ public final class NodeSupervisor implements AutoCloseable {
     }
 
     /**
-     * Announces from the new address that the node has left the cluster. Peers do not accept its name at another
-     * address until they know that it has left or failed.
+     * Joins the cluster briefly from the new address to announce that the node has left. Peers reject a known node name
+     * at a different address until they learn that the node has left or failed.
      */
     private static void leave(GossipConfig config) throws InterruptedException {
         try (var gossip = Gossip.start(config)) {
@@ -234,14 +242,14 @@ public final class NodeSupervisor implements AutoCloseable {
             }
             gossip.leave(LEAVE_TIMEOUT).join();
         } catch (IOException e) {
-            // The node reports the same error when it starts.
+            // Safe to ignore: the same error occurs, and is reported, when the node starts.
         }
     }
 
     @Override
     public void close() throws IOException {
         closed.countDown();
-        addressMonitor.interrupt(); // it may be waiting for an address indefinitely
+        addressMonitor.interrupt(); // the monitor thread may be blocked indefinitely, waiting for an address
         synchronized (this) {
             running.close();
         }

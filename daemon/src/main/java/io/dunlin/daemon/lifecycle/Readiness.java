@@ -7,8 +7,8 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * Waits until a node has discovered its peers and has keys for them, so that "is ready" means that traffic flows.
- * Longer waits are logged.
+ * Waits until a node has discovered its peers and established keys with them, so that the node can carry traffic when
+ * it logs "is ready". A long wait is logged.
  *
  * @param pending returns the conditions that the node is still waiting for
  * @param nanoClock a monotonic clock in nanoseconds
@@ -16,7 +16,7 @@ import java.util.function.Supplier;
 public record Readiness(Supplier<List<String>> pending, LongSupplier nanoClock, Sleeper pause) {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
-    /** The time before a wait is logged. Most waits are shorter. */
+    /** The delay before the pending conditions are logged. Most nodes become ready sooner. */
     private static final Duration LOG_DELAY = Duration.ofMillis(1500);
 
     /** The maximum wait, so that one unresponsive peer cannot block readiness. Gossip detects a dead peer sooner. */

@@ -24,8 +24,8 @@ import java.util.stream.Collectors;
 
 /**
  * A node started from a {@link NodePlan}. Its networks are joined at startup, and {@link ReconcileLoop} reconciles its
- * endpoints and services while it runs. Components are closed in reverse order, on shutdown or if a later one fails to
- * start.
+ * endpoints and services while it runs. On shutdown, or if a component fails to start, the components are closed in
+ * reverse order of startup.
  */
 public final class RunningNode implements AutoCloseable {
 
@@ -36,7 +36,11 @@ public final class RunningNode implements AutoCloseable {
     private final FileReload reload;
     private volatile boolean isClosed;
 
-    /** @param plan the part of the configuration that can be applied immediately */
+    /**
+     * Wraps a started node.
+     *
+     * @param plan the part of the configuration that can be applied immediately
+     */
     private RunningNode(OverlayNode node, NodePlan plan, Supplier<NodePlan> file, Consumer<String> log) {
         this.node = node;
         this.log = log;
@@ -105,7 +109,7 @@ public final class RunningNode implements AutoCloseable {
         return node;
     }
 
-    /** Calls {@link OverlayNode#warmUp}. */
+    /** Warms up the node's data path; see {@link OverlayNode#warmUp}. */
     boolean warmUp() throws IOException {
         return node.warmUp();
     }
@@ -115,7 +119,9 @@ public final class RunningNode implements AutoCloseable {
                 "data path " + plan.node().dataPath() + " port " + plan.node().port() + ": " + node.socketKind());
         mode.gossip(plan)
                 .ifPresent(gossip -> log.accept("gossip on " + gossip.listen()
-                        + (gossip.seeds().isEmpty() ? ", waiting to be joined" : ", joining " + gossip.seeds())));
+                        + (gossip.seeds().isEmpty()
+                                ? ", waiting for other nodes to join"
+                                : ", joining " + gossip.seeds())));
         if (!plan.associations().equals(SecurityAssociations.NONE)) {
             at(plan.place(), () -> {
                 node.associate(plan.associations());
@@ -138,7 +144,8 @@ public final class RunningNode implements AutoCloseable {
             return desk;
         });
         components.push(() -> desk.serveHostOnly("the node is shutting down or restarting: try again in a moment"));
-        log.accept("control socket " + desk.path() + (mayRevealKeys ? ", UNSAFE: it shows keys" : ""));
+        log.accept("control socket " + desk.path()
+                + (mayRevealKeys ? ", UNSAFE: clients can read the encryption keys" : ""));
     }
 
     /**
@@ -172,7 +179,7 @@ public final class RunningNode implements AutoCloseable {
         try {
             ReloadReply.of(reload.run()).lines().forEach(line -> log.accept(reason + ": " + line));
         } catch (BadInput e) {
-            log.accept(reason + ": nothing is changed: " + e.getMessage());
+            log.accept(reason + ": reload failed, so nothing was changed: " + e.getMessage());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt(); // the node is shutting down
         }
@@ -183,7 +190,10 @@ public final class RunningNode implements AutoCloseable {
         return reload.run();
     }
 
-    /** Returns the file's plan merged with the items that commands have created on this node. */
+    /**
+     * Returns the given configuration merged with the networks, endpoints and services that commands have created on
+     * this node.
+     */
     NodePlan withCommands(NodePlan file) {
         return file.networks(reload.rules()
                 .reload(reload.networks().wanted().withoutSwarm(), file)
@@ -198,7 +208,10 @@ public final class RunningNode implements AutoCloseable {
         T run() throws IOException;
     }
 
-    /** Runs a startup step, and reports a failure as a configuration error at the given position. */
+    /**
+     * Runs a startup step, and rethrows a failure as a {@link BadInput} prefixed with the given location in the
+     * configuration file.
+     */
     private static <T> T at(String place, Step<T> step) {
         try {
             return step.run();

@@ -36,18 +36,18 @@ public interface ClusterMode {
         }
     };
 
-    /** Starts the node that a plan describes, without its networks. */
+    /** Starts a node with the given configuration, without joining its networks. */
     OverlayNode start(NodePlan plan) throws IOException;
 
     /** Returns the node's gossip configuration, or empty if gossip is disabled. */
     Optional<GossipConfig> gossip(NodePlan plan);
 
-    /** Returns the part of the plan that can be applied at startup. */
+    /** Returns the part of the configuration that can be applied at startup. */
     NodePlan initialPlan(NodePlan plan);
 
     /**
-     * Starts this mode's background work for a node, such as applying the swarm's state and the items omitted at
-     * startup.
+     * Starts this mode's background work for a node, such as applying the swarm's state and joining the networks that
+     * {@link #initialPlan} omitted.
      *
      * @param log receives a log line for each change
      */
@@ -60,7 +60,7 @@ public interface ClusterMode {
 
     /** The background work of a mode for one running node. Closing it stops the work. */
     interface Session extends AutoCloseable {
-        /** Returns the control API routes that add to or override those of every node. */
+        /** Returns this session's control API routes, which extend or override the standard routes of a node. */
         List<Route> routes();
 
         /** Returns the node's swarm, or empty if the node is not in one. */
@@ -73,7 +73,9 @@ public interface ClusterMode {
             return JoinPolicy.STATIC;
         }
 
-        /** Returns one line for each lasting failure, in the form "activity: reason", for the node's health report. */
+        /**
+         * Returns one line for each persistent failure, in the form "activity: reason", for the node's health report.
+         */
         default List<String> failures() {
             return List.of();
         }

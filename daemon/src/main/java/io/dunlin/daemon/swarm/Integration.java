@@ -8,7 +8,7 @@ import java.util.function.Consumer;
 
 /** Connects a node to other software on the host, such as a container engine. */
 public interface Integration {
-    /** Adds the settings that the integration needs to the plan, before the node starts. */
+    /** Adds the settings that the integration needs to the node's configuration, before the node starts. */
     default NodePlan configure(NodePlan plan) throws IOException {
         return plan;
     }

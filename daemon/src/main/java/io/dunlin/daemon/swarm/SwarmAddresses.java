@@ -129,23 +129,29 @@ public record SwarmAddresses(
         }
     }
 
-    /** Returns the address to advertise, which follows the interface if its address has changed. */
+    /**
+     * Returns the address to advertise. If the stored address is no longer assigned to this host, returns the current
+     * address of its interface.
+     */
     String currentAdvertiseAddress() {
         if (device == null || deviceOf(advertise).isPresent()) {
-            return advertise; // a NAT address, or still assigned to this host
+            return advertise; // the stored address is a NAT address, or is still assigned to this host
         }
         return InterfaceAddress.find(device).map(IpAddress::toString).orElse(advertise);
     }
 
-    /** Returns the manager's listen address. If it was the advertised address, it follows changes of that address. */
+    /**
+     * Returns the manager's listen address. If the stored listen address equals the advertised address, the result
+     * tracks changes to the advertised address.
+     */
     HostPort currentListenAddress() {
         HostPort given = HostPort.parse(listen, PORT);
         return given.host().equals(advertise) ? new HostPort(currentAdvertiseAddress(), given.port()) : given;
     }
 
     /**
-     * Returns the data path's address or interface. An interface is preferred, so that the node follows address
-     * changes.
+     * Returns the data path's address or interface name. The interface name is preferred, so that the node can track
+     * address changes.
      */
     String dataPathSetting() {
         if (dataPath != null && !dataPath.equals(advertise)) {
@@ -174,8 +180,8 @@ public record SwarmAddresses(
 
     private static IOException damaged(Path directory, String why, Exception cause) {
         return new IOException(
-                directory.resolve(FILE) + " is damaged (" + why
-                        + "): it holds this host's swarm addresses. Restore it, or recreate it"
+                directory.resolve(FILE) + " is corrupt (" + why
+                        + "): the file stores this host's swarm addresses. Restore it, or recreate it"
                         + " with this host's address and interface: {\"version\":1,\"advertise\":\"192.168.99.101\","
                         + "\"device\":\"eth0\",\"listen\":\"0.0.0.0:2377\"}",
                 cause);

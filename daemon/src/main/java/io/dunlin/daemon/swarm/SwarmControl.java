@@ -29,7 +29,10 @@ public final class SwarmControl {
         return isManager.getAsBoolean();
     }
 
-    /** Throws what {@link Swarm#updateTasks} would throw for an invalid update, without changing anything. */
+    /**
+     * Validates a task update without applying it. Throws the same exceptions as {@link Swarm#updateTasks} if the
+     * update is invalid.
+     */
     public static void checkUpdate(TaskSpec oldSpec, Replicas oldReplicas, TaskSpec newSpec, Replicas newReplicas) {
         SwarmAgent.checkUpdate(oldSpec, oldReplicas, newSpec, newReplicas);
     }

@@ -64,8 +64,8 @@ public final class SwarmHost implements AutoCloseable {
     }
 
     /**
-     * Returns the plan for a node without a configuration file, built from the options given when the host joined its
-     * swarm.
+     * Returns the configuration of a node that has no configuration file. It is built from the options given when the
+     * host joined its swarm.
      */
     public Optional<NodePlan> plan() {
         return Optional.ofNullable(swarm).map(current -> SwarmPlan.of(name, current));
@@ -154,7 +154,7 @@ public final class SwarmHost implements AutoCloseable {
     }
 
     /**
-     * Finds the managers of the host's swarm at new addresses. The node keeps its identity, role and labels.
+     * Reconnects to the swarm's managers at their new addresses. The node keeps its identity, role and labels.
      *
      * @param place the host's new addresses, or null to keep the current ones
      */
@@ -165,7 +165,10 @@ public final class SwarmHost implements AutoCloseable {
         try {
             haveManagersMoved = current.membership().findManagers(managers);
         } catch (SwarmMembership.UnreachableException e) {
-            throw new BadInput(ALREADY_MEMBER + ". No manager of its own swarm answers there: " + e.getMessage(), e);
+            throw new BadInput(
+                    ALREADY_MEMBER + ". No manager of its current swarm responds at the given addresses: "
+                            + e.getMessage(),
+                    e);
         } catch (IOException e) {
             throw new BadInput(String.valueOf(e.getMessage()), e);
         }
@@ -174,7 +177,8 @@ public final class SwarmHost implements AutoCloseable {
             current.moveTo(place);
         }
         if (hasMoved || haveManagersMoved) {
-            node.restart("its swarm has new addresses"); // Gossip reads its seeds only at startup.
+            // A restart is needed because gossip reads its seeds only at startup.
+            node.restart("its swarm has new addresses");
         }
     }
 
@@ -229,7 +233,11 @@ public final class SwarmHost implements AutoCloseable {
         return current;
     }
 
-    /** @throws BadInput if the host is not in a swarm */
+    /**
+     * Returns the host's swarm membership.
+     *
+     * @throws BadInput if the host is not in a swarm
+     */
     private SwarmMembership requireMember() {
         return requireNode().membership();
     }
@@ -244,7 +252,7 @@ public final class SwarmHost implements AutoCloseable {
         return requireMember().credentials();
     }
 
-    /** Throws {@link IllegalArgumentException} if the text is not a join token. */
+    /** Throws {@link IllegalArgumentException} if the string is not a well-formed join token. */
     public static void checkToken(String token) {
         SwarmMembership.checkToken(token);
     }

@@ -31,7 +31,7 @@ final class SwarmMode implements ClusterMode {
     private final Path directory;
     private volatile SwarmAddresses place;
 
-    /** The agent of the most recently started node. */
+    /** The swarm agent of the most recently started node, or null before the first start. */
     private volatile @Nullable SwarmAgent agent;
 
     SwarmMode(SwarmMembership membership, SwarmAddresses place, Path directory) {
@@ -54,7 +54,10 @@ final class SwarmMode implements ClusterMode {
         place = next;
     }
 
-    /** Stops the tasks on this host. They survive a restart of the node, but not the end of the daemon or of the membership. */
+    /**
+     * Stops the tasks on this host. Tasks keep running across a node restart, and are stopped only when the daemon
+     * exits or the host leaves the swarm.
+     */
     void stopTasks() throws IOException {
         SwarmAgent running = agent;
         if (running != null) {
@@ -79,7 +82,7 @@ final class SwarmMode implements ClusterMode {
         }
     }
 
-    /** Omits the networks that the swarm does not have yet. */
+    /** Returns the configuration without the networks that do not exist in the swarm yet. */
     @Override
     public NodePlan initialPlan(NodePlan plan) {
         return plan.networks(plan.networks().stream()
@@ -100,8 +103,8 @@ final class SwarmMode implements ClusterMode {
     }
 
     /**
-     * Returns the task runners. They do not start Docker's network driver here, because the daemon also serves it
-     * outside a swarm.
+     * Returns the task runners. The runners do not start the Docker network driver; the daemon starts it separately,
+     * because the driver is also used outside a swarm.
      */
     private List<TaskRunner> runners(NodePlan plan, Consumer<String> log) {
         var runners = new ArrayList<TaskRunner>();

@@ -11,11 +11,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Builds the plan for a node without a configuration file from the options given when its host joined the swarm. */
+/**
+ * Builds the configuration of a swarm node that has no configuration file, using the options given when the host joined
+ * the swarm.
+ */
 final class SwarmPlan {
     private SwarmPlan() {}
 
-    /** @throws BadInput if the data-path interface currently has no address */
+    /**
+     * Returns the configuration of the node with the given name.
+     *
+     * @throws BadInput if the data-path interface currently has no address
+     */
     static NodePlan of(String name, SwarmMode node) {
         String place = node.place().dataPathSetting();
         String address = InterfaceAddress.isName(place)

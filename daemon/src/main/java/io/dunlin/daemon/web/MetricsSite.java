@@ -20,8 +20,8 @@ public final class MetricsSite implements WebServer.Site {
     private final ControlSocket desk;
 
     /**
-     * The Host header check for a loopback listener. It is empty for other listeners, where scrapers may use any of the
-     * host's names and anyone can connect directly.
+     * The Host header check, present only if the server listens on loopback. On other addresses the check is skipped,
+     * because scrapers may use any of the host's DNS names and anyone can connect directly anyway.
      */
     private final Optional<HostCheck> host;
 
@@ -46,7 +46,7 @@ public final class MetricsSite implements WebServer.Site {
 
     @Override
     public HttpResponse answer(HttpRequest request) throws IOException {
-        // Browsers always send the header, so a client without one is not a victim of DNS rebinding.
+        // A request without a Host header is allowed: browsers always send one, so it cannot be a DNS rebinding attack.
         String name = request.headers().get("host");
         if (name != null && host.isPresent() && !host.get().allows(name)) {
             return HttpResponse.error(

@@ -17,7 +17,7 @@ import java.util.Optional;
 
 /** A minimal HTTP server for GET and HEAD that handles one request per connection. */
 public final class WebServer implements AutoCloseable {
-    /** The maximum number of concurrent connections, enough for several browsers with six each. */
+    /** The maximum number of concurrent connections, enough for several browsers that open six connections each. */
     static final int MAX_CONNECTIONS = 64;
 
     /** The maximum length of a header line, in bytes. It allows for cookies that a browser holds for the same host. */
@@ -77,7 +77,7 @@ public final class WebServer implements AutoCloseable {
         try (var lines = new LineChannel(connection, MAX_LINE_BYTES)) {
             Optional<String> first = lines.read();
             if (first.isEmpty()) {
-                return; // browsers open spare connections
+                return; // browsers open speculative connections and may close them without a request
             }
             HttpRequest request;
             try {

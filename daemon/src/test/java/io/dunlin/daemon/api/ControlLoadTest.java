@@ -153,7 +153,7 @@ class ControlLoadTest {
         }
         await(() -> entered.get() == ControlServer.MAX_STREAMS);
 
-        assertThat(answer(ask("follow"))).contains("running already");
+        assertThat(answer(ask("follow"))).contains("are already running");
         assertThat(answer(ask("status"))).isEqualTo(OK);
     }
 

@@ -54,7 +54,7 @@ class TaskChangeTest {
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             'replicas':1                              | either an image or a program
             'image':'a','program':['b']               | either an image or a program
-            'program':['b'],'mounts':['/a:/b']        | leave out the mount /a:/b
+            'program':['b'],'mounts':['/a:/b']        | remove the mount /a:/b
             'image':'a','mounts':['a:/b']             | mount "a:/b": allowed is
             'image':'a','environment':['A']           | variable number 1 has no "="
             'image':'a','environment':['KEY:hunter2'] | variable KEY has no "="

@@ -220,7 +220,7 @@ class DesiredStateTest {
         refusesFile(
                 () -> RULES.reload(withCommand, file(TWO_NETWORKS.replace("10.1.0.0/24", "10.1.0.0/25"))),
                 "created by a command: address 10.1.0.200 is outside the subnets [10.1.0.0/25] of network \"backend\""
-                        + " (remove items created by commands with overlay-node endpoint detach, network rm or service rm)");
+                        + " (to remove a resource that a command created, run overlay-node endpoint detach, network rm or service rm)");
     }
 
     @Test

@@ -50,7 +50,7 @@ class DesiredStateRequestsTest extends NodeUnderControl {
     private void refuses(Question<?> question, String reason) {
         assertThatThrownBy(() -> ask(question))
                 .isInstanceOf(BadInput.class)
-                .hasMessageStartingWith("the node refused: " + reason);
+                .hasMessageStartingWith("the node rejected the request: " + reason);
     }
 
     private ReloadReply reload(NetworkSpec network, List<EndpointSpec> endpoints, ServiceSpec... services)
@@ -104,7 +104,7 @@ class DesiredStateRequestsTest extends NodeUnderControl {
                 .containsExactly("removed: endpoint backend/b", "removed: endpoint backend/c");
         assertThat(attached()).containsExactly(unchanged);
         assertThat(reload(BACKEND, List.of(inMemory("a"))).lines())
-                .containsExactly("no network, endpoint, remote or service differs");
+                .containsExactly("no changes to networks, endpoints or services");
     }
 
     @Test
@@ -136,7 +136,7 @@ class DesiredStateRequestsTest extends NodeUnderControl {
                 "node.yaml:3: inner MTU 9000 does not fit");
         assertThat(attached()).hasSize(1);
         assertThat(reload(BACKEND, List.of(inMemory("a"))).lines())
-                .containsExactly("no network, endpoint, remote or service differs");
+                .containsExactly("no changes to networks, endpoints or services");
     }
 
     @Test
@@ -212,6 +212,6 @@ class DesiredStateRequestsTest extends NodeUnderControl {
         ask(client -> client.send(new RemoveService(null, "web")));
         assertThat(ask(client -> client.send(new ListServices())).services()).isEmpty();
         assertThat(reload(BACKEND.internal(), List.of()).lines())
-                .containsExactly("no network, endpoint, remote or service differs");
+                .containsExactly("no changes to networks, endpoints or services");
     }
 }

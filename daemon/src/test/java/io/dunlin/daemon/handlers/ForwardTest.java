@@ -234,7 +234,7 @@ class ForwardTest extends NodeUnderControl {
             assertThatThrownBy(
                             () -> client.forward(new ForwardPort(null, listen, target, false), (_, _) -> {}, _ -> {}))
                     .isInstanceOf(BadInput.class)
-                    .hasMessageStartingWith("the node refused: " + reason);
+                    .hasMessageStartingWith("the node rejected the request: " + reason);
         }
     }
 }

@@ -127,7 +127,7 @@ class NodeRequestsTest extends NodeUnderControl {
             assertThatThrownBy(() -> client.send(new ReclaimAddresses("n")))
                     .isInstanceOf(BadInput.class)
                     .hasMessage(
-                            "the node refused: node \"n\" is still alive: only the addresses of a departed node can be reclaimed");
+                            "the node rejected the request: node \"n\" is still alive: only the addresses of a departed node can be reclaimed");
         }
     }
 
@@ -185,7 +185,7 @@ class NodeRequestsTest extends NodeUnderControl {
             assertThatThrownBy(() -> client.send(new RevealKeys()))
                     .isInstanceOf(BadInput.class)
                     .hasMessage(
-                            "the node refused: node n does not reveal its keys: start it with overlay-node run --unsafe-show-keys to allow that");
+                            "the node rejected the request: node n does not allow key export: start it with overlay-node run --unsafe-show-keys to enable it");
         }
 
         Path showing = directory.resolve("showing.sock");

@@ -50,7 +50,9 @@ class ServiceRequestsTest extends NodeUnderControl {
     }
 
     private void refuses(Asking question, String reason) {
-        assertThatThrownBy(() -> ask(question)).isInstanceOf(BadInput.class).hasMessage("the node refused: " + reason);
+        assertThatThrownBy(() -> ask(question))
+                .isInstanceOf(BadInput.class)
+                .hasMessage("the node rejected the request: " + reason);
     }
 
     @Test
@@ -172,7 +174,7 @@ class ServiceRequestsTest extends NodeUnderControl {
         network.service(ServiceSpec.named("web").vip("10.0.0.80"));
         network.attach(EndpointSpec.named("web.1").service("web").inMemory());
         String either =
-                "give either \"millis\", the time after which the remaining connections are reset, or \"resume\":true";
+                "specify either \"millis\", the time after which the remaining connections are reset, or \"resume\":true";
         String whole = " for \"millis\": expected a 64-bit integer";
         var refusals = Map.of(
                 "",

@@ -29,7 +29,7 @@ import java.util.function.Consumer;
 public final class ControlClient implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-    /** The time after which the user is told that a request is still in progress. */
+    /** The delay before the user is notified that a request is still in progress. */
     private static final Duration NOTICE_DELAY = Duration.ofSeconds(2);
 
     private final Path path;
@@ -63,7 +63,7 @@ public final class ControlClient implements AutoCloseable {
         try {
             return exchange(RequestCodec.encode(request), request.replyType(), timeout, this::abort);
         } catch (AsynchronousCloseException e) {
-            throw new IOException("the node did not answer within " + timeout.toSeconds() + " s", e);
+            throw new IOException("the node did not respond within " + timeout.toSeconds() + " s", e);
         }
     }
 
@@ -73,7 +73,8 @@ public final class ControlClient implements AutoCloseable {
     }
 
     /**
-     * Sends a request, and waits for the reply without a timeout. This suits requests that depend on other nodes: giving up would not cancel them.
+     * Sends a request, and waits for the reply without a timeout. Use this method for requests that depend on other
+     * nodes, because a client-side timeout would not cancel them.
      *
      * @param onDelay called once, on another thread, if the reply takes more than 2 seconds
      */
@@ -86,7 +87,10 @@ public final class ControlClient implements AutoCloseable {
         return exchange(request, JsonNode.class, noticeDelay, () -> {});
     }
 
-    /** Passes the trace line of each of the next packets to {@code lines} as it arrives, and returns after the last one. */
+    /**
+     * Traces the next {@code packets} packets, and passes one line per packet to {@code lines} as it arrives. Returns
+     * after the last packet.
+     */
     public void trace(int packets, Consumer<String> lines) throws IOException {
         write(RequestCodec.encode(TracePackets.of(packets)));
         for (StreamReply reply = nextMessage(); reply.end() == null; reply = nextMessage()) {
@@ -95,10 +99,10 @@ public final class ControlClient implements AutoCloseable {
     }
 
     /**
-     * Forwards a port until the node stops or this client is closed, either of which ends the call with an exception.
+     * Forwards a port until the node stops or this client is closed. In both cases this method throws an exception.
      *
-     * @param onStart receives the address or socket path on which the node listens, and the network's name
-     * @param failures receives one line for each connection that fails
+     * @param onStart receives the node's listen address or socket path, and the network name
+     * @param failures receives a message for each failed connection
      */
     public void forward(ForwardPort request, BiConsumer<String, String> onStart, Consumer<String> failures)
             throws IOException {

@@ -15,9 +15,12 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** The client's end of one control connection, which carries one request and its replies as lines of JSON. */
+/**
+ * The client side of one control socket connection, which carries one request and its replies as newline-delimited
+ * JSON.
+ */
 final class ControlConnection implements AutoCloseable {
-    /** Large enough for the status of a node with many networks. */
+    /** The maximum size of a reply in bytes, large enough for the status of a node with many networks. */
     private static final int MAX_REPLY_BYTES = 8 << 20;
 
     private final LineChannel lines;
@@ -50,7 +53,7 @@ final class ControlConnection implements AutoCloseable {
             }
             throw new BadInput(
                     "no node listens on the control socket " + path
-                            + ": the node died and left the socket behind (restarting the node replaces it)",
+                            + ": the socket is stale because the node exited unexpectedly (restarting the node replaces it)",
                     e);
         } catch (RuntimeException e) {
             channel.close();
@@ -73,7 +76,8 @@ final class ControlConnection implements AutoCloseable {
                         new IOException("the node closed the connection: it has stopped or is overloaded (try again)"));
         JsonNode reply = Json.MAPPER.readTree(line);
         if (reply.has("error")) {
-            throw new BadInput("the node refused: " + reply.path("error").asText());
+            throw new BadInput(
+                    "the node rejected the request: " + reply.path("error").asText());
         }
         try {
             return Json.MAPPER.treeToValue(reply, type);
@@ -89,7 +93,7 @@ final class ControlConnection implements AutoCloseable {
         lines.close();
     }
 
-    /** Defers loading Jackson until a reply arrives. */
+    /** A lazy holder that defers loading Jackson until the first reply arrives. */
     private static final class Json {
         static final JsonMapper MAPPER = JsonMapper.builder().build();
     }

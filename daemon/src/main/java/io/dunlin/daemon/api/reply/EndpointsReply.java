@@ -48,7 +48,7 @@ public record EndpointsReply(List<Endpoint> endpoints) {
         }
 
         /**
-         * Describes an endpoint of the desired state.
+         * Creates the reply entry for an endpoint in the node's desired state.
          *
          * @param spec the endpoint's specification, with the addresses allocated so far
          */

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The networks that a node is attached to, or on a manager all networks of the swarm. */
+/** The reply that lists the networks that a node is attached to. A manager lists all networks of the swarm. */
 public record NetworksReply(List<Network> networks) {
     public NetworksReply {
         networks = List.copyOf(networks);
@@ -93,7 +93,7 @@ public record NetworksReply(List<Network> networks) {
         }
     }
 
-    /** An endpoint that has addresses in a swarm network. */
+    /** An endpoint attached to a swarm network, with its node and IP addresses. */
     public record Attached(String node, String endpoint, List<String> addresses) {
         public Attached {
             addresses = List.copyOf(addresses);

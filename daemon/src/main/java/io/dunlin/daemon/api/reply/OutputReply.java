@@ -2,18 +2,18 @@ package io.dunlin.daemon.api.reply;
 
 import java.util.List;
 
-/** The output of a service's tasks. */
+/** The log output of a service's tasks. */
 public record OutputReply(List<Output> tasks) {
     public OutputReply {
         tasks = List.copyOf(tasks);
     }
 
     /**
-     * The output of one task.
+     * The log output of one task.
      *
      * @param name the task's name, such as {@code web.1}
-     * @param position an opaque position after the text; a later request that passes it receives the output that
-     *     follows
+     * @param position an opaque cursor that marks the end of {@code text}; pass it in a later request to continue
+     *     reading from there
      */
     public record Output(String id, String name, String node, String text, String position) {}
 }

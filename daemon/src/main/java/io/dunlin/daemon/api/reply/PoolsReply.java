@@ -17,8 +17,8 @@ public record PoolsReply(List<Figures> pools, List<Network> networks) {
     }
 
     /**
-     * The usage of one pool. The numbers are strings, because those of IPv6 pools exceed the range that JSON parsers
-     * represent exactly.
+     * The usage of one address or VNI pool. The counts are encoded as strings, because the counts of an IPv6 pool
+     * exceed the range that JSON parsers can represent exactly.
      */
     public record Figures(String pool, String size, String granted, String quarantined, String longestFreeRun) {
         static Figures of(Usage usage) {
@@ -32,9 +32,9 @@ public record PoolsReply(List<Figures> pools, List<Network> networks) {
     }
 
     /**
-     * A network and the usage of its addresses.
+     * A network and its address usage.
      *
-     * @param usage the usage of each subnet if this node owns the network; otherwise empty
+     * @param usage the usage of each subnet if this node allocates the network's addresses; otherwise empty
      */
     public record Network(
             String name,

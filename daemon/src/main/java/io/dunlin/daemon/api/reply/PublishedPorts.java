@@ -49,7 +49,7 @@ public record PublishedPorts(@JsonProperty("Ports") List<Port> ports) {
 
             @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> balancers) {
         public Port {
-            // An empty list is absent from the JSON.
+            // The field is null here if the list was empty, because empty lists are omitted from the JSON.
             balancers = balancers == null ? List.of() : List.copyOf(balancers);
         }
 

@@ -9,14 +9,17 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The changes that reloading the configuration file made, or would make.
+ * The changes made by a reload of the configuration file, or those that a dry run would make.
  *
  * @param needsRestart the configuration keys whose new values take effect only after a restart
- * @param waiting the items that are not up yet
+ * @param waiting the networks, endpoints and services that are still pending
  */
 public record ReloadReply(
         List<Item> removed, List<Item> added, List<Item> changed, List<String> needsRestart, List<Item> waiting) {
-    /** The number of items of each kind that {@link #lines} lists; the rest are only counted. */
+    /**
+     * The maximum number of entries that {@link #lines} prints per category (removed, added, changed, pending). Further
+     * entries are summarized as a count.
+     */
     private static final int MAX_LISTED = 20;
 
     public ReloadReply {
@@ -28,10 +31,10 @@ public record ReloadReply(
     }
 
     /**
-     * A network, or an item in a network.
+     * A network, local endpoint, remote endpoint or service affected by the reload.
      *
      * @param kind {@code network}, {@code endpoint}, {@code remote} or {@code service}
-     * @param why the reason why the item is not up, or null if it is not waiting
+     * @param why the reason why the resource is still pending, or null if it is not pending
      */
     public record Item(
             String kind,
@@ -75,7 +78,7 @@ public record ReloadReply(
         add(lines, "changed: ", changed);
         add(lines, "waits: ", waiting);
         if (lines.isEmpty()) {
-            lines.add("no network, endpoint, remote or service differs");
+            lines.add("no changes to networks, endpoints or services");
         }
         if (!needsRestart.isEmpty()) {
             lines.add("needs a restart: " + String.join(", ", needsRestart));

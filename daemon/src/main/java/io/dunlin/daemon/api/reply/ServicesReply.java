@@ -22,7 +22,10 @@ import org.jspecify.annotations.Nullable;
  * @param services the services, ordered by network and then by name
  */
 public record ServicesReply(List<Service> services) {
-    /** The {@code maker} of a service that the managers created. It is not a valid node name. */
+    /**
+     * The value of the {@code maker} field for a service created by the swarm managers. It cannot collide with a node
+     * name, because it is not a valid one.
+     */
     public static final String SWARM = "the swarm";
 
     public ServicesReply {

@@ -73,7 +73,7 @@ public record StatsReply(
     public static StatsReply of(OverlayNode node) {
         var stats = node.stats();
         List<Network> networks = node.networks().stream().map(Network::of).toList();
-        // Enum maps keep the counters in the order of the packet path.
+        // An EnumMap keeps the counters in declaration order, which is the order of the packet processing stages.
         var counters = new EnumMap<Counter, Long>(Counter.class);
         counters.putAll(stats.counters());
         var drops = new EnumMap<DropReason, Long>(DropReason.class);

@@ -41,7 +41,7 @@ public record StatusReply(
         networks = List.copyOf(networks);
         services = List.copyOf(services);
         waiting = List.copyOf(waiting);
-        // A node of release 0.2.0 or older sends no such list.
+        // Nodes of release 0.2.0 and older do not send "problems", so derive the list from "waiting".
         problems = problems == null ? waiting.stream().map(Waiting::problem).toList() : List.copyOf(problems);
     }
 
@@ -140,7 +140,7 @@ public record StatusReply(
         }
     }
 
-    /** A part of the desired state that is not up yet, and the reason. */
+    /** A resource in the desired state, such as an endpoint or a service, that is still pending, and the reason. */
     public record Waiting(String what, String why) {
         Problem problem() {
             return new Problem(Problem.WAITING, what, why);

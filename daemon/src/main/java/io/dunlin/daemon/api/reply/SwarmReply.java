@@ -28,7 +28,7 @@ public record SwarmReply(
         managers = List.copyOf(managers);
     }
 
-    /** Omits the token. */
+    /** Returns a string representation that omits the join token. */
     @Override
     public String toString() {
         return "node " + name + " (" + node + "), " + role + " of swarm " + swarm;

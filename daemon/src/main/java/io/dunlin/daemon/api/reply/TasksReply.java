@@ -5,7 +5,7 @@ import java.util.List;
 /**
  * The tasks of a service.
  *
- * @param waitsFor the reason why there are fewer tasks than desired, or empty if the managers know of none
+ * @param waitsFor the reason why there are fewer tasks than desired, or empty if the managers report no reason
  */
 public record TasksReply(List<Task> tasks, String waitsFor) {
     public TasksReply {

@@ -10,7 +10,10 @@ import io.dunlin.daemon.api.reply.StreamReply;
 import io.dunlin.daemon.api.spec.EndpointJson;
 import org.jspecify.annotations.Nullable;
 
-/** The requests about the node's endpoints. Where a request addresses one network, {@code network} may be null if the node has only one. */
+/**
+ * The control API requests for the node's endpoints. In a request that targets a single network, {@code network} may be
+ * null if the node has only one network.
+ */
 public final class EndpointRequests {
     private EndpointRequests() {}
 
@@ -28,7 +31,10 @@ public final class EndpointRequests {
             @Nullable String network,
             @JsonProperty(required = true) EndpointJson endpoint) implements Request<EndpointsReply> {}
 
-    /** Detaches an endpoint, whether a command or the configuration file declared it, and returns its last state. */
+    /**
+     * Detaches an endpoint and returns its state before the detach. The endpoint may have been created by a command or
+     * declared in the configuration file.
+     */
     @Operation(name = "detach-endpoint", kind = COMMAND)
     public record DetachEndpoint(
             @Nullable String network,

@@ -9,11 +9,15 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The requests about the member nodes of a swarm. {@code node} is a name, an ID or {@code self}. */
+/**
+ * The control API requests for the nodes of a swarm. The {@code node} field is a node name, a node ID or {@code self}.
+ */
 public final class MemberRequests {
     private MemberRequests() {}
 
-    /** Lists all nodes with the manager's health report, or only the given node. */
+    /**
+     * Lists all swarm nodes together with the manager's health report. If {@code node} is set, returns only that node.
+     */
     @Operation(name = "nodes", kind = QUERY)
     public record ListNodes(@Nullable String node) implements Request<NodesReply> {}
 

@@ -8,14 +8,14 @@ import io.dunlin.daemon.api.reply.NetworksReply;
 import io.dunlin.daemon.api.spec.NetworkJson;
 import org.jspecify.annotations.Nullable;
 
-/** The requests about networks. */
+/** The control API requests for networks. */
 public final class NetworkRequests {
     private NetworkRequests() {}
 
     /**
-     * Lists the networks that the node is attached to, or on a manager all networks of the swarm.
+     * Lists the networks that the node is attached to. A manager lists all networks of the swarm.
      *
-     * @param network the only network to list, or null for all
+     * @param network the name of a single network to list, or null for all networks
      */
     @Operation(name = "networks", kind = QUERY)
     public record ListNetworks(@Nullable String network) implements Request<NetworksReply> {}
@@ -26,7 +26,7 @@ public final class NetworkRequests {
             @JsonProperty(required = true) NetworkJson network) implements Request<NetworksReply> {}
 
     /**
-     * Removes a network and returns its last state.
+     * Removes a network and returns its state before the removal.
      *
      * @param force whether to remove the network even if endpoints are attached; swarm only
      */

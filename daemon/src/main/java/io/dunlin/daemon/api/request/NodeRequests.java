@@ -17,7 +17,7 @@ import io.dunlin.metrics.TextFormat;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** The requests about the node itself: its state, counters, configuration, address pools and encryption keys. */
+/** The control API requests for the local node's status, counters, configuration, address pools and encryption keys. */
 public final class NodeRequests {
     private NodeRequests() {}
 
@@ -42,9 +42,10 @@ public final class NodeRequests {
     }
 
     /**
-     * Streams one line for each of the next packets that pass through the node, followed by an end marker.
+     * Traces the next packets that pass through the node. Streams one line per packet, followed by an end marker.
      *
-     * @param packets the number of packets, as a number or, from an HTTP query, as a string
+     * @param packets the number of packets to trace: a JSON number, or a string if it comes from an HTTP query
+     *     parameter
      */
     @Operation(name = "trace", kind = STREAM, lenient = true)
     public record TracePackets(@Nullable JsonNode packets) implements Request<StreamReply> {
@@ -54,9 +55,9 @@ public final class NodeRequests {
     }
 
     /**
-     * Applies the node's configuration file again and returns what changed.
+     * Reloads the node's configuration file and returns the changes.
      *
-     * @param check whether to report the changes without applying them
+     * @param check whether to report the changes without applying them (dry run)
      */
     @Operation(name = "reload", kind = COMMAND)
     public record Reload(boolean check) implements Request<ReloadReply> {}
@@ -73,7 +74,7 @@ public final class NodeRequests {
     @Operation(name = "keys", kind = QUERY, lenient = true)
     public record GetKeys() implements Request<KeysReply> {}
 
-    /** Starts a key rotation and returns the state before it. */
+    /** Starts a key rotation and returns the rotation status from before the request. */
     @Operation(name = "rotate", kind = COMMAND, lenient = true)
     public record RotateKeys() implements Request<KeysReply> {}
 

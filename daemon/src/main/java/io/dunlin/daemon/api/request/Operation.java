@@ -12,19 +12,25 @@ public @interface Operation {
     /** The value of the {@code "ask"} field, which is also the last segment of the HTTP path. */
     String name();
 
-    /** The kind, which decides the HTTP method and the concurrency limit. */
+    /** The request kind, which determines the permitted HTTP method and the concurrency limit. */
     Kind kind();
 
-    /** Whether unknown fields are ignored and scalars are coerced. Set only where a release has accepted such requests. */
+    /**
+     * Whether unknown fields are ignored and scalars are coerced. Enabled only for backward compatibility, on requests
+     * that an earlier release parsed leniently.
+     */
     boolean lenient() default false;
 
-    /** How a request is executed. Each kind has its own concurrency limit, so that none can starve the others. */
+    /**
+     * The execution category of a request. Each kind has its own concurrency limit, so that one kind cannot starve the
+     * others.
+     */
     enum Kind {
-        /** Changes nothing, and may be sent with HTTP GET. */
+        /** A read-only request, which may be sent with HTTP GET. */
         QUERY,
-        /** Changes something, reveals keys or may take long, and requires HTTP POST. */
+        /** A request that modifies state, reveals keys or may be slow. It requires HTTP POST. */
         COMMAND,
-        /** Sends replies for as long as the client stays connected, and requires HTTP POST. */
+        /** A request that streams replies for as long as the client stays connected. It requires HTTP POST. */
         STREAM
     }
 }

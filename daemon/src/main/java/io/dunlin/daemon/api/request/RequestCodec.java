@@ -17,9 +17,10 @@ import java.util.Objects;
 /**
  * Converts request records to and from JSON.
  *
- * <p>Decoding is strict, because a node that skipped a misspelled field would do something other than what it was told: see {@link RequestSchema}. An absent
- * or null field becomes null, false, zero or an empty collection, according to the component's type. Encoding omits those same values, so that a node of an
- * earlier version accepts every request that does not use a newer field.
+ * <p>Decoding is strict (see {@link RequestSchema}), because silently ignoring a misspelled field would change the
+ * meaning of the request. An absent or null field is decoded as null, false, zero or an empty collection, depending on
+ * the component's type. Encoding omits these default values, so that an older node accepts every request that does not
+ * use a newer field.
  */
 public final class RequestCodec {
     /** The field that names the operation. */
@@ -33,7 +34,8 @@ public final class RequestCodec {
         var builder = JsonMapper.builder()
                 .disable(
                         DeserializationFeature
-                                .FAIL_ON_UNKNOWN_PROPERTIES) // RequestSchema rejects them, with a better message.
+                                // RequestSchema rejects unknown fields, with a better error message.
+                                .FAIL_ON_UNKNOWN_PROPERTIES)
                 .disable(SerializationFeature.FAIL_ON_EMPTY_BEANS)
                 .defaultPropertyInclusion(include(JsonInclude.Include.NON_NULL));
         for (Class<?> type : List.of(List.class, Map.class)) {
@@ -58,14 +60,16 @@ public final class RequestCodec {
         return Objects.requireNonNull(type.getAnnotation(Operation.class), type.getName());
     }
 
-    /** Returns a request as it is sent, with the name of its operation. */
+    /** Encodes a request in its wire format: a JSON object with the operation name and the request's fields. */
     public static ObjectNode encode(Request<?> request) {
         return JSON.createObjectNode()
                 .put(OPERATION_FIELD, operation(request.getClass()).name())
                 .setAll(encodeFields(request));
     }
 
-    /** Returns the fields of a request, or of an object nested in one, that differ from their defaults. */
+    /**
+     * Encodes the fields of a request or nested record as a JSON object, omitting fields that have their default value.
+     */
     public static ObjectNode encodeFields(Object value) {
         return JSON.valueToTree(value);
     }
@@ -83,7 +87,7 @@ public final class RequestCodec {
         try {
             return JSON.treeToValue(json, type);
         } catch (JsonProcessingException e) {
-            // Jackson's message may quote a confidential value.
+            // Use a generic message, because Jackson's message may quote a confidential value.
             throw new BadInput("invalid request: check the types of its fields", e);
         }
     }

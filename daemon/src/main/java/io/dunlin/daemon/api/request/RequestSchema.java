@@ -66,7 +66,9 @@ public final class RequestSchema {
         }
     }
 
-    /** Hides the content of an object or array that could contain a confidential value. */
+    /**
+     * Formats a JSON value for an error message, redacting objects and arrays that could contain a confidential value.
+     */
     private static String abbreviate(JsonNode value) {
         if (value.isObject() && !value.isEmpty()) {
             return "{…}";
@@ -75,7 +77,7 @@ public final class RequestSchema {
         return hasText ? "[…]" : value.toString();
     }
 
-    /** The JSON value that a component's type requires. */
+    /** The JSON type required for a record component. */
     private enum Shape {
         STRING("a string"),
         BOOLEAN("true or false"),

@@ -8,7 +8,10 @@ import io.dunlin.daemon.api.reply.SecretsReply;
 import io.dunlin.daemon.api.spec.Confidential;
 import org.jspecify.annotations.Nullable;
 
-/** The requests about the secrets of a swarm. {@code secret} is a name or, for an existing secret, an ID. */
+/**
+ * The control API requests for swarm secrets. The {@code secret} field is the secret's name; an existing secret may
+ * also be identified by its ID.
+ */
 public final class SecretRequests {
     private SecretRequests() {}
 
@@ -25,7 +28,7 @@ public final class SecretRequests {
     public record CreateSecret(
             @JsonProperty(required = true) String secret,
             @Confidential @JsonProperty(required = true) String data) implements Request<SecretsReply> {
-        /** Omits the content. */
+        /** Returns a string representation that omits the secret's content. */
         @Override
         public String toString() {
             return "CreateSecret[secret=" + secret + "]";

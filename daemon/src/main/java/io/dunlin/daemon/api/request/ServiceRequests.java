@@ -16,7 +16,10 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The requests about services and their tasks. {@code network} may be null wherever it is unambiguous. */
+/**
+ * The control API requests for services and their tasks. The {@code network} field may be null if the network is
+ * unambiguous.
+ */
 public final class ServiceRequests {
     private ServiceRequests() {}
 
@@ -34,7 +37,7 @@ public final class ServiceRequests {
      * Creates a service and returns it.
      *
      * @param publish the host ports to publish, such as {@code 8080:80}
-     * @param tasks what the swarm runs for the service, or null if its backends are attached individually
+     * @param tasks the specification of the service's swarm tasks, or null if its backends are attached manually
      */
     @Operation(name = "create-service", kind = COMMAND)
     public record CreateService(
@@ -83,16 +86,18 @@ public final class ServiceRequests {
         }
     }
 
-    /** Removes a service and returns its last state. */
+    /** Removes a service and returns its state before the removal. */
     @Operation(name = "remove-service", kind = COMMAND)
     public record RemoveService(
             @Nullable String network,
             @JsonProperty(required = true) String service) implements Request<ServicesReply> {}
 
     /**
-     * Stops or resumes sending new connections to a backend on this node, and returns the service. Exactly one of {@code millis} and {@code resume} is given.
+     * Starts or cancels connection draining for a backend on this node, and returns the service. Exactly one of
+     * {@code millis} and {@code resume} must be set.
      *
-     * @param millis the time in milliseconds after which the remaining connections are reset, from 0 to 24 hours
+     * @param millis the drain timeout in milliseconds, from 0 to 24 hours, after which the remaining connections are
+     *     reset
      */
     @Operation(name = "drain", kind = COMMAND)
     public record DrainBackend(
@@ -110,10 +115,11 @@ public final class ServiceRequests {
             @JsonProperty(required = true) String service) implements Request<TasksReply> {}
 
     /**
-     * Returns the output of a service's tasks on all nodes.
+     * Returns the log output of a service's tasks on all nodes.
      *
-     * @param lines the number of final lines to return for a task that has no position, or null for the maximum
-     * @param positions the positions from an earlier reply at which to continue, by task ID
+     * @param lines the number of trailing lines to return for a task that has no entry in {@code positions}, or null
+     *     for the maximum
+     * @param positions the log cursors from an earlier reply, keyed by task ID; reading continues from there
      */
     @Operation(name = "task-output", kind = COMMAND)
     public record GetTaskOutput(

@@ -12,7 +12,7 @@ import io.dunlin.daemon.api.spec.HostAddresses;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The requests about the host's membership in a swarm. They are served even while no node runs. */
+/** The control API requests for the host's swarm membership. They are available even when no node is running. */
 public final class SwarmRequests {
     private SwarmRequests() {}
 
@@ -41,7 +41,7 @@ public final class SwarmRequests {
             @Confidential @Nullable String token,
             List<String> managers,
             @JsonUnwrapped HostAddresses addresses) implements Request<SwarmReply> {
-        /** Omits the token. */
+        /** Returns a string representation that omits the join token. */
         @Override
         public String toString() {
             return "JoinSwarm[managers=" + managers + ", addresses=" + addresses + "]";
@@ -63,10 +63,10 @@ public final class SwarmRequests {
             @JsonProperty(required = true) String role, boolean rotate) implements Request<SwarmReply> {}
 
     /**
-     * Returns the swarm's root CA, after making the requested changes, if any.
+     * Applies the requested changes to the swarm's root CA, if any, and returns the CA's state.
      *
      * @param rotate whether to start a rotation of the root CA
-     * @param certificateSeconds the new validity of node certificates in seconds, or null to keep it
+     * @param certificateSeconds the new validity period of node certificates in seconds, or null to leave it unchanged
      */
     @Operation(name = "swarm-ca", kind = COMMAND)
     public record ConfigureCa(boolean rotate, @Nullable Integer certificateSeconds) implements Request<TrustReply> {}

@@ -30,9 +30,9 @@ public record EndpointJson(
         @Nullable String service,
         @Nullable Integer weight) {
     /**
-     * Returns the JSON form of an endpoint that has a device.
+     * Returns the JSON representation of an endpoint that has a network device. In-memory endpoints are rejected.
      *
-     * @param hasGateway true to enable the gateway, false to follow the network's setting
+     * @param hasGateway true to enable the gateway, false to inherit the network's setting
      */
     public static EndpointJson of(EndpointSpec spec, boolean hasGateway) {
         if (spec.place() instanceof EndpointSpec.Place.InMemory) {
@@ -73,7 +73,7 @@ public record EndpointJson(
 
     private EndpointSpec.Place place() {
         if (namespace != null && pid != null) {
-            throw new BadInput("\"namespace\" and \"pid\" cannot be combined: give one of them");
+            throw new BadInput("\"namespace\" and \"pid\" cannot be combined: specify only one");
         }
         if (pid != null) {
             if (pid < 1) {

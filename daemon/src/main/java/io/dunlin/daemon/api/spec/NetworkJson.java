@@ -66,9 +66,9 @@ public record NetworkJson(
     }
 
     /**
-     * Returns the specification for a node without a swarm.
+     * Converts this object to a network specification for a standalone node.
      *
-     * @throws BadInput if a value is invalid or needs a swarm
+     * @throws BadInput if a value is invalid or requires a swarm
      */
     public NetworkSpec toSpec() {
         if (!swarm.equals(SwarmOptions.NONE)) {
@@ -80,9 +80,9 @@ public record NetworkJson(
     }
 
     /**
-     * Returns the specification for a swarm.
+     * Converts this object to a swarm network specification.
      *
-     * @throws BadInput if a value is not available in a swarm
+     * @throws BadInput if a setting is not supported in a swarm
      * @throws IllegalArgumentException if a value is invalid
      */
     public SwarmNetworkSpec toSwarmSpec() {
@@ -123,7 +123,10 @@ public record NetworkJson(
         }
     }
 
-    /** Every node answers at the first address of a subnet, so no other gateway address is possible. */
+    /**
+     * Checks that the gateway is the first address of its subnet. No other address is supported, because every node
+     * acts as the gateway at that address.
+     */
     private static void checkGateway(List<Cidr> subnets, IpAddress gateway) {
         Cidr subnet = subnets.stream()
                 .filter(each -> each.contains(gateway))

@@ -9,8 +9,9 @@ import java.util.List;
 /**
  * A change to the published ports of a service.
  *
- * @param added the ports to publish; each replaces an existing one with the same protocol and published number
- * @param removed the ports to unpublish; one without a published number matches every port with its target
+ * @param added the ports to publish; each replaces an existing entry with the same protocol and host port
+ * @param removed the ports to unpublish; an entry without a host port matches every published port with the same
+ *     protocol and target port
  */
 public record PublishedChange(List<PublishedPort> added, List<PublishedPort> removed) {
     public static final PublishedChange NONE = new PublishedChange(List.of(), List.of());
@@ -35,7 +36,7 @@ public record PublishedChange(List<PublishedPort> added, List<PublishedPort> rem
         }
     }
 
-    /** Formats ports as {@link #parse} reads them. */
+    /** Returns the string representation of each port. This is the inverse of {@link #parse}. */
     public static List<String> format(List<PublishedPort> ports) {
         return ports.stream().map(PublishedPort::toString).toList();
     }

@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Parses amounts of CPU and memory as Docker's options write them. */
+/** Parses CPU and memory quantities in the syntax of Docker's command-line options. */
 final class Quantities {
     private static final Pattern SIZE = Pattern.compile("(\\d+(?:\\.\\d+)?)\\s*([kmgt]?)(?:i?b)?");
     private static final Pattern NUMBER = Pattern.compile("[-+]?(\\d+\\.?\\d*|\\.\\d+)([eE][-+]?\\d+)?");
@@ -15,7 +15,8 @@ final class Quantities {
     private Quantities() {}
 
     static double cpus(String text) {
-        if (!NUMBER.matcher(text.strip()).matches()) { // Double.parseDouble also accepts Infinity, 0x1p3 and 2d.
+        // Check the syntax first, because Double.parseDouble would also accept Infinity, 0x1p3 and 2d.
+        if (!NUMBER.matcher(text.strip()).matches()) {
             throw new BadInput("invalid CPU count \"" + text + "\": expected a number such as 0.5 or 2");
         }
         return Double.parseDouble(text);

@@ -6,10 +6,12 @@ import io.dunlin.swarm.Replicas;
 import io.dunlin.swarm.TaskSpec;
 
 /**
- * The tasks of a new service, or a change to those of an existing one. An absent field keeps the current value or the default.
+ * The task settings of a new service, or an update to the task settings of an existing service. An absent field keeps
+ * its current or default value.
  *
- * <p>The JSON form is one flat object with the fields of all five parts, such as {@code {"image":"nginx","replicas":3}}. A new task option is a component of
- * one part and a line in that part's {@code applyTo}.
+ * <p>The JSON representation is one flat object with the fields of all five components, such as
+ * {@code {"image":"nginx","replicas":3}}. To add a task option, add a field to one of the component records and apply
+ * it in that record's {@code applyTo} method.
  */
 public record TaskChange(
         @JsonUnwrapped TaskWorkload workload,
@@ -17,13 +19,13 @@ public record TaskChange(
         @JsonUnwrapped TaskProcess process,
         @JsonUnwrapped TaskPlacement placement,
         @JsonUnwrapped TaskRollout rollout) {
-    /** Changes nothing. */
+    /** The empty change, which leaves all task settings unchanged. */
     public static final TaskChange NONE = placing(TaskPlacement.NONE);
 
-    /** What the tasks of a service run, and how they are scheduled. */
+    /** The task specification and the scheduling settings of a service. */
     public record Tasks(TaskSpec spec, Replicas replicas) {}
 
-    /** Returns a change of only the number of tasks. */
+    /** Returns a change that sets only the replica count. */
     public static TaskChange scale(int replicas) {
         return placing(TaskPlacement.of(replicas));
     }
@@ -33,9 +35,9 @@ public record TaskChange(
     }
 
     /**
-     * Returns the tasks of a new service.
+     * Returns the task settings of a new service.
      *
-     * @throws BadInput if a value is invalid, or there is nothing to run
+     * @throws BadInput if a value is invalid, or neither an image nor a program is specified
      */
     public Tasks create() {
         try {
@@ -46,7 +48,7 @@ public record TaskChange(
     }
 
     /**
-     * Returns the tasks of an existing service after this change.
+     * Returns the task settings that result from applying this change to an existing service.
      *
      * @throws BadInput if a value is invalid
      */

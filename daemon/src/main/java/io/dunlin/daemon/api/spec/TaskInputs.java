@@ -26,10 +26,13 @@ public record TaskInputs(
         List<String> withoutSecrets) {
     public static final TaskInputs NONE = adding(List.of(), List.of(), List.of());
 
-    /** Matches a variable name followed by something other than "=". Text that does not match may be a bare value, and is never quoted. */
+    /**
+     * Matches a variable name followed by a colon or a space instead of "=". Error messages quote only the matched
+     * name, because other input may be a secret value without a name.
+     */
     private static final Pattern MISTYPED_VARIABLE = Pattern.compile("([A-Z][A-Z0-9_]*)[: ].*", Pattern.DOTALL);
 
-    /** Returns a change that removes nothing. */
+    /** Returns a change that only adds environment variables, mounts and secrets. */
     public static TaskInputs adding(List<String> environment, List<String> mounts, List<String> secrets) {
         return new TaskInputs(environment, List.of(), mounts, List.of(), secrets, List.of());
     }
@@ -63,7 +66,8 @@ public record TaskInputs(
             String variable = environment.get(i);
             int equals = variable.indexOf('=');
             Matcher mistyped = MISTYPED_VARIABLE.matcher(equals < 0 ? variable : variable.substring(0, equals));
-            if (equals < 0 || mistyped.matches()) { // The "=" may be the padding of a Base64 value.
+            // Reject a mistyped separator even if the string contains "=", which may be the padding of a Base64 value.
+            if (equals < 0 || mistyped.matches()) {
                 throw new BadInput(
                         "environment variable " + (mistyped.matches() ? mistyped.group(1) : "number " + (i + 1))
                                 + " has no \"=\" after its name: expected NAME=VALUE");
@@ -80,7 +84,7 @@ public record TaskInputs(
         }
         if (!mounts.isEmpty() && !before.kind().equals(TaskSpec.IMAGE)) {
             throw new BadInput(
-                    "mounts apply only to images, because a program uses its host's file system: leave out the mount "
+                    "mounts apply only to images, because a program uses its host's file system: remove the mount "
                             + mounts.getFirst());
         }
         for (String mount : mounts) {

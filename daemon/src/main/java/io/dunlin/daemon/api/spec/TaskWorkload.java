@@ -10,7 +10,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The part of a {@link TaskChange} that says what tasks run: either a host program or a container image.
+ * The part of a {@link TaskChange} that specifies the workload: either a host program or a container image.
  *
  * @param program a host program followed by its arguments
  * @param arguments the new arguments of the program or image; an empty list removes them, and null keeps them
@@ -47,7 +47,7 @@ public record TaskWorkload(
                     "the service runs a program and cannot be changed to run an image: create another service");
         }
         if (!isImage && program != null && program.isEmpty()) {
-            throw new BadInput("the program is empty: give the program that the tasks should run");
+            throw new BadInput("the program is empty: specify the program that the tasks should run");
         }
         var command = new ArrayList<>(programWords().isEmpty() ? before.command() : programWords());
         if (image != null) {

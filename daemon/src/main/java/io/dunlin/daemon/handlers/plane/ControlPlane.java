@@ -13,10 +13,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The owner of a node's networks and services: the managers of its swarm, or the node itself. Implementations are thread-safe.
+ * Manages a node's networks and services, either through the swarm managers or locally on a standalone node.
+ * Implementations are thread-safe.
  *
- * <p>A null {@code network} argument selects the only network that fits. A rejected operation throws {@link BadInput}, {@link IllegalArgumentException} or
- * {@link IllegalStateException}.
+ * <p>If a {@code network} argument is null, the network is inferred, and must be unambiguous. A rejected operation
+ * throws {@link BadInput}, {@link IllegalArgumentException} or {@link IllegalStateException}.
  */
 public sealed interface ControlPlane permits StandaloneControlPlane, SwarmControlPlane {
     /** Returns the network with the given name, or all networks if the name is null. */
@@ -25,14 +26,17 @@ public sealed interface ControlPlane permits StandaloneControlPlane, SwarmContro
     /** Creates a network and returns it. */
     NetworksReply createNetwork(NetworkJson network) throws IOException;
 
-    /** Removes a network and returns its last state. With {@code force}, attached endpoints do not prevent the removal. */
+    /**
+     * Removes a network and returns its state before the removal. If {@code force} is true, the network is removed even
+     * if endpoints are attached.
+     */
     NetworksReply removeNetwork(String name, boolean force) throws IOException;
 
     List<ServicesReply.Service> services() throws IOException;
 
     ServicesReply.Service service(@Nullable String network, String name) throws IOException;
 
-    /** Creates a service and returns it. If {@code tasks} is null, nothing is run for the service. */
+    /** Creates a service and returns it. If {@code tasks} is null, the service has no tasks. */
     ServicesReply.Service createService(
             @Nullable String network, ServiceSpec spec, List<PublishedPort> published, @Nullable TaskChange tasks)
             throws IOException;
@@ -42,6 +46,6 @@ public sealed interface ControlPlane permits StandaloneControlPlane, SwarmContro
             @Nullable String network, String name, PublishedChange ports, @Nullable TaskChange tasks, boolean rollback)
             throws IOException;
 
-    /** Removes a service and returns its last state. */
+    /** Removes a service and returns its state before the removal. */
     ServicesReply.Service removeService(@Nullable String network, String name) throws IOException;
 }

@@ -24,9 +24,9 @@ import org.jspecify.annotations.Nullable;
  */
 public record LocalNetworks(NetworkReconciler reconciler, JoinPolicy participation) {
     /**
-     * Returns the given network name, or the name of the node's only network if it is null.
+     * Returns {@code name}, or the name of the node's only network if {@code name} is null.
      *
-     * @throws BadInput if the name is null and the node does not have exactly one network
+     * @throws BadInput if {@code name} is null and the node does not have exactly one network
      */
     public String resolve(@Nullable String name) {
         if (name != null) {
@@ -46,9 +46,10 @@ public record LocalNetworks(NetworkReconciler reconciler, JoinPolicy participati
     }
 
     /**
-     * Adds an endpoint to the desired state, and removes it again if it can never be attached.
+     * Adds an endpoint to the desired state, and rolls the change back if attaching the endpoint fails permanently.
      *
-     * @param gateway whether the endpoint reaches external addresses through the node, or null for the network's setting
+     * @param gateway whether the endpoint reaches external addresses through the node, or null to inherit the network's
+     *     setting
      */
     public void attach(String network, EndpointSpec spec, @Nullable Boolean gateway) throws IOException {
         reconciler.applyCommand(
@@ -97,7 +98,10 @@ public record LocalNetworks(NetworkReconciler reconciler, JoinPolicy participati
                 network, desired, spec, reconciler.pendingReason(item).orElse(null));
     }
 
-    /** Describes the endpoints that are not in the desired state, such as those of containers. The node's internal ones have no namespace and are omitted. */
+    /**
+     * Describes the attached endpoints that are not in the desired state, such as those of Docker containers. The
+     * node's internal endpoints, which have no network namespace, are omitted.
+     */
     private Stream<EndpointsReply.Endpoint> containers(DesiredNetwork network) {
         Set<String> desired =
                 network.endpoints().stream().map(DesiredNetwork.Endpoint::name).collect(Collectors.toSet());

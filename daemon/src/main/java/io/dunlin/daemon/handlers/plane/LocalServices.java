@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The services in the networks that this node is attached to, as its load balancer sees them. */
+/** The local load balancer's view of the services in the networks that this node is attached to. */
 public record LocalServices(OverlayNode node, NetworkReconciler reconciler) {
     /**
      * Returns the network with the given name, or the node's only network if the name is null.
@@ -71,7 +71,10 @@ public record LocalServices(OverlayNode node, NetworkReconciler reconciler) {
                 withAssignedPorts(networkName, service, reconciler.wanted().published(networkName, service)));
     }
 
-    /** Replaces each port that has no published number by the ports that this host has assigned for it, one for each backend. */
+    /**
+     * Replaces each published port that has no fixed host port with the host ports that this node has assigned to it,
+     * one per backend.
+     */
     List<PublishedPort> withAssignedPorts(String network, String service, List<PublishedPort> published) {
         return published.stream()
                 .flatMap(port -> port.published() == 0 ? assigned(network, service, port) : Stream.of(port))

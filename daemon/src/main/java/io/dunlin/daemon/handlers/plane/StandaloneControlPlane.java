@@ -16,7 +16,10 @@ import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The control plane of a node without a swarm. Changes go to the node's own desired state, and last until the node stops. */
+/**
+ * The control plane of a standalone node. Changes are applied to the node's own desired state, and are lost when the
+ * node stops.
+ */
 public record StandaloneControlPlane(
         NetworkReconciler reconciler, LocalNetworks localNetworks, LocalServices localServices)
         implements ControlPlane {

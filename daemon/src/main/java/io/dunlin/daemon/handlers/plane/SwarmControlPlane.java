@@ -20,7 +20,10 @@ import org.jspecify.annotations.Nullable;
 /** The control plane of a swarm node. Changes are committed to the cluster state by the managers, and apply to all nodes. */
 public record SwarmControlPlane(SwarmControl control, LocalNetworks localNetworks, LocalServices localServices)
         implements ControlPlane {
-    /** Returns the swarm's networks on a manager. A worker knows only those that it is attached to. */
+    /**
+     * On a manager, returns all networks of the swarm. On a worker, returns only the networks that the node is attached
+     * to.
+     */
     @Override
     public NetworksReply networks(@Nullable String name) throws IOException {
         if (!control.isManager()) {
@@ -70,7 +73,7 @@ public record SwarmControlPlane(SwarmControl control, LocalNetworks localNetwork
             @Nullable String network, String name, PublishedChange ports, @Nullable TaskChange tasks, boolean rollback)
             throws IOException {
         SwarmService service = swarm().service(network, name);
-        // An invalid change to the tasks must be rejected before the ports change.
+        // Validate the task update first, so that an invalid update leaves the published ports unchanged.
         TaskChange.Tasks updated = tasks == null ? null : validate(service, tasks);
         if (!ports.equals(PublishedChange.NONE)) {
             service = swarm().publish(
@@ -87,7 +90,7 @@ public record SwarmControlPlane(SwarmControl control, LocalNetworks localNetwork
         return describe(service);
     }
 
-    /** Returns the service's tasks as they would be after the change. */
+    /** Validates a task update without applying it, and returns the resulting task settings. */
     private static TaskChange.Tasks validate(SwarmService service, TaskChange change) {
         if (!service.error().isEmpty()) {
             throw new BadInput("service " + service.spec().name() + " cannot be updated: " + service.error());

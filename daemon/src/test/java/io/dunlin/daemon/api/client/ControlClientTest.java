@@ -53,7 +53,7 @@ class ControlClientTest {
                 // This request started later and times out, so the first one has already outlasted the timeout.
                 assertThatThrownBy(() -> asking.send(new ListServices()))
                         .isInstanceOf(IOException.class)
-                        .hasMessageStartingWith("the node did not answer within");
+                        .hasMessageStartingWith("the node did not respond within");
                 assertThat(answer).isNotDone();
                 node.write(ByteBuffer.wrap("{\"services\":[]}\n".getBytes(StandardCharsets.UTF_8)));
                 assertThat(answer.get().services()).isEmpty();
