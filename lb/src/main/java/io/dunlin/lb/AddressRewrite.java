@@ -11,7 +11,7 @@ import io.dunlin.vxlan.wire.UdpHeader;
 
 /**
  * Rewrites the addresses and ports of a packet (NAT). Checksums are updated incrementally (RFC 1624) instead of being
- * recomputed, so a corrupted packet stays detectably corrupted and the payload of a GSO packet is never read.
+ * recomputed, so a corrupt packet still fails its checksum, and the payload of a GSO packet is never read.
  */
 final class AddressRewrite {
     /** The UDP checksum value which means that the sender computed no checksum (RFC 768). */
@@ -20,7 +20,8 @@ final class AddressRewrite {
     private AddressRewrite() {}
 
     /**
-     * Rewrites a packet or GSO packet. Drops it if its partial checksum is not at the checksum offset of its protocol.
+     * Rewrites the addresses and ports of a packet or GSO packet. Drops the packet if it requests checksum offload at
+     * an offset other than that of its protocol's checksum field.
      *
      * @param packet the packet's current addresses and ports
      * @param to the new addresses and ports, of the same IP version
@@ -55,9 +56,10 @@ final class AddressRewrite {
     }
 
     /**
-     * Rewrites an ICMP error and the packet that it quotes. The quote may be truncated shortly after the ports.
+     * Rewrites an ICMP error and the original packet embedded in it. The embedded packet may be truncated shortly after
+     * its ports.
      *
-     * @param quoteAt the offset of the quoted IP header
+     * @param quoteAt the offset of the embedded IP header
      */
     static void rewriteError(
             PacketBatch batch,

@@ -7,8 +7,8 @@ import io.dunlin.vxlan.wire.Ipv6Header;
 import io.dunlin.vxlan.wire.Memory;
 
 /**
- * The source and destination addresses of a packet, each as the two halves of an {@link IpAddress}. Mutable, and reused
- * for every packet.
+ * The source and destination addresses of a packet, each stored as the upper and lower 64 bits of an {@link IpAddress}.
+ * Mutable, and reused for every packet.
  */
 final class Addresses {
     long sourceHigh;

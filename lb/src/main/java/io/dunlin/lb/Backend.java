@@ -48,9 +48,9 @@ public record Backend(
     }
 
     /**
-     * Returns a stateful filter that accepts a backend unless it conflicts with one that was tested earlier. Backends
-     * of one service may share a name only if they have different nodes and different addresses, as when several nodes
-     * use the same configuration file.
+     * Returns a stateful predicate that rejects a backend if it duplicates one tested earlier. Two backends of a
+     * service may have the same name only if they are on different nodes and have different addresses, which happens
+     * when several nodes use the same configuration file.
      */
     public static Predicate<Backend> distinct() {
         var nodes = new HashSet<List<String>>();

@@ -8,7 +8,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** Selects the backend for a new flow. Thread-safe and allocation-free. */
 sealed interface BackendSelector {
-    /** Returns the index of the selected candidate for the given client address. */
+    /** Selects a backend for the given client address, and returns its index among the eligible backends. */
     int choose(long clientHigh, long clientLow);
 
     /**
@@ -26,8 +26,8 @@ sealed interface BackendSelector {
     }
 
     /**
-     * Weighted round robin. All workers share the cursor, and nothing else, so the distribution is exact across
-     * workers.
+     * Weighted round robin. The round-robin counter is shared by all worker threads, so the distribution is exact
+     * across workers. They share no other mutable state.
      */
     final class RoundRobin implements BackendSelector {
         private final int[] turns;
@@ -46,7 +46,7 @@ sealed interface BackendSelector {
 
     /**
      * Selects the backend with the fewest flows relative to its weight. Ties are broken in round-robin order; otherwise
-     * every node would send the start of a burst to the first backend.
+     * all nodes would send the first connections of a burst to the same backend.
      */
     final class LeastFlows implements BackendSelector {
         private final Member[] candidates;
@@ -124,9 +124,9 @@ sealed interface BackendSelector {
     }
 
     /**
-     * Returns one round of the schedule, in which each candidate appears in proportion to its weight, spread as evenly
-     * as possible. The k-th of a candidate's w turns is placed at (k + 1/2) / w of the round, and the turns are sorted
-     * by that position.
+     * Builds one cycle of the weighted round-robin schedule, in which each backend appears in proportion to its weight,
+     * interleaved as evenly as possible. For a backend of weight w, its k-th occurrence is assigned the position (k +
+     * 1/2) / w, and all occurrences are sorted by position.
      */
     private static int[] turns(Member[] candidates) {
         int divisor = 0;

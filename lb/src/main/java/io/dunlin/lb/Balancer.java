@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Balancer {
     /**
-     * The maximum number of backends tried for a new flow. A backend is skipped if it already has a flow with the same
-     * ports, because the replies would be indistinguishable.
+     * The maximum number of backends tried for a new flow. A backend is skipped if the client already has a flow to it
+     * with the same ports, because the replies of the two flows would be indistinguishable.
      */
     private static final int MAX_TRIES = 8;
 
@@ -55,7 +55,10 @@ public final class Balancer {
         REWRITTEN,
         /** The packet was replaced by a TCP RST or an ICMP error; return it to the sender. */
         ANSWERED,
-        /** The packet was dropped, or is a fragment that is being {@linkplain #isHeld held}. */
+        /**
+         * The packet was dropped, or is an IP fragment that is {@linkplain #isHeld buffered} until the first fragment
+         * of its datagram arrives.
+         */
         DROPPED
     }
 
@@ -89,22 +92,25 @@ public final class Balancer {
     }
 
     /**
-     * Requests a prefetch of the flow of a packet that will soon be passed, unchanged, to {@link #outbound}. Calling
-     * this for a whole batch before processing it overlaps the cache misses. This is only a performance hint.
+     * Queues a prefetch of the flow table entry for a packet that will soon be passed, unchanged, to {@link #outbound}.
+     * Calling this method for a whole batch before processing the batch overlaps the cache misses. This is only a
+     * performance hint.
      */
     public void expectOutbound(PacketBatch batch, int index, int vni) {
         fetch.expectOutbound(batch, index, vni);
     }
 
-    /** Requests a prefetch of the flow of a packet that will soon be passed, unchanged, to {@link #inbound}. */
+    /**
+     * Queues a prefetch of the flow table entry for a packet that will soon be passed, unchanged, to {@link #inbound}.
+     */
     public void expectInbound(PacketBatch batch, int index, int vni) {
         fetch.expectInbound(batch, index, vni);
     }
 
     /**
-     * Returns whether the last packet was a fragment that arrived before the first fragment of its datagram. Such a
-     * fragment is not dropped, but must not be sent yet. When the first fragment arrives, the held one is appended to
-     * the same batch, to be validated and balanced like any other packet.
+     * Returns whether the last packet was an IP fragment that arrived before the first fragment of its datagram. Such a
+     * fragment is buffered instead of being dropped, and must not be sent yet. When the first fragment arrives, the
+     * buffered fragments are appended to its batch, to be validated and load-balanced like any other packet.
      */
     public boolean isHeld() {
         return fragments.isHeld();
@@ -189,7 +195,7 @@ public final class Balancer {
             if (record == NONE) {
                 return false;
             }
-            // Read under the lock, so the table is at least as recent as the flow.
+            // Read the service table while holding the shard lock, so that the table is at least as recent as the flow.
             ServiceTable now = services.getAcquire();
             if (hasEnded(shard, record, service, begins, now, nowNanos)) {
                 FlowTable.remove(shard, record, now);
@@ -208,7 +214,8 @@ public final class Balancer {
         Memory records = shard.records();
         int at = FlowShard.at(record);
         return service.isExpired(records, at, nowNanos)
-                || begins && FlowRecord.state(records, at) == FlowState.CLOSED // The client is reusing the port.
+                // The client is reusing the source port of a closed connection.
+                || begins && FlowRecord.state(records, at) == FlowState.CLOSED
                 || hasLostBackend(service, FlowRecord.member(records, at), now, nowNanos);
     }
 
@@ -236,7 +243,7 @@ public final class Balancer {
         try {
             ServiceTable now = services.getAcquire();
             int record = shard.findByService(key, service.id(), packet.destinationPort);
-            if (record == NONE) { // Otherwise another worker has just created the flow.
+            if (record == NONE) { // If the flow exists, another worker created it after the first lookup.
                 Member member = choose(shard, service, candidates, target, nowNanos, now);
                 if (member == null) {
                     return false;
@@ -295,8 +302,9 @@ public final class Balancer {
     }
 
     /**
-     * Returns whether the packet is the reply in a hairpin flow, and if so stores its translation in {@link #to}. The
-     * backend addresses such a reply to the VIP, which it saw as the source.
+     * Returns whether the packet is a reply in a hairpin flow (from a backend to itself through the VIP), and if so
+     * stores the translated addresses in {@link #to}. The backend sends such a reply to the VIP, because the request's
+     * source address was rewritten to the VIP.
      */
     private boolean translateHairpinReply(
             PacketBatch batch, int index, VirtualService service, int vni, long nowNanos) {
@@ -321,8 +329,8 @@ public final class Balancer {
     }
 
     /**
-     * Returns whether the packet, which is not addressed to a VIP, is an initial SYN whose replies an existing flow
-     * might rewrite.
+     * Returns whether the packet is an initial SYN that bypasses the VIP. Replies to such a SYN could match an existing
+     * load-balanced flow and be translated by mistake.
      */
     private boolean isDirectSyn(PacketBatch batch, FiveTuple.Kind kind) {
         return kind == FiveTuple.Kind.FLOW
@@ -332,8 +340,8 @@ public final class Balancer {
     }
 
     /**
-     * Returns whether replies to the SYN will reach the client unchanged. They will not if a connection through a VIP
-     * uses the same ports.
+     * Returns whether replies to a SYN that bypasses the VIP will reach the client untranslated. Returns false if a
+     * load-balanced connection between the same client and backend uses the same ports.
      */
     private boolean hasNoConflictingFlow(int vni, long nowNanos) {
         Addresses from = packet.addresses;
@@ -378,8 +386,8 @@ public final class Balancer {
     }
 
     /**
-     * Passes a packet, and any later fragments of it, unchanged. Not everything that a backend sends is a reply from
-     * the service.
+     * Lets a packet through untranslated, along with the remaining fragments of its datagram. A backend also sends
+     * traffic that does not belong to a load-balanced flow.
      */
     private Verdict pass(PacketBatch batch, int index, int vni, long nowNanos) {
         if (mayBeFromBackend()) {
@@ -398,7 +406,7 @@ public final class Balancer {
             if (record == NONE) {
                 return false;
             }
-            // Read under the lock, so the table is at least as recent as the flow.
+            // Read the service table while holding the shard lock, so that the table is at least as recent as the flow.
             ServiceTable now = services.getAcquire();
             int at = FlowShard.at(record);
             VirtualService service = now.virtualService(FlowRecord.service(shard.records(), at));
@@ -441,7 +449,7 @@ public final class Balancer {
 
     private Verdict reset(PacketBatch batch, int index, DropReason reason) {
         if (TcpReset.answer(batch, index, packet, to)) {
-            counters.drop(reason); // Counts the original packet, whose slot is reused for the RST.
+            counters.drop(reason); // Count the original packet as dropped, because the RST has overwritten it.
             return Verdict.ANSWERED;
         }
         return drop(batch, index, reason);

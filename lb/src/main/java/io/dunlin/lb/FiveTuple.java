@@ -19,7 +19,7 @@ final class FiveTuple {
     enum Kind {
         /** A packet with ports: TCP, UDP or ICMP echo. */
         FLOW,
-        /** An ICMP error, which quotes a packet that was sent in the opposite direction. */
+        /** An ICMP error, which embeds the start of a packet that was sent in the opposite direction. */
         ERROR,
         /** A non-initial fragment. */
         FRAGMENT,
@@ -30,8 +30,8 @@ final class FiveTuple {
     /** The maximum number of IPv6 extension headers, the same as in {@code IpCheck}. */
     private static final int MAX_EXTENSIONS = 8;
     /**
-     * The minimum number of transport header bytes that an ICMP error quotes (RFC 792). They contain the ports or the
-     * echo identifier.
+     * The minimum number of bytes of the original transport header that an ICMP error includes (RFC 792). These bytes
+     * contain the ports or the echo identifier.
      */
     private static final int MIN_QUOTED_BYTES = 8;
 
@@ -51,12 +51,13 @@ final class FiveTuple {
     }
 
     /**
-     * Reads the tuple of the packet quoted in an ICMP error. The quote has not been validated.
+     * Reads the five-tuple of the original packet embedded in an ICMP error. The embedded packet has not been
+     * validated.
      *
-     * @param ip the offset of the quoted IP header
+     * @param ip the offset of the embedded IP header
      * @param end the end offset of the ICMP error
      * @param version the IP version of the ICMP error itself
-     * @return whether the quote is a packet with ports
+     * @return whether the embedded packet is TCP, UDP or ICMP echo, and is long enough to contain the ports
      */
     boolean readQuote(Memory memory, int ip, int end, int version) {
         boolean begins = end - ip >= (version == 4 ? Ipv4Header.LENGTH : Ipv6Header.LENGTH)
@@ -133,8 +134,8 @@ final class FiveTuple {
     }
 
     /**
-     * Sets this tuple to the translation of a client's packet for the backend of its flow. The caller must hold the
-     * shard's lock.
+     * Sets this tuple to the addresses and ports that a client's packet has after translation to its flow's backend.
+     * The caller must hold the lock of the flow table shard.
      */
     void toBackend(FiveTuple fromClient, FlowShard shard, int record) {
         Memory records = shard.records();

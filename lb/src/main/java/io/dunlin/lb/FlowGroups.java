@@ -3,23 +3,24 @@ package io.dunlin.lb;
 import io.dunlin.vxlan.wire.Memory;
 
 /**
- * The flow records of a shard, placed by the hash of the client in groups of {@value #SIZE}. Each record has an 8-bit
- * tag taken from the hash. A lookup reads the group's tags, which are compact enough to stay in the CPU cache, and then
- * only the matching record. That costs one cache miss, whereas a separate index would cost two. A record whose group is
- * full is a <em>stray</em>: it is stored in the next group with free space after that of the previous stray, with a tag
- * that no lookup matches.
+ * The flow records of one flow table shard, stored in hash buckets (groups) of {@value #SIZE} records and hashed by the
+ * client's address and port. Each record has an 8-bit tag taken from the hash. A lookup reads the group's tags, which
+ * are compact enough to stay in the CPU cache, and then only the matching record. That costs one cache miss, whereas a
+ * separate index would cost two. If a group is full, the new record becomes an <em>overflow record</em>: it is stored
+ * in the next group with a free slot, searching from the previous overflow record, and gets a tag that no lookup
+ * matches.
  *
- * <p>Probing the adjacent group, as other grouped hash tables do, or storing strays there would not work well. The hash
- * covers only the client, so that both directions find the same record, and a client that contacts a thousand services
- * from one port would fill sixty consecutive groups. Other clients' flows in those groups would become strays too, and
- * each new flow of that client would have to scan all of them.
+ * <p>Overflowing into the adjacent group, as other bucketized hash tables do, would cause clustering. The hash covers
+ * only the client, so that both directions find the same record. A client that contacts a thousand services from one
+ * port would therefore fill sixty consecutive groups. Other clients' flows in those groups would overflow too, and each
+ * new flow of that client would have to scan all sixty groups.
  *
  * <p>Guarded by the shard's lock.
  */
 final class FlowGroups {
     private static final int SIZE = 16;
 
-    /** The lowest tag derived from a hash. Lower values are reserved. */
+    /** The lowest tag derived from a hash. Lower values are reserved for free slots and overflow records. */
     private static final int FIRST_TAG = 2;
 
     private static final int FREE = 0;
@@ -28,23 +29,23 @@ final class FlowGroups {
     private static final long LOWEST_BITS = 0x0101_0101_0101_0101L;
     private static final long HIGHEST_BITS = 0x8080_8080_8080_8080L;
 
-    /** The bit set that contains only the last record of a group. */
+    /** The match bitmask that selects only the last slot of a bucket. */
     private static final long LAST = 1L << 60;
 
     private final int count;
-    /** The tags: two words per group, with eight tags per word. */
+    /** The 8-bit hash tags of all slots, packed eight per {@code long}, with two {@code long}s per bucket. */
     private final long[] tags;
 
     private final Memory records;
 
-    /** The group that received the most recent stray. */
+    /** The index of the bucket in which the most recent overflow record was stored. */
     private int strays;
 
     /**
-     * Allocates empty groups.
+     * Allocates empty hash buckets.
      *
-     * @param count the number of groups
-     * @throws OutOfMemoryError if the groups cannot be allocated
+     * @param count the number of buckets
+     * @throws OutOfMemoryError if the buckets cannot be allocated
      */
     FlowGroups(int count, FlowMemory memory) {
         this.count = count;
@@ -52,7 +53,7 @@ final class FlowGroups {
         records = memory.allocate(count * SIZE * FlowRecord.BYTES);
     }
 
-    /** Returns the number of groups needed to hold the given number of records with few strays. */
+    /** Returns the number of buckets needed to hold the given number of flow records with few bucket overflows. */
     static int countFor(int records) {
         return (records + SIZE - 1) / SIZE * 4 / 3 + 1;
     }
@@ -61,12 +62,12 @@ final class FlowGroups {
         return count;
     }
 
-    /** Returns the number of records above which strays become frequent. */
+    /** Returns the number of flow records above which bucket overflows become frequent and the table should grow. */
     int growThreshold() {
         return capacity() / 4 * 3;
     }
 
-    /** Returns the number of record slots. */
+    /** Returns the total number of slots for flow records. */
     int capacity() {
         return count * SIZE;
     }
@@ -75,34 +76,40 @@ final class FlowGroups {
         return records;
     }
 
-    /** Returns the home group of a hash. */
+    /** Returns the index of the bucket that a hash maps to. */
     int group(long hash) {
         return (int) ((hash >>> 8 & 0xffff_ffffL) * count >>> 32);
     }
 
     /**
-     * Returns the group's records whose tag matches the hash, as a bit set for {@link #first}. The set contains every
-     * match that is not a stray, and may contain a few false positives.
+     * Returns a bitmask of the bucket's slots whose tag matches the hash, to be decoded with {@link #first}. The result
+     * may contain a few false positives, and does not cover overflow records.
      */
     long candidates(int group, long hash) {
         return tagged(group, tag(hash));
     }
 
-    /** Returns the record that most likely has the hash, or an arbitrary record of its group if no tag matches. */
+    /**
+     * Returns the index of the first flow record whose tag matches the hash, or of an arbitrary record in the same
+     * bucket if no tag matches. Used for prefetching.
+     */
     int likely(long hash) {
         int group = group(hash);
         return first(group, candidates(group, hash) | LAST);
     }
 
-    /** Returns the first record of a bit set. The remaining records are {@code set & set - 1}. */
+    /**
+     * Returns the index of the first flow record selected by a match bitmask. To advance to the next match, clear the
+     * lowest set bit: {@code set & set - 1}.
+     */
     static int first(int group, long set) {
         int bit = Long.numberOfTrailingZeros(set);
         return group * SIZE + (bit >>> 3) + ((bit & 4) << 1);
     }
 
     /**
-     * Claims a free slot, in the hash's home group if possible, and returns its record number. At least one slot must
-     * be free.
+     * Allocates a slot for a flow record, in the bucket that the hash maps to if possible, and returns the slot's
+     * index. At least one slot in the table must be free.
      */
     int claim(long hash) {
         int group = group(hash);
@@ -134,8 +141,8 @@ final class FlowGroups {
     }
 
     /**
-     * Returns the bit set of the group's records with the given tag. Bit 8n represents record n, and bit 8n + 4
-     * represents record 8 + n. Records that follow a match may be false positives.
+     * Returns a bitmask of the bucket's slots that have the given tag. Bit 8n represents slot n, and bit 8n + 4
+     * represents slot 8 + n. Slots after a true match may be false positives.
      */
     private long tagged(int group, int tag) {
         long pattern = tag * LOWEST_BITS;

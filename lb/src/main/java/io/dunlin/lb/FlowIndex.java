@@ -1,9 +1,9 @@
 package io.dunlin.lb;
 
 /**
- * A hash index of flow records that uses open addressing with linear probing. It stays at most half full as long as
- * memory is available. A slot stores the hash and the number of a record, so a record is read only if all 32 hash bits
- * match, and never during growth or removal. Guarded by the shard's lock.
+ * A hash index of flow records that uses open addressing with linear probing. The load factor stays at or below 50% as
+ * long as memory is available. Each slot stores a record's hash and index, so a record is read only if all 32 hash bits
+ * match, and never during resizing or removal. Guarded by the lock of the flow table shard.
  */
 final class FlowIndex {
     /** The slot number that means "not found". */
@@ -51,7 +51,7 @@ final class FlowIndex {
         }
     }
 
-    /** Returns the record number stored in an occupied slot. */
+    /** Returns the index of the flow record that an occupied hash slot points to. */
     int record(int slot) {
         return (int) slots[slot] - 1;
     }
@@ -68,14 +68,14 @@ final class FlowIndex {
     }
 
     /**
-     * Returns whether the index is too full to accept another entry. Free slots must remain, because they terminate
-     * unsuccessful lookups.
+     * Returns whether the index is too full to accept another entry. Some slots must stay free, because an unsuccessful
+     * lookup stops probing only at a free slot.
      */
     boolean isCrowded() {
         return size >= slots.length / 8 * 7;
     }
 
-    /** Adds an entry. The index must not be {@linkplain #isCrowded crowded}. */
+    /** Adds an entry for a flow record. The index must not be {@linkplain #isCrowded full}. */
     void add(int hash, int record) {
         size++;
         put((long) hash << 32 | record + 1);

@@ -3,8 +3,8 @@ package io.dunlin.lb;
 import io.dunlin.vxlan.wire.IpAddress;
 
 /**
- * The client side of a flow. It appears in the packets of both directions, so it is the primary lookup key. Mutable,
- * and reused for every packet.
+ * The lookup key of a flow: the network, the protocol, and the client's address and port. These fields appear in the
+ * packets of both directions. Mutable, and reused for every packet.
  */
 final class FlowKey {
     int vni;

@@ -17,9 +17,9 @@ final class FlowMemory {
     private final AllocationFailures indexFailures = new AllocationFailures();
 
     /**
-     * Tracks failed allocations. Before the JVM fails an allocation it runs the garbage collector, and for direct
-     * memory it also waits half a second, all while the caller holds a shard's lock. After one failure, therefore, no
-     * shard allocates for a while.
+     * Tracks allocation failures and enforces a backoff. Before the JVM throws {@link OutOfMemoryError}, it runs the
+     * garbage collector, and for direct memory it also waits half a second, all while the caller holds the lock of a
+     * flow table shard. After one failure, all shards therefore suspend allocation for the backoff period.
      */
     static final class AllocationFailures {
         private final AtomicLong count = new AtomicLong();
@@ -69,12 +69,12 @@ final class FlowMemory {
         return words.apply(count);
     }
 
-    /** Returns the failures to allocate records. */
+    /** Returns the failure counter and backoff state for allocations of flow records. */
     AllocationFailures recordFailures() {
         return recordFailures;
     }
 
-    /** Returns the failures to allocate indexes for existing records. */
+    /** Returns the failure counter and backoff state for allocations of hash indexes. */
     AllocationFailures indexFailures() {
         return indexFailures;
     }

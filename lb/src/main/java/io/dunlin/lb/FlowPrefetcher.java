@@ -5,18 +5,18 @@ import io.dunlin.vxlan.wire.Memory;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * Prefetches the records of flows that are about to be looked up. In a large table each record is a cache miss, and the
- * CPU executes only about 300 instructions past a miss, little more than one lookup. This class loads the records back
- * to back, so that their misses overlap. With a million flows, that reduces the lookup time to 0.6 of the original
+ * Prefetches the flow table entries that are about to be looked up. In a large table every lookup incurs a cache miss,
+ * and the CPU's out-of-order window of about 300 instructions covers little more than one lookup. This class loads the
+ * entries back to back, so that their cache misses overlap. With a million flows, that reduces the lookup time by 40%
  * ({@code FlowTableBenchmark}).
  *
- * <p>No lock is taken: the data may change concurrently, but no decision depends on it. Each worker has its own
- * instance.
+ * <p>No lock is taken: the entries may change concurrently, but the loaded values are never used. Each worker has its
+ * own instance.
  */
 final class FlowPrefetcher {
     /**
-     * The maximum number of records prefetched at once. With more, the first would be evicted from the L1 cache before
-     * they are used.
+     * The maximum number of flow records prefetched at once. With a larger batch, the earliest records would be evicted
+     * from the L1 cache before they are used.
      */
     private static final int MAX_BATCH = 64;
 
@@ -74,7 +74,7 @@ final class FlowPrefetcher {
         }
     }
 
-    /** Loads the records queued since the last call, if any. */
+    /** Loads the flow records queued since the last call into the CPU cache. */
     void run() {
         if (count == 0) {
             return;

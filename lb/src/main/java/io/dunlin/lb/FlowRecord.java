@@ -53,7 +53,7 @@ final class FlowRecord {
         memory.hostI64(at + SEQUENCES, 0);
     }
 
-    /** Sets {@code key} to the key of a record, and returns it. */
+    /** Copies the lookup key of a flow record into {@code key}, and returns {@code key}. */
     static FlowKey key(Memory memory, int at, FlowKey key) {
         return key.set(
                 vni(memory, at),
@@ -147,8 +147,8 @@ final class FlowRecord {
     }
 
     /**
-     * Returns whether the record is the client's flow to the given service port. The VNI is not compared, because a
-     * service ID belongs to only one network.
+     * Returns whether the flow record matches the given client, service and VIP port. The VNI is not compared, because
+     * a service ID belongs to only one network.
      */
     static boolean matchesService(Memory memory, int at, FlowKey key, int service, int vipPort) {
         return memory.hostI64(at + CLIENT_LOW) == key.clientLow
@@ -157,7 +157,7 @@ final class FlowRecord {
                 && protocol(memory.hostI64(at + BACK)) == key.protocol;
     }
 
-    /** Returns whether the record is the client's flow with the given backend address and port. */
+    /** Returns whether the flow record matches the given client, backend address and backend port. */
     static boolean matchesBackend(
             Memory memory, int at, FlowKey key, long backendHigh, long backendLow, int backendPort, boolean hairpin) {
         return memory.hostI64(at + CLIENT_LOW) == key.clientLow
@@ -172,7 +172,10 @@ final class FlowRecord {
         return words(service, key.clientPort << 16 | vipPort);
     }
 
-    /** Returns the {@code BACK} word without its state field. */
+    /**
+     * Packs the hairpin flag, protocol, VNI and backend port as in the record's {@code BACK} word, omitting the 16-bit
+     * state field.
+     */
     private static long back(FlowKey key, int backendPort, boolean hairpin) {
         int network = key.vni | key.protocol << PROTOCOL_SHIFT | (hairpin ? HAIRPIN : 0);
         return (long) network << 16 | backendPort;

@@ -5,24 +5,25 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 
 /**
- * One shard of the flow table, which holds the flows of a subset of the clients. Callers must hold its
+ * One shard of the flow table, which holds the flows of a subset of the clients. Callers must hold the shard's
  * {@linkplain #lock lock}.
  *
- * <p>A shard has one capacity for <em>settled</em> flows, which have seen traffic in both directions, and a small
- * additional capacity for opening flows. A new flow takes a free slot or evicts the oldest opening flow. It never
- * evicts a settled flow, so a SYN flood cannot break established connections. If a flow settles while the shard is
- * full, it evicts the least useful flow of a small sample.
+ * <p>A shard limits the number of <em>established</em> flows, which have seen traffic in both directions, and has a
+ * small additional capacity for <em>half-open</em> flows, whose TCP handshake is incomplete or which have received no
+ * reply. A new flow takes a free slot or evicts the oldest half-open flow. It never evicts an established flow, so a
+ * SYN flood cannot break established connections. If a flow becomes established while the shard is full, the
+ * lowest-priority flow in a small sample is evicted.
  *
  * <p>The shard grows on demand. If it cannot allocate memory, it is limited to its current capacity.
  *
- * <p>A lookup searches the client's {@linkplain FlowGroups group} first, and then the stray index for its direction, if
- * there are strays.
+ * <p>A lookup searches the client's {@linkplain FlowGroups hash bucket} first, and then, if any bucket has overflowed,
+ * the overflow index for the packet's direction.
  */
 final class FlowShard {
-    /** The record number that means "not found". */
+    /** The record index that a lookup returns when no flow matches. */
     static final int NONE = -1;
 
-    /** The number of records sampled to select one for eviction. */
+    /** The number of flows sampled when choosing a flow to evict. */
     private static final int SAMPLE = 32;
 
     private static final int INITIAL_GROUPS = 4;
@@ -37,7 +38,9 @@ final class FlowShard {
         }
     }
 
-    /** The number of spins before a waiting thread yields, possibly to the thread that holds the lock. */
+    /**
+     * The number of spin iterations before a waiting thread yields the CPU, so that a descheduled lock holder can run.
+     */
     private static final int SPINS = 100;
 
     @SuppressWarnings("unused") // Accessed through LOCKED.
@@ -48,7 +51,10 @@ final class FlowShard {
     private final int configuredMaxSettled;
     private final int configuredMaxRecords;
     private final int maxGroups;
-    /** The effective limits, here and in {@code maxRecords}: the configured values, or lower ones if memory ran out. */
+    /**
+     * The effective limit on established flows. This limit and {@code maxRecords} are lowered below their configured
+     * values if an allocation fails.
+     */
     private int maxSettled;
 
     private int maxRecords;
@@ -66,7 +72,7 @@ final class FlowShard {
     /**
      * Creates an empty shard.
      *
-     * @param seed the hash seed of the table's keys
+     * @param seed the seed with which flow keys are hashed
      */
     FlowShard(long seed, int maxSettled, int maxOpening, FlowMemory memory) {
         this.moved = new FlowKey(seed);
@@ -102,14 +108,17 @@ final class FlowShard {
     }
 
     /**
-     * Returns the groups, for {@link FlowPrefetcher}, which does not take the lock. The result may be stale, but is safely
-     * published through its final fields.
+     * Returns the hash buckets for {@link FlowPrefetcher}, which reads them without locking. The returned object may be
+     * stale, but is safely published because the fields that the prefetcher reads are final.
      */
     FlowGroups groups() {
         return groups;
     }
 
-    /** Returns the memory that the offsets from {@link #at} refer to. Any {@link #insert} may replace it. */
+    /**
+     * Returns the memory that holds the flow records, at the offsets given by {@link #at}. Any {@link #insert} may
+     * reallocate this memory.
+     */
     Memory records() {
         return groups.records();
     }
@@ -127,7 +136,10 @@ final class FlowShard {
         return settled;
     }
 
-    /** Returns the exclusive upper bound of record numbers. Records are renumbered when the shard grows. */
+    /**
+     * Returns the number of slots, which is the exclusive upper bound of record indexes. Indexes change when the shard
+     * grows.
+     */
     int capacity() {
         return groups.capacity();
     }
@@ -140,7 +152,7 @@ final class FlowShard {
         return evictedSettled;
     }
 
-    /** Returns the client's flow to a service port, or {@link #NONE}. */
+    /** Returns the record index of the flow from the client to the given service and VIP port, or {@link #NONE}. */
     int findByService(FlowKey key, int service, int vipPort) {
         Memory records = groups.records();
         int group = groups.group(key.hash);
@@ -166,7 +178,9 @@ final class FlowShard {
         return NONE;
     }
 
-    /** Returns the client's flow with a backend address and port, or {@link #NONE}. */
+    /**
+     * Returns the record index of the flow between the client and the given backend address and port, or {@link #NONE}.
+     */
     int findByBackend(FlowKey key, long backendHigh, long backendLow, int backendPort, boolean hairpin) {
         Memory records = groups.records();
         int group = groups.group(key.hash);
@@ -195,8 +209,9 @@ final class FlowShard {
     }
 
     /**
-     * Inserts a new flow in the opening state. The caller must first remove the {@link #victimOfInsert}. Returns the
-     * record, or {@link #NONE} if it would be a stray and there is no memory to index it.
+     * Inserts a new half-open flow. The caller must first evict the flow returned by {@link #victimOfInsert}. Returns
+     * the record index, or {@link #NONE} if the hash bucket is full and there is no memory to grow the overflow
+     * indexes.
      */
     int insert(FlowKey key, int service, int vipPort, Member member, int backendPort, int ticks) {
         if (size >= groups.growThreshold() && groups.count() < maxGroups) {
@@ -225,7 +240,10 @@ final class FlowShard {
         return opening.oldest();
     }
 
-    /** Returns the flow to evict before another settles, or {@link #NONE} if there is free capacity. */
+    /**
+     * Returns the flow to evict before another flow becomes established, or {@link #NONE} if the limit on established
+     * flows has not been reached.
+     */
     int victimOfSettling(int ticks) {
         if (settled < maxSettled) {
             return NONE;
@@ -256,7 +274,7 @@ final class FlowShard {
         return opening.contains(record);
     }
 
-    /** Marks an opening flow as settled. There must be capacity for another settled flow. */
+    /** Marks a half-open flow as established. The limit on established flows must not have been reached. */
     void settle(int record) {
         opening.remove(record);
         settled++;
@@ -305,7 +323,7 @@ final class FlowShard {
         }
     }
 
-    /** Lowers the limits to fit the current capacity, and reserves a sixteenth of the slots for opening flows. */
+    /** Lowers the flow limits to fit the memory already allocated, reserving 1/16 of the slots for half-open flows. */
     private void limitToCapacity() {
         maxSettled = Math.min(configuredMaxSettled, groups.growThreshold());
         maxRecords = Math.min(configuredMaxRecords, groups.growThreshold() + groups.capacity() / 16);
@@ -335,8 +353,8 @@ final class FlowShard {
     }
 
     /**
-     * Returns whether another stray can be indexed. An index that cannot grow fills beyond its usual load factor, but
-     * never completely.
+     * Grows the overflow indexes if necessary, and returns whether they can accept another entry. An index that cannot
+     * grow is filled beyond its usual load factor, but never completely.
      */
     private boolean canIndexStray(int ticks) {
         if (memory.indexFailures().allow(ticks)) {

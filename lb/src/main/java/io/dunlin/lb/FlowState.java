@@ -17,7 +17,7 @@ import io.dunlin.vxlan.wire.TcpHeader;
  * only after traffic in both directions, which a one-sided flood cannot produce.
  */
 final class FlowState {
-    /** The state of an unused record. */
+    /** The state of an unused slot in the flow table. */
     static final int FREE = 0;
 
     static final int OPENING = 1;
@@ -90,8 +90,8 @@ final class FlowState {
     }
 
     /**
-     * Ranks a flow by the cost of evicting it. From lowest to highest: closed, half-closed, connectionless, and open
-     * TCP connections.
+     * Returns the retention priority of a flow; flows with a lower priority are evicted first. From lowest to highest:
+     * closed TCP, half-closed TCP, UDP or ICMP, and open TCP connections.
      */
     static int usefulness(int state, int protocol) {
         return switch (state) {

@@ -7,31 +7,36 @@ import java.util.random.RandomGenerator;
 
 /**
  * The connection tracking table, which maps each flow between a local workload and a service to its backend. All
- * workers of a node share one table, because a flow's replies may arrive on a different worker than the one that sent
- * its packets.
+ * workers of a node share one table, because the two directions of a flow may be processed by different workers.
  *
- * <p>The table is bounded. It holds the configured number of settled flows, which have seen traffic in both directions,
- * plus a sixteenth of that for opening flows. It grows on demand to about 110 bytes per flow, mostly in direct memory,
- * and never shrinks. It allocates nothing else. If the JVM has no memory for growth, the table behaves as if it were
- * full and retries a minute later. The failed attempt may stall workers for half a second.
+ * <p>The table is bounded. It holds the configured number of established flows, which have seen traffic in both
+ * directions, plus 1/16 of that number of half-open flows, whose TCP handshake is incomplete or which have received no
+ * reply. It grows on demand to about 110 bytes per flow, mostly in direct memory, and never shrinks. It allocates
+ * nothing else. If the JVM has no memory for growth, the table behaves as if it were full and retries a minute later.
+ * The failed attempt may stall workers for half a second.
  *
  * <p>Thread-safe. The table has {@value #SHARDS} shards, selected by the client's address and port, which appear in the
  * packets of both directions. Each packet locks one shard for the duration of a lookup.
  */
 public final class FlowTable {
+    /** The default limit on established flows. */
     public static final int DEFAULT_MAX_FLOWS = 1 << 20;
 
+    /** The lowest valid limit on established flows. */
     public static final int LEAST_FLOWS = 1024;
+
+    /** The highest valid limit on established flows. */
     public static final int MOST_FLOWS = 1 << 24;
+
     private static final int SHARDS = 64;
-    /** The number of records above which the table exceeds a typical L2 cache. */
+    /** The number of flow records above which the table no longer fits in a typical L2 cache. */
     private static final int LARGE = 1 << 15;
     /**
      * The headroom of each shard above the mean load, in standard deviations, because hashing fills the shards
      * unevenly.
      */
     private static final int HEADROOM_DEVIATIONS = 6;
-    /** The ratio of the capacity for settled flows to the capacity reserved for opening flows. */
+    /** The ratio of the capacity for established flows to the capacity reserved for half-open flows. */
     private static final int OPENING_SHARE = 16;
 
     private static final int BACKEND_BITS = 1 << 14;
@@ -40,7 +45,10 @@ public final class FlowTable {
     private final FlowMemory memory;
     private final FlowShard[] shards = new FlowShard[SHARDS];
     private final FragmentTable fragments = new FragmentTable();
-    /** A Bloom filter of all backends that have ever had a flow, so that fragments from other hosts can be skipped. */
+    /**
+     * A Bloom filter of the addresses of all backends that have ever had a flow. IP fragments from any other address
+     * bypass fragment tracking.
+     */
     private final AtomicLongArray backends = new AtomicLongArray(BACKEND_BITS / Long.SIZE);
 
     /** Whether a flow has ever been created. Until then, packets that are not addressed to a VIP skip the lookup. */
@@ -49,7 +57,7 @@ public final class FlowTable {
     /**
      * Creates an empty table.
      *
-     * @param maxFlows the maximum number of settled flows, from {@value #LEAST_FLOWS} to {@value #MOST_FLOWS}
+     * @param maxFlows the maximum number of established flows, from {@value #LEAST_FLOWS} to {@value #MOST_FLOWS}
      * @param random an unpredictable source for the hash seed, so that an attacker cannot construct colliding flows
      */
     public FlowTable(int maxFlows, RandomGenerator random) {
@@ -70,7 +78,7 @@ public final class FlowTable {
         }
     }
 
-    /** Returns the number of flows, including opening flows. */
+    /** Returns the total number of flows, including those that are not yet established. */
     public int size() {
         int size = 0;
         for (FlowShard shard : shards) {
@@ -84,7 +92,7 @@ public final class FlowTable {
         return size;
     }
 
-    /** Returns the number of settled flows, which have seen traffic in both directions. */
+    /** Returns the number of established flows, which have seen traffic in both directions. */
     public int settled() {
         int settled = 0;
         for (FlowShard shard : shards) {
@@ -98,7 +106,7 @@ public final class FlowTable {
         return settled;
     }
 
-    /** Returns how many opening flows have been evicted because the table was full. */
+    /** Returns the number of half-open or unreplied flows that were evicted because the table was full. */
     public long evictedOpening() {
         long evicted = 0;
         for (FlowShard shard : shards) {
@@ -112,7 +120,7 @@ public final class FlowTable {
         return evicted;
     }
 
-    /** Returns how many settled flows have been evicted because the table was full. */
+    /** Returns the number of established flows that were evicted because the table was full. */
     public long evictedSettled() {
         long evicted = 0;
         for (FlowShard shard : shards) {
@@ -131,12 +139,18 @@ public final class FlowTable {
         return memory.failures();
     }
 
-    /** Returns whether the records exceed the CPU cache, so that {@linkplain FlowPrefetcher prefetching} pays off. */
+    /**
+     * Returns whether the table has outgrown the CPU cache, so that {@linkplain FlowPrefetcher prefetching} is
+     * worthwhile.
+     */
     boolean isLarge() {
         return shards[0].groups().capacity() >= LARGE / SHARDS; // All shards have about the same size.
     }
 
-    /** Returns a new key with this table's seed, for reuse by one thread. */
+    /**
+     * Returns a new lookup key that uses this table's hash seed. The key is mutable, and must be confined to one
+     * thread.
+     */
     FlowKey newKey() {
         return new FlowKey(seed);
     }
@@ -184,8 +198,8 @@ public final class FlowTable {
     }
 
     /**
-     * Adds a new flow to a shard that the caller has locked. Returns its record, or {@link FlowShard#NONE} if there is
-     * no memory for it.
+     * Adds a new flow to a shard that the caller has locked. Returns the index of the flow's record, or
+     * {@link FlowShard#NONE} if no memory is available.
      */
     int insert(
             FlowShard shard,
@@ -212,9 +226,9 @@ public final class FlowTable {
     }
 
     /**
-     * Returns whether no flow connects the client's port with the given backend port. The caller must have locked the
-     * shard. A closed or expired flow is removed and does not count, as in Linux conntrack; otherwise it would rewrite
-     * the replies of the next connection.
+     * Returns whether the client's port and the given backend port are available for a new flow, that is, whether no
+     * existing flow connects them. The caller must have locked the shard. As in Linux conntrack, a closed or expired
+     * flow is removed and does not count; otherwise the stale flow would translate the replies of the new connection.
      */
     static boolean isFree(
             FlowShard shard,
@@ -249,7 +263,7 @@ public final class FlowTable {
         shard.remove(record);
     }
 
-    /** Records a packet of the flow, and moves the flow to the given state. */
+    /** Updates the flow's last-seen time, and moves the flow to the given connection tracking state. */
     static void advance(FlowShard shard, int record, int state, int ticks, ServiceTable services) {
         int at = FlowShard.at(record);
         FlowRecord.setLastSeen(shard.records(), at, ticks);

@@ -24,7 +24,10 @@ public record FlowTimeouts(
     private static final Duration MIN_TIMEOUT = Duration.ofSeconds(1);
     private static final Duration MAX_TIMEOUT = Duration.ofDays(7); // The flow clock wraps after seven weeks.
 
-    /** The keepalive interval plus five minutes for the probes to be answered. RFC 5382 (REQ-5) requires four. */
+    /**
+     * The default TCP keepalive time of two hours, plus five minutes for the probes to be answered. RFC 5382 (REQ-5)
+     * requires a margin of at least four minutes.
+     */
     private static final Duration PAST_KEEPALIVE = Duration.ofHours(2).plusMinutes(5);
 
     public static final FlowTimeouts DEFAULT = new FlowTimeouts(

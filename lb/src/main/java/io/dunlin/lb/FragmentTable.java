@@ -8,14 +8,17 @@ package io.dunlin.lb;
 final class FragmentTable {
     private static final int SETS = 256;
     private static final int WAYS = 4;
-    /** The reassembly timeout of a host (RFC 8200 section 4.5). */
+    /** The lifetime of a cache entry, equal to the IP reassembly timeout (RFC 8200 section 4.5). */
     private static final long LIFETIME_NANOS = 60_000_000_000L;
 
     private static final int SOURCE_HIGH = 0;
     private static final int SOURCE_LOW = 1;
     private static final int DESTINATION_HIGH = 2;
     private static final int DESTINATION_LOW = 3;
-    /** The field that holds the VNI and the IP identification, or 0 in a free entry. */
+    /**
+     * The offset, within a cache entry, of the word that packs the VNI and the IP identification. The word is 0 in an
+     * unused entry.
+     */
     private static final int PACKET = 4;
 
     private static final int NEW_SOURCE_HIGH = 5;
@@ -63,8 +66,8 @@ final class FragmentTable {
     }
 
     /**
-     * Sets {@code to} to the translation of a fragment with the addresses {@code from}. Returns false if the first
-     * fragment has not arrived.
+     * Looks up the translated addresses for a fragment whose original addresses are {@code from}, and stores them in
+     * {@code to}. Returns false if the datagram's first fragment has not arrived.
      */
     synchronized boolean lookup(int vni, int identification, Addresses from, Addresses to, long nowNanos) {
         int entry = entries.length == 0 ? -1 : find(set(vni, identification, from), vni, identification, from);

@@ -7,9 +7,9 @@ import io.dunlin.vxlan.packet.DropReason;
 import io.dunlin.vxlan.packet.PacketBatch;
 
 /**
- * Applies the translation of a datagram's first fragment, the only one with ports, to its other fragments. Fragments
- * that arrive before the first are held. Not thread-safe: each worker has its own instance, but all share the
- * {@link FragmentTable}.
+ * Applies the address translation of a datagram's first IP fragment, the only fragment with ports, to the remaining
+ * fragments. Fragments that arrive before the first fragment are buffered. Not thread-safe: each worker has its own
+ * instance, but all workers share the {@link FragmentTable}.
  */
 final class Fragments {
     private final FragmentTable translations;
@@ -27,14 +27,14 @@ final class Fragments {
         isHeld = false;
     }
 
-    /** Returns whether the last packet was a fragment that is being held. */
+    /** Returns whether the last packet was an out-of-order IP fragment that has been buffered. */
     boolean isHeld() {
         return isHeld;
     }
 
     /**
-     * If the packet is a first fragment, records its translation for later fragments and releases those that were held
-     * for it.
+     * If the packet is the first fragment of a datagram, records its address translation for the remaining fragments,
+     * and appends any buffered fragments of that datagram to the batch.
      */
     void recordFirst(PacketBatch batch, int index, int vni, Addresses from, Addresses to, long nowNanos) {
         long fragment = FragmentId.of(batch, index);
@@ -45,9 +45,10 @@ final class Fragments {
     }
 
     /**
-     * Translates a non-initial fragment like its first fragment, or holds it until that arrives.
+     * Applies the first fragment's address translation to a non-initial fragment, or buffers the fragment if the first
+     * fragment has not arrived yet.
      *
-     * @param to receives the new addresses
+     * @param to receives the translated addresses
      */
     Verdict translateLater(PacketBatch batch, int index, int vni, Addresses from, Addresses to, long nowNanos) {
         int fragment = (int) FragmentId.of(batch, index);
@@ -63,7 +64,8 @@ final class Fragments {
             return Verdict.DROPPED;
         }
         if (held.hold(batch, index, vni, fragment, from, nowNanos)) {
-            counters.drop(DropReason.SERVICE_FRAGMENT); // Counts the held fragment that this one evicted.
+            // Count the older fragment that was evicted from the buffer as dropped.
+            counters.drop(DropReason.SERVICE_FRAGMENT);
         }
         isHeld = true;
         return Verdict.DROPPED;

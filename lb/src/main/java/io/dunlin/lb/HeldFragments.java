@@ -4,16 +4,16 @@ import io.dunlin.vxlan.packet.PacketBatch;
 import io.dunlin.vxlan.wire.Memory;
 
 /**
- * Buffers fragments that arrive before the first fragment of their datagram, which contains the ports, as RFC 4787
- * (REQ-14) requires of a NAT. They are appended to the batch in which the first fragment arrives. At most
- * {@value #MAX_FRAGMENTS} are held, and the oldest is evicted. The buffer is allocated on first use. Not thread-safe: each
- * worker has its own instance.
+ * Buffers IP fragments that arrive before the first fragment of their datagram, which contains the ports. RFC 4787
+ * (REQ-14) requires a NAT to handle such reordering. When the first fragment arrives, the buffered fragments are
+ * appended to its batch. At most {@value #MAX_FRAGMENTS} fragments are buffered; beyond that, the oldest is evicted.
+ * The buffer is allocated on first use. Not thread-safe: each worker has its own instance.
  */
 final class HeldFragments {
     private static final int MAX_FRAGMENTS = 16;
-    /** The maximum length of a held fragment, which is that of an Ethernet jumbo frame. */
+    /** The maximum length of a buffered fragment in bytes, equal to the size of an Ethernet jumbo frame. */
     private static final int MAX_LENGTH = 9216;
-    /** The reassembly timeout of a host (RFC 8200 section 4.5). */
+    /** How long a buffered fragment stays valid, equal to the IP reassembly timeout (RFC 8200 section 4.5). */
     private static final long LIFETIME_NANOS = 60_000_000_000L;
 
     private static final int FREE = 0;
@@ -33,7 +33,7 @@ final class HeldFragments {
         }
     }
 
-    /** Returns whether a fragment is small enough to be held. */
+    /** Returns whether an IP fragment is small enough to be buffered. */
     static boolean fits(PacketBatch batch, int index) {
         return batch.length(index) <= MAX_LENGTH;
     }
@@ -61,8 +61,8 @@ final class HeldFragments {
     }
 
     /**
-     * Appends the held fragments of a datagram to the batch, as far as its capacity allows. Called when the first
-     * fragment arrives.
+     * Appends the buffered fragments of a datagram to the batch, until the batch is full. Called when the datagram's
+     * first fragment arrives.
      */
     void release(PacketBatch batch, int network, int id, Addresses from, long nowNanos) {
         for (int i = 0; held > 0 && i < MAX_FRAGMENTS; i++) {

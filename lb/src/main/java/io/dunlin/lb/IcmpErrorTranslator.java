@@ -7,12 +7,12 @@ import io.dunlin.vxlan.wire.Memory;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * Translates ICMP errors for the {@link Balancer}, which path MTU discovery through a VIP depends on. An error is
- * redirected to the original sender of the quoted packet, and the quote is restored to what that sender sent. The quote
- * is untrusted, and is accepted only if it matches an existing flow.
+ * Translates ICMP errors for the {@link Balancer}, so that path MTU discovery works through a VIP. An error is
+ * redirected to the original sender of the packet embedded in it, and the translation of the embedded packet is
+ * reversed. The embedded packet is untrusted, and is accepted only if it matches an existing flow.
  */
 final class IcmpErrorTranslator {
-    /** The offset which means that the error has no quote that could belong to a flow. */
+    /** The offset returned when an ICMP error contains no embedded packet that could belong to a flow. */
     private static final int NO_QUOTE = -1;
 
     private final FlowTable flows;
@@ -30,9 +30,10 @@ final class IcmpErrorTranslator {
     }
 
     /**
-     * Redirects a client's error about a packet from the VIP to the backend that sent the packet.
+     * Translates an ICMP error that a client sent to the VIP, and redirects it to the backend whose packet caused the
+     * error.
      *
-     * @param packet the tuple of the ICMP error
+     * @param packet the five-tuple of the ICMP error
      * @param service the service whose VIP the error is addressed to
      * @return false if the error matches no flow of the service; the packet is then unchanged
      */
@@ -43,7 +44,7 @@ final class IcmpErrorTranslator {
         if (quoteAt != NO_QUOTE
                 && about.sourceHigh == from.destinationHigh
                 && about.sourceLow == from.destinationLow
-                // Only the recipient of the quoted packet may report an error.
+                // Accept the ICMP error only from the destination of the embedded packet.
                 && about.destinationHigh == from.sourceHigh
                 && about.destinationLow == from.sourceLow
                 && (quotesReplyToClient(packet, service, vni) || quotesHairpin(packet, service, vni))) {
@@ -61,7 +62,10 @@ final class IcmpErrorTranslator {
         return quoted.readQuote(memory, at, end, IpHeader.version(memory, ip)) ? at : NO_QUOTE;
     }
 
-    /** Matches a quote of VIP → client, which was translated from backend → client. */
+    /**
+     * Returns whether the packet embedded in the ICMP error is a backend's reply whose source was rewritten to the VIP,
+     * and if so prepares the reverse translation.
+     */
     private boolean quotesReplyToClient(FiveTuple packet, VirtualService service, int vni) {
         Addresses about = quoted.addresses;
         key.set(vni, quoted.protocol, about.destinationHigh, about.destinationLow, quoted.destinationPort);
@@ -89,7 +93,10 @@ final class IcmpErrorTranslator {
         }
     }
 
-    /** Matches a hairpin quote of VIP → backend, which was translated from backend → VIP. */
+    /**
+     * Returns whether the packet embedded in the ICMP error is a hairpin request (from a backend to itself through the
+     * VIP), and if so prepares the reverse translation.
+     */
     private boolean quotesHairpin(FiveTuple packet, VirtualService service, int vni) {
         Addresses about = quoted.addresses;
         key.set(vni, quoted.protocol, about.destinationHigh, about.destinationLow, quoted.sourcePort);
@@ -157,7 +164,9 @@ final class IcmpErrorTranslator {
             long vipLow = service.vipLow(ipv4);
             to.addresses.copy(from);
             if (from.sourceLow == about.destinationLow && from.sourceHigh == about.destinationHigh) {
-                to.addresses.source(vipHigh, vipLow); // Replace the backend's address, but keep that of a router.
+                // If the backend sent the error, rewrite the source to the VIP. A router's source address is left
+                // unchanged.
+                to.addresses.source(vipHigh, vipLow);
             }
             quotedTo.addresses.copy(about);
             quotedTo.addresses.destination(vipHigh, vipLow);

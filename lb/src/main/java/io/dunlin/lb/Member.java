@@ -4,10 +4,10 @@ import io.dunlin.vxlan.wire.IpAddress;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * The data path's view of a backend of one service. The flow counter is shared by all snapshots that contain the
- * member; everything else is immutable.
+ * The data path's view of one backend of a service. The flow counter is shared by all service table snapshots that
+ * contain the backend; everything else is immutable.
  *
- * @param id the member's ID, which is never reused
+ * @param id the backend's ID, which is never reused
  * @param serviceId the ID of the service
  * @param backend the backend's definition
  * @param isRemoved whether the backend was removed, and is retained only because it still has flows
@@ -27,8 +27,8 @@ record Member(int id, int serviceId, Backend backend, boolean isRemoved, AtomicI
     }
 
     /**
-     * Returns whether {@code other} is a version of this backend. Flows are bound to an address, so a backend with
-     * different addresses is a different member.
+     * Returns whether {@code other} has the same name and addresses as this backend. Flows are bound to an address, so
+     * a backend whose addresses change is treated as a new backend.
      */
     boolean isSame(Backend other) {
         return backend.name().equals(other.name()) && backend.addresses().equals(other.addresses());
@@ -38,7 +38,7 @@ record Member(int id, int serviceId, Backend backend, boolean isRemoved, AtomicI
         return isHealthy() && backend.address(ipv4) != null;
     }
 
-    /** Returns whether the backend is present and healthy, so that its flows have no deadline. */
+    /** Returns whether the backend is healthy and has not been removed, so that its flows may continue indefinitely. */
     boolean isHealthy() {
         return !isRemoved && backend.state() == Backend.State.HEALTHY;
     }

@@ -1,6 +1,9 @@
 package io.dunlin.lb;
 
-/** The record numbers of a shard's opening flows, in insertion order. Guarded by the shard's lock. */
+/**
+ * A FIFO queue of the half-open (not yet established) flows in a flow table shard, identified by record index. Guarded
+ * by the shard's lock.
+ */
 final class OpeningQueue {
     private static final int NONE = FlowShard.NONE;
 
@@ -13,7 +16,7 @@ final class OpeningQueue {
     /**
      * Creates an empty queue.
      *
-     * @param capacity the exclusive upper bound of record numbers
+     * @param capacity the exclusive upper bound of flow record indexes
      */
     OpeningQueue(int capacity) {
         next = new int[capacity];
@@ -21,12 +24,12 @@ final class OpeningQueue {
         isQueued = new boolean[capacity];
     }
 
-    /** Returns the oldest record, or {@link FlowShard#NONE} if the queue is empty. */
+    /** Returns the record index of the oldest queued flow, or {@link FlowShard#NONE} if the queue is empty. */
     int oldest() {
         return oldest;
     }
 
-    /** Returns the successor of a queued record, or {@link FlowShard#NONE} if it is the last. */
+    /** Returns the record index of the flow queued after the given flow, or {@link FlowShard#NONE} if there is none. */
     int next(int record) {
         return next[record];
     }
@@ -47,7 +50,7 @@ final class OpeningQueue {
         newest = record;
     }
 
-    /** Removes a record, which must be in the queue. */
+    /** Removes a flow, which must be in the queue. */
     void remove(int record) {
         isQueued[record] = false;
         int before = previous[record];

@@ -44,7 +44,7 @@ public record Service(
         /**
          * Parses {@code vip} or {@code dnsrr}.
          *
-         * @throws IllegalArgumentException if the text is neither
+         * @throws IllegalArgumentException if the string is neither
          */
         public static Mode parse(String text) {
             return switch (text) {
@@ -54,7 +54,7 @@ public record Service(
             };
         }
 
-        /** Returns the form that {@link #parse} accepts. */
+        /** Returns the string representation of this mode: {@code vip} or {@code dnsrr}. */
         public String text() {
             return switch (this) {
                 case VIP -> "vip";
@@ -150,8 +150,8 @@ public record Service(
     }
 
     /**
-     * Returns a copy with the given backend, which replaces all backends of the same name. For backends that share a
-     * name across nodes, use {@link #backends(List)}.
+     * Returns a copy with the given backend added, replacing all backends of the same name. To keep backends that have
+     * the same name on different nodes, use {@link #backends(List)}.
      */
     public Service backend(Backend backend) {
         var all = new ArrayList<>(backends);
@@ -189,7 +189,7 @@ public record Service(
         return ofVersion(vips, ipv4);
     }
 
-    /** Returns the lookup key of a name. DNS names are case-insensitive (RFC 4343). */
+    /** Converts a name to lower case for use as a lookup key, because DNS names are case-insensitive (RFC 4343). */
     static String folded(String name) {
         return name.toLowerCase(Locale.ROOT);
     }

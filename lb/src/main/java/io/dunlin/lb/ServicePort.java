@@ -38,7 +38,7 @@ public record ServicePort(int protocol, int port, int target) {
      * Parses {@code PORT[:TARGET][/tcp|/udp]}, for example {@code 80}, {@code 80:8080} (the backends listen on 8080),
      * {@code 53/udp} or {@code 53:5353/udp}.
      *
-     * @throws IllegalArgumentException if the text is malformed or a port is out of range
+     * @throws IllegalArgumentException if the string is malformed or a port is out of range
      */
     public static ServicePort parse(String text) {
         Matcher matcher = TEXT.matcher(text);
@@ -51,7 +51,7 @@ public record ServicePort(int protocol, int port, int target) {
         return new ServicePort("udp".equals(matcher.group(3)) ? IpProtocol.UDP : IpProtocol.TCP, port, target);
     }
 
-    /** Returns the form that {@link #parse} accepts. */
+    /** Returns the string representation of this port mapping, such as {@code 80:8080/tcp}. */
     @Override
     public String toString() {
         String ports = port == target ? Integer.toString(port) : port + ":" + target;

@@ -86,8 +86,8 @@ public final class ServiceTable {
     }
 
     /**
-     * Returns whether two tables of the same history have the same services and backends. Their endpoint names may
-     * differ.
+     * Returns whether this snapshot and an earlier or later snapshot of the same table have the same services and
+     * backends. Endpoint names are not compared.
      */
     @SuppressWarnings("ReferenceEquality") // The map is replaced if and only if a service changes.
     boolean hasSameServices(ServiceTable other) {
@@ -315,8 +315,8 @@ public final class ServiceTable {
         }
 
         /**
-         * Discards removed backends and services that have no flows left. The others keep their IDs, because the RST
-         * that terminates a client's flow must come from the service's VIP.
+         * Discards removed backends and services that have no flows left. Those that still have flows remain accessible
+         * by ID, because the RST that terminates a client's flow must be sent from the service's VIP.
          */
         private void discardUnreferenced() {
             leavingNow.removeIf(member -> {

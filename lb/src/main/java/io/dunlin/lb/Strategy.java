@@ -3,8 +3,8 @@ package io.dunlin.lb;
 /** The load balancing strategy that selects a healthy backend for a new flow. All strategies honor weights. */
 public enum Strategy {
     /**
-     * Weighted round robin, with the turns of each backend spread evenly. All workers of a node share one cursor, so
-     * the distribution is exact.
+     * Weighted round robin, with the backends interleaved evenly. All workers of a node share one counter, so the
+     * distribution is exact.
      */
     ROUND_ROBIN,
     /** Selects the backend with the fewest flows from this node, relative to its weight. */
@@ -18,7 +18,7 @@ public enum Strategy {
     /**
      * Parses {@code round-robin}, {@code least-flows} or {@code client-hash}.
      *
-     * @throws IllegalArgumentException if the text is none of these
+     * @throws IllegalArgumentException if the string is none of these
      */
     public static Strategy parse(String text) {
         return switch (text) {
@@ -31,7 +31,7 @@ public enum Strategy {
         };
     }
 
-    /** Returns the form that {@link #parse} accepts. */
+    /** Returns the string representation of this strategy, such as {@code round-robin}. */
     public String text() {
         return switch (this) {
             case ROUND_ROBIN -> "round-robin";

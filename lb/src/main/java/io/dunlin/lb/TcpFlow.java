@@ -20,8 +20,8 @@ import io.dunlin.vxlan.wire.TcpHeader;
  */
 final class TcpFlow {
     /**
-     * The largest auto-tuned receive window: the {@code tcp_rmem} maximum of Linux 6.16, which is higher than in
-     * earlier versions.
+     * The window within which a RST is considered plausible, in bytes. This is the largest auto-tuned receive window in
+     * Linux 6.16 (the {@code tcp_rmem} maximum); earlier versions have a lower maximum.
      */
     private static final int WINDOW = 32 << 20;
 
@@ -52,7 +52,8 @@ final class TcpFlow {
             return;
         }
         int end = TcpReset.endOf(batch, index, tcp);
-        // The SYN of a new connection on this port takes effect only when the backend accepts it.
+        // If the client reuses the port, its SYN updates the tracked sequence number only once the backend replies with
+        // SYN|ACK.
         if (state == FlowState.OPENING || (flags & TcpHeader.FLAG_SYN) == 0 && end - known > 0) {
             FlowRecord.setToBackend(records, at, end);
         }
@@ -88,7 +89,9 @@ final class TcpFlow {
             return;
         }
         int end = TcpReset.endOf(batch, index, tcp);
-        if (FlowState.isAccepted(flags)) { // The new connection may replace one that was never closed.
+        // A SYN|ACK resets both sequence numbers, because the new connection may reuse the ports of a connection that
+        // was never closed.
+        if (FlowState.isAccepted(flags)) {
             FlowRecord.setToClient(records, at, end);
             FlowRecord.setToBackend(records, at, acknowledgment);
         } else if (state == FlowState.OPENING || end - known > 0) {

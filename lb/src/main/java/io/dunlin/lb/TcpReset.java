@@ -41,7 +41,9 @@ final class TcpReset {
         return true;
     }
 
-    /** Returns the sequence number that follows the contents of a TCP packet or GSO packet. */
+    /**
+     * Returns the sequence number just past the end of a TCP segment or GSO packet, counting the payload, SYN and FIN.
+     */
     static int endOf(PacketBatch batch, int index, int tcp) {
         Memory memory = batch.memory();
         int flags = TcpHeader.flags(memory, tcp);

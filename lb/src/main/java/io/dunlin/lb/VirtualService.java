@@ -25,18 +25,19 @@ final class VirtualService {
     private final Candidates ipv6;
     private final FlowClock.Timeouts timeouts;
 
-    // The halves of the VIPs. The unspecified address (both halves 0) means that there is no VIP.
+    // The VIPs, stored inline as 64-bit words. An all-zero address means that the service has no VIP of that IP
+    // version.
     private final long vip4Low;
     private final long vip6High;
     private final long vip6Low;
 
     /**
-     * A bit set of healthy members, in which bit n represents the member with ID {@link #firstMember} + n. Members
-     * outside this range of 64 IDs are omitted.
+     * A bitmap of the healthy backends, in which bit n represents the backend with ID {@link #firstMember} + n.
+     * Backends outside this range of 64 IDs are omitted.
      */
     private final long healthyMembers;
 
-    /** The lowest member ID. */
+    /** The lowest ID among the service's backends. */
     private final int firstMember;
 
     /** The backends that are eligible for new flows of one IP version, and the selector that picks one. */
@@ -66,7 +67,7 @@ final class VirtualService {
     /**
      * Creates a snapshot of a service.
      *
-     * @param members the members for the service's backends, in the same order
+     * @param members the data path's view of the service's backends, in the order in which the service lists them
      * @param before the previous snapshot of the service, or null if the service is new
      * @param node the name of the local node
      */
@@ -123,9 +124,9 @@ final class VirtualService {
     }
 
     /**
-     * Returns whether the member with the given ID is known to be healthy. If the result is false, the caller must
-     * check the member itself. This fast path covers nearly all packets, and avoids a cache miss on the member when
-     * there are many services.
+     * Returns whether the backend with the given ID is known to be healthy. If the result is false, the caller must
+     * check the {@link Member} object. This fast path covers nearly all packets, and avoids a cache miss on that object
+     * when there are many services.
      */
     boolean isKnownHealthy(int member) {
         int n = member - firstMember;
@@ -138,7 +139,10 @@ final class VirtualService {
         return idle > FlowState.timeout(FlowRecord.state(records, at), FlowRecord.protocol(records, at), timeouts);
     }
 
-    /** Makes a flow expire after the timeout of closed flows, unless another packet arrives. */
+    /**
+     * Shortens a flow's remaining lifetime to the timeout for closed connections. Any further packet restores the
+     * normal timeout.
+     */
     void expireAsClosed(Memory records, int at, int ticks) {
         int timeout = FlowState.timeout(FlowRecord.state(records, at), FlowRecord.protocol(records, at), timeouts);
         FlowRecord.setLastSeen(records, at, ticks - Math.max(0, timeout - timeouts.closed()));
@@ -164,7 +168,10 @@ final class VirtualService {
         return (ipv4 ? this.ipv4 : ipv6).members.length;
     }
 
-    /** Returns the index of the candidate for a new flow. There must be at least one candidate. */
+    /**
+     * Selects a backend for a new flow, and returns its index among the eligible backends. At least one backend must be
+     * eligible.
+     */
     int choose(boolean ipv4, long clientHigh, long clientLow) {
         BackendSelector choice = (ipv4 ? this.ipv4 : ipv6).choice;
         if (choice == null) {

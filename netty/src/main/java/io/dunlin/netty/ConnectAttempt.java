@@ -79,8 +79,8 @@ final class ConnectAttempt {
     }
 
     /**
-     * Schedules a check that fails the attempt if it is still pending and no endpoint has the address. The check may
-     * block, so it runs off the event loop.
+     * Schedules a check that fails the connection attempt if it is still pending and the destination address is not
+     * assigned to any endpoint. The check may block, so it runs outside the event loop.
      */
     void watchNeighbor(SocketHost host, InetSocketAddress address, Consumer<Throwable> onFailure) {
         Promise<Boolean> assigned = channel.eventLoop().newPromise();

@@ -12,8 +12,8 @@ import java.nio.channels.WritableByteChannel;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A non-blocking view of a TCP connection for an event loop. Each call holds the host's lock only while copying data,
- * and never waits for the peer. The state cached by {@link #refresh} can be read without the lock.
+ * A non-blocking view of a TCP connection for an event loop. Each call holds the socket stack's lock only while copying
+ * data, and never waits for the peer. The state cached by {@link #refresh} can be read without the lock.
  */
 final class LockedConnection implements WritableByteChannel {
     private static final int MAX_OFF_HEAP_COPY = 1 << 16;
@@ -23,8 +23,8 @@ final class LockedConnection implements WritableByteChannel {
     private final InetSocketAddress remote;
     private final ByteBufAllocator allocator;
 
-    // The state cached by the event loop. The loop writes it under the lock and may read it without; other threads read
-    // it under the lock.
+    // Cached connection state. The event loop writes these fields while holding the socket stack's lock, and may read
+    // them without it. Other threads must hold the lock.
 
     private boolean isConnected;
     private boolean hasInput;
@@ -76,7 +76,10 @@ final class LockedConnection implements WritableByteChannel {
         return remote;
     }
 
-    /** Sets the callback that runs, under the host's lock, whenever the event loop should call {@link #refresh}. */
+    /**
+     * Sets the callback that is invoked, with the socket stack's lock held, whenever the event loop should call
+     * {@link #refresh}.
+     */
     void setChangeListener(Runnable listener) {
         runLocked(() -> tcp.onChange(() -> {
             if (hasStateChanged()) {
@@ -86,7 +89,8 @@ final class LockedConnection implements WritableByteChannel {
     }
 
     /**
-     * Returns whether the state differs from the cached state. This keeps pure ACK segments from waking the event loop.
+     * Returns whether the connection's state differs from the cached state. This check prevents pure ACKs from waking
+     * the event loop.
      */
     private boolean hasStateChanged() {
         return !isConnected || !hasInput && isTcpReadable() || !isWritable && isTcpWritable() || host.isClosed();
@@ -117,8 +121,8 @@ final class LockedConnection implements WritableByteChannel {
     // ------------------------------------------------------------------ state
 
     /**
-     * Refreshes the cached state. The caller must act on everything it finds, because the same change is not signaled
-     * again.
+     * Refreshes the cached connection state. Notifications are edge-triggered, so the caller must handle every
+     * condition that it finds.
      */
     void refresh() {
         runLocked(() -> {
@@ -138,7 +142,10 @@ final class LockedConnection implements WritableByteChannel {
         return hasInput;
     }
 
-    /** Returns whether {@link #write} would accept a useful amount of data, or report a failure. */
+    /**
+     * Returns whether the send buffer has enough free space to resume writing, or {@link #write} would report a
+     * failure.
+     */
     boolean isWritable() {
         return isWritable;
     }
@@ -232,7 +239,7 @@ final class LockedConnection implements WritableByteChannel {
         close(-1);
     }
 
-    /** Closes the connection with the given value of SO_LINGER. Blocks if that is positive. */
+    /** Closes the connection with the given SO_LINGER value. Blocks if the value is positive. */
     void close(int lingerSeconds) {
         host.tcpSockets().close(tcp, lingerSeconds);
     }

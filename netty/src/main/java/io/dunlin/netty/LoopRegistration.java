@@ -66,7 +66,7 @@ final class LoopRegistration {
         }
     }
 
-    /** Returns the host whose TCP stack the event loop's channels use. */
+    /** Returns the socket stack that the event loop's channels use. */
     SocketHost host() {
         return Objects.requireNonNull(registration, "not registered").attachment();
     }

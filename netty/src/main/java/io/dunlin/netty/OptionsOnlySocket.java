@@ -14,8 +14,8 @@ import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * A socket implementation that only stores options. Netty's channel configuration keeps options in the channel's
- * {@link Socket}, so this class lets it work as it does for NIO without opening an operating system socket.
+ * A stub socket implementation that only stores options. Netty's default channel configuration stores its options in a
+ * {@link Socket}, so this stub allows that configuration class to be reused without opening a kernel socket.
  */
 final class OptionsOnlySocket extends SocketImpl {
     private static final int BUFFER = 1 << 17;
@@ -39,7 +39,11 @@ final class OptionsOnlySocket extends SocketImpl {
 
     private final Runnable changed;
 
-    /** @param changed a callback that runs whenever an option is set */
+    /**
+     * Creates a stub socket with the default option values.
+     *
+     * @param changed a callback that runs whenever an option is set
+     */
     OptionsOnlySocket(Runnable changed) {
         this.changed = changed;
     }

@@ -7,8 +7,8 @@ import io.netty.channel.IoOps;
 /** The handle through which this package's channels register with an {@link OverlayIoHandler}. */
 interface OverlayIoHandle extends IoHandle {
     /**
-     * Signals that a channel should check its TCP state, because the state changed or the channel asked for it. The
-     * event carries no details.
+     * The event that makes a channel check its TCP state, either because the state changed or because the channel
+     * requested a check. The event carries no details.
      */
     enum Change implements IoOps, IoEvent {
         ANY

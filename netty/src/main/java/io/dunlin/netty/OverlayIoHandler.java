@@ -40,8 +40,8 @@ public final class OverlayIoHandler implements IoHandler {
     private final Queue<Registration> changed = new ConcurrentLinkedQueue<>();
 
     /**
-     * The event loop's thread. The loop writes it before reading {@code changed}, and other threads read it after
-     * adding to {@code changed}, so at least one side sees the other.
+     * The event loop's thread. The loop writes this field before reading {@code changed}, and other threads read this
+     * field after adding to {@code changed}. This ordering prevents lost wakeups.
      */
     private volatile @Nullable Thread thread;
 
@@ -52,7 +52,10 @@ public final class OverlayIoHandler implements IoHandler {
         this.loop = loop;
     }
 
-    /** Returns a handler factory for an event loop group whose channels connect and listen on the given host. */
+    /**
+     * Returns a handler factory for an event loop group whose channels connect and listen through the given socket
+     * stack.
+     */
     public static IoHandlerFactory newFactory(SocketHost host) {
         return loop -> new OverlayIoHandler(host, loop);
     }
@@ -65,7 +68,7 @@ public final class OverlayIoHandler implements IoHandler {
         Ticker clock = Ticker.systemTicker();
         if (context.canBlock() && changed.isEmpty()) {
             LockSupport.parkNanos(this, context.delayNanos(clock.initialNanoTime() + clock.nanoTime()));
-            var _ = Thread.interrupted(); // clear the flag, or parking would always return immediately
+            var _ = Thread.interrupted(); // Clear the interrupt status, or parkNanos would always return immediately.
         }
         if (!context.shouldReportActiveIoTime()) {
             return handleChanged();
@@ -77,8 +80,8 @@ public final class OverlayIoHandler implements IoHandler {
     }
 
     /**
-     * Delivers at most one event to each changed channel. A channel that changes again is handled after the loop has
-     * run its tasks.
+     * Delivers at most one event to each channel whose state has changed. If a channel changes again, its next event is
+     * delivered after the event loop has run its pending tasks.
      */
     private int handleChanged() {
         round++;
@@ -146,7 +149,8 @@ public final class OverlayIoHandler implements IoHandler {
         }
 
         void deliver() {
-            isChanged.set(false); // later changes trigger a new event
+            // Clear the flag before handling the event, so that any later state change triggers a new event.
+            isChanged.set(false);
             if (isValid()) {
                 handle.handle(this, OverlayIoHandle.Change.ANY);
             }

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * them.
  */
 public final class OverlayServerSocketChannel extends AbstractServerChannel implements ServerSocketChannel {
-    /** A listener on a host's TCP stack. */
+    /** An open TCP listener, together with its socket stack and bound address. */
     private record Listening(SocketHost host, TcpListener tcp, InetSocketAddress address) {
         @Nullable
         TcpConnection accept() {
@@ -49,7 +49,7 @@ public final class OverlayServerSocketChannel extends AbstractServerChannel impl
 
     private volatile boolean isClosed;
 
-    /** Confined to the event loop. */
+    /** Whether the pipeline has requested a read. Confined to the event loop. */
     private boolean isReadPending;
 
     /** Creates an unbound channel. */
@@ -142,7 +142,7 @@ public final class OverlayServerSocketChannel extends AbstractServerChannel impl
         }
     }
 
-    /** The operations that only the event loop calls. */
+    /** The channel's transport operations, which must be invoked only from the event loop. */
     private final class ServerUnsafe extends AbstractUnsafe implements OverlayIoHandle {
         @Override
         public void connect(SocketAddress remoteAddress, @Nullable SocketAddress localAddress, ChannelPromise promise) {

@@ -80,7 +80,7 @@ public final class OverlaySocketChannel extends AbstractChannel implements Socke
                 loopRegistration.run(() -> isReadPending = false);
             }
         };
-        // the TCP stack copies to and from heap arrays
+        // Prefer heap buffers, because the TCP stack copies data to and from byte arrays.
         config.setAllocator(new PreferHeapByteBufAllocator(config.getAllocator()));
     }
 
@@ -185,7 +185,7 @@ public final class OverlaySocketChannel extends AbstractChannel implements Socke
             LockedConnection current = connection;
             if (current != null) {
                 current.setChangeListener(loopRegistration::scheduleCheck);
-                loopRegistration.scheduleCheck(); // data may have arrived before the registration
+                loopRegistration.scheduleCheck(); // Data may have arrived before the channel was registered.
             }
         });
     }
@@ -234,7 +234,8 @@ public final class OverlaySocketChannel extends AbstractChannel implements Socke
     @Override
     protected void doWrite(ChannelOutboundBuffer in) throws IOException {
         LockedConnection current = Objects.requireNonNull(connection, "not connected");
-        // otherwise an event arrives once the connection is writable
+        // If an earlier flush is still blocked, skip writing. An I/O event resumes the flush when the connection
+        // becomes writable.
         boolean isWritable = !isFlushPending || current.isWritable();
         for (int spins = config.getWriteSpinCount(); spins > 0 && isWritable && !in.isEmpty(); spins--) {
             isWritable =
@@ -242,16 +243,17 @@ public final class OverlaySocketChannel extends AbstractChannel implements Socke
         }
         isFlushPending = !in.isEmpty();
         if (isFlushPending && isWritable) {
-            loopRegistration.scheduleCheck(); // yield to the other channels first
+            // Yield to the other channels, and continue writing in the next event loop iteration.
+            loopRegistration.scheduleCheck();
         }
     }
 
-    /** Writes pending buffers and returns whether the connection can take more now. */
+    /** Writes pending buffers, and returns whether the connection is still writable. */
     private static boolean writeBuffers(LockedConnection current, ChannelOutboundBuffer in) throws IOException {
         ByteBuffer[] buffers = in.nioBuffers(MAX_BUFFERS_PER_WRITE, MAX_BYTES_PER_WRITE);
         long bytes = in.nioBufferSize();
         long written = bytes == 0 ? 0 : current.write(buffers, in.nioBufferCount());
-        in.removeBytes(written); // also removes empty buffers
+        in.removeBytes(written); // This call also removes empty buffers from the outbound queue.
         return bytes == 0 || current.isWritable();
     }
 
@@ -298,7 +300,7 @@ public final class OverlaySocketChannel extends AbstractChannel implements Socke
         loopRegistration.run(() -> {
             isInputShutdown = true;
             promise.setSuccess();
-            loopRegistration.scheduleCheck(); // signal end of stream to a pending read
+            loopRegistration.scheduleCheck(); // Signal end of stream to any pending read.
         });
         return promise;
     }
@@ -338,7 +340,7 @@ public final class OverlaySocketChannel extends AbstractChannel implements Socke
         }
     }
 
-    /** The operations that only the event loop calls. */
+    /** The channel's transport operations, which must be invoked only from the event loop. */
     private final class SocketUnsafe extends AbstractUnsafe implements OverlayIoHandle {
         @Override
         public void connect(SocketAddress remoteAddress, @Nullable SocketAddress localAddress, ChannelPromise promise) {
@@ -367,7 +369,7 @@ public final class OverlaySocketChannel extends AbstractChannel implements Socke
         /** Starts connecting once the remote address is resolved. */
         private void begin(ConnectAttempt attempt, InetSocketAddress remote, @Nullable InetSocketAddress local) {
             if (connectAttempt != attempt) {
-                return; // closed during name resolution
+                return; // The channel was closed during name resolution.
             }
             try {
                 connection = LockedConnection.connect(
@@ -435,14 +437,14 @@ public final class OverlaySocketChannel extends AbstractChannel implements Socke
                 boolean isAwaited = attempt.succeed();
                 pipeline().fireChannelActive();
                 if (!isAwaited) {
-                    close(); // the attempt was cancelled just before it completed
+                    close(); // The connect promise was cancelled just before the handshake completed.
                 }
             }
         }
 
         /**
-         * Passes received data to the pipeline, for as long as the channel's receive buffer allocator wants to
-         * continue.
+         * Reads received data and passes it to the pipeline, until no data is left or the channel's
+         * {@code RecvByteBufAllocator} ends the read loop.
          */
         private void read(LockedConnection current) {
             ChannelPipeline pipeline = pipeline();
@@ -457,7 +459,8 @@ public final class OverlaySocketChannel extends AbstractChannel implements Socke
                     pipeline.fireChannelRead(next);
                     next = sizes.continueReading() && isActive() ? receive(current) : null;
                 }
-            } catch (Throwable e) { // includes allocator errors, which must not terminate the event loop
+                // Catch errors from the buffer allocator too, so that they do not terminate the event loop.
+            } catch (Throwable e) {
                 failure = e;
             }
             boolean isEof = failure != null || sizes.lastBytesRead() < 0;
@@ -465,7 +468,7 @@ public final class OverlaySocketChannel extends AbstractChannel implements Socke
                 isReadPending = false;
             }
             sizes.readComplete();
-            pipeline.fireChannelReadComplete(); // a handler may request the next read here
+            pipeline.fireChannelReadComplete(); // A handler may request the next read from this callback.
             if (failure != null) {
                 pipeline.fireExceptionCaught(failure);
                 close();

@@ -4,22 +4,28 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The heap that all connections of a node may hold together, like {@code tcp_mem} on Linux. Every {@link TcpStack} of the node shares one instance. Thread-safe.
+ * Limits the total heap memory used by all connections of a node, like {@code tcp_mem} on Linux. Every {@link TcpStack}
+ * of the node shares one instance. Thread-safe.
  *
- * <p>Memory is counted in two parts, so that a few fast connections and many slow ones cannot starve each other:
- *
+ * <p>Memory is accounted in two categories, so that a few fast connections and many slow ones cannot starve each other:
  * <ul>
- *   <li><b>Basic</b> memory is what a connection needs to work at all: its objects, and buffers for a segment or two. New connections are refused once it reaches three quarters of the limit.
- *   <li><b>Bulk</b> memory is every larger buffer. It may take half of what basic memory leaves. When a quarter of that is in use, the budget is <i>under pressure</i>: each buffer is limited to
- *       a share of what is still free, and stalled connections give their bulk memory back.
+ *   <li><b>Basic</b> memory is the minimum that a connection needs: its objects, and buffers for one or two segments.
+ *       New connections are refused once basic memory reaches 75% of the limit.
+ *   <li><b>Bulk</b> memory consists of all larger buffers. It is limited to half of the memory not used as basic
+ *       memory. Once 25% of that allowance is in use, the budget is under <i>memory pressure</i>: each buffer is
+ *       limited to a fraction of the remaining memory, and stalled connections release their bulk memory.
  * </ul>
  *
- * <p>The counters change when a buffer is allocated or released, never for each packet. Checking and charging are separate steps, so each thread can exceed a threshold by one buffer.
+ * <p>The counters are updated when a buffer is allocated or released, not per packet. Checking a limit and charging
+ * memory are not atomic, so each thread can exceed a threshold by one buffer.
  */
 public final class BufferBudget {
     private static final long MIN_LIMIT = 1 << 18;
 
-    /** Keeps the arithmetic in range when the JVM reports an unlimited heap. */
+    /**
+     * The largest allowed budget, in bytes. The cap prevents arithmetic overflow when the JVM reports an unlimited
+     * heap.
+     */
     private static final long MAX_LIMIT = 1L << 40;
 
     private static final int MANY_STALLED = 32;
@@ -28,7 +34,7 @@ public final class BufferBudget {
     private final AtomicLong basic = new AtomicLong();
     private final AtomicLong bulk = new AtomicLong();
 
-    /** The part of {@link #bulk} that could not be reclaimed from stalled connections. */
+    /** The number of bytes in {@link #bulk} that are held by stalled connections and could not be reclaimed. */
     private final AtomicLong stalledBulk = new AtomicLong();
 
     private final AtomicInteger stalled = new AtomicInteger();
@@ -38,14 +44,14 @@ public final class BufferBudget {
     private final AtomicLong evicted = new AtomicLong();
 
     /**
-     * Creates a budget with nothing in use.
+     * Creates an empty memory budget.
      *
-     * @param limit in bytes, from 256 KiB to 1 TiB
+     * @param limit the memory limit in bytes, from 256 KiB to 1 TiB
      */
     public BufferBudget(long limit) {
         if (limit < MIN_LIMIT || limit > MAX_LIMIT) {
             throw new IllegalArgumentException(
-                    "a buffer budget must be from " + MIN_LIMIT + " to " + MAX_LIMIT + " bytes: " + limit);
+                    "invalid buffer memory limit " + limit + ": expected " + MIN_LIMIT + " to " + MAX_LIMIT + " bytes");
         }
         this.limit = limit;
     }
@@ -57,23 +63,23 @@ public final class BufferBudget {
 
     // ------------------------------------------------------------------ monitoring
 
-    /** Returns the limit, in bytes. */
+    /** Returns the memory limit, in bytes. */
     public long limit() {
         return limit;
     }
 
-    /** Returns the bytes in use. */
+    /** Returns the amount of memory in use, in bytes. */
     public long used() {
         return basic.get() + bulk.get();
     }
 
-    /** Returns whether windows and send buffers are being limited. This is normal on a busy node. */
+    /** Returns whether memory pressure is limiting receive windows and send buffers. This is normal on a busy node. */
     public boolean isUnderPressure() {
         long basicNow = basic.get();
         return basicNow > limit / 2 || bulk.get() > bulkLimit(basicNow) / 4;
     }
 
-    /** Returns whether new connections are being refused. */
+    /** Returns whether the memory budget is exhausted, so that new connections are refused. */
     public boolean isFull() {
         return basic.get() >= limit / 4 * 3 || used() >= limit;
     }
@@ -88,12 +94,15 @@ public final class BufferBudget {
         return refused.get();
     }
 
-    /** Returns how often received data was discarded before it was acknowledged. The peer retransmits such data. */
+    /**
+     * Returns the number of times that received but unacknowledged data was discarded to free memory. The peer
+     * retransmits such data.
+     */
     public long prunedBuffers() {
         return pruned.get();
     }
 
-    /** Returns how many stalled connections have been reset so that others could continue. */
+    /** Returns the number of stalled connections that were reset to free memory for other connections. */
     public long evictedConnections() {
         return evicted.get();
     }
@@ -101,9 +110,10 @@ public final class BufferBudget {
     // ------------------------------------------------------------------ admission
 
     /**
-     * Reserves memory for a connection that no {@link TcpStack} knows yet, such as a relay that is still dialing.
+     * Reserves memory for a connection that is not yet registered with a {@link TcpStack}, such as a proxied connection
+     * that is still being set up.
      *
-     * @return false if the budget {@linkplain #isFull is full}; that counts as a refused connection
+     * @return false if the budget {@linkplain #isFull is exhausted}, which is counted as a refused connection
      */
     public boolean tryReserve(int bytes) {
         boolean isAdmitted = admitsConnection();
@@ -114,10 +124,10 @@ public final class BufferBudget {
     }
 
     /**
-     * Reserves memory for a UDP flow. Flows are refused earlier than connections, because a single datagram with a
-     * forged source address opens one.
+     * Reserves memory for a UDP flow. UDP flows are rejected at a lower memory threshold than TCP connections, because
+     * a single datagram with a spoofed source address can create a flow.
      *
-     * @return false if the budget is insufficient; that counts as a refused connection
+     * @return false if too little memory is left, which is counted as a refused connection
      */
     public boolean tryReserveFlow(int bytes) {
         if (basic.get() >= limit / 2) {
@@ -127,7 +137,9 @@ public final class BufferBudget {
         return tryReserve(bytes);
     }
 
-    /** Releases a reservation. Call it exactly once for each successful one, with the same number of bytes. */
+    /**
+     * Releases reserved memory. Must be called exactly once per successful reservation, with the same number of bytes.
+     */
     public void release(int bytes) {
         basic.addAndGet(-bytes);
     }
@@ -141,7 +153,10 @@ public final class BufferBudget {
         return !isFull;
     }
 
-    /** Admits a connection to TIME-WAIT unless those already take a sixteenth of the limit, like {@code tcp_max_tw_buckets} on Linux. */
+    /**
+     * Counts a connection that enters TIME-WAIT. Returns false if TIME-WAIT connections already use 1/16 of the memory
+     * limit, a cap similar to {@code tcp_max_tw_buckets} on Linux.
+     */
     boolean enterTimeWait() {
         boolean hasCapacity = timeWaiting.get() < limit / 16 / ConnectionMemory.OBJECT_OVERHEAD;
         if (hasCapacity) {
@@ -169,8 +184,9 @@ public final class BufferBudget {
     }
 
     /**
-     * Returns the current size limit for one buffer: a power of two, or 0. Under pressure it is an eighth of the free
-     * bulk memory, so busy connections converge on equal shares and always leave memory for one more.
+     * Returns the current size limit for a single buffer, which is a power of two or 0. Under memory pressure, the
+     * limit is 1/8 of the free memory for large buffers, so busy connections converge on equal shares and always leave
+     * memory for another connection.
      *
      * @param held the buffer's current size, in bytes
      */
@@ -180,7 +196,10 @@ public final class BufferBudget {
         return Integer.highestOneBit(Math.clamp(share, 0, Integer.MAX_VALUE));
     }
 
-    /** Adds to the basic and bulk counters. Negative values release memory. */
+    /**
+     * Adds to the memory usage counters for minimum per-connection memory (basic) and large buffers (bulk). Negative
+     * values release memory.
+     */
     void charge(int basicBytes, int bulkBytes) {
         if (basicBytes != 0) {
             basic.addAndGet(basicBytes);
@@ -193,8 +212,8 @@ public final class BufferBudget {
     // ------------------------------------------------------------------ stalled connections
 
     /**
-     * Returns whether so many connections are stalled that the kernel memory they pin, locally and at their peers, must
-     * be limited too.
+     * Returns whether so many connections are stalled that their kernel socket buffers, both locally and at their
+     * peers, must also be limited.
      */
     boolean hasManyStalled() {
         return stalled.get() >= MANY_STALLED;
@@ -205,7 +224,10 @@ public final class BufferBudget {
         stalledBulk.addAndGet(bulkBytes);
     }
 
-    /** Returns whether active connections are starved by memory of the kind that a stalled connection holds. */
+    /**
+     * Returns whether a stalled connection should be reset to free memory: either the budget is nearly exhausted, or
+     * the connection holds large buffers and stalled connections occupy more than 75% of the memory for such buffers.
+     */
     boolean needsEviction(boolean holdsBulk) {
         return used() > limit - limit / 32 || holdsBulk && stalledBulk.get() > bulkLimit(basic.get()) / 4 * 3;
     }

@@ -6,8 +6,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Intercepts connection attempts to any address, as a transparent proxy does, and holds each until its owner accepts or
- * refuses it. Not thread-safe: confined to the thread that uses its {@link TcpStack}.
+ * Intercepts connection attempts to any address, as a transparent proxy does, and defers the reply to each SYN until
+ * the application accepts or refuses the connection. Not thread-safe: confined to the thread that uses its
+ * {@link TcpStack}.
  */
 final class ConnectionInterceptor {
     private final TcpStack stack;
@@ -15,8 +16,8 @@ final class ConnectionInterceptor {
     private final Map<FourTuple, TcpRequest> pending = new HashMap<>();
 
     /**
-     * A placeholder listener, which every passive open requires. Its queue is discarded, because the owner already has
-     * each connection.
+     * A placeholder listener, which every passive open requires. Its accept queue is drained and ignored, because the
+     * application receives each connection from {@link TcpRequest#accept}.
      */
     private final TcpListener listener;
 
@@ -58,7 +59,7 @@ final class ConnectionInterceptor {
         }
     }
 
-    /** Removes a request, and returns whether it was pending. */
+    /** Removes a connection request, and returns whether it was still pending. */
     boolean remove(TcpRequest request) {
         return pending.remove(request.ends(), request);
     }

@@ -5,31 +5,33 @@ import java.util.concurrent.TimeUnit;
 /**
  * Accounts for one connection's memory in the {@link BufferBudget}, and detects when the connection stalls.
  * <ol>
- *   <li>After every event, {@link #update} measures what the connection holds and charges the difference. No buffer
- *       does its own bookkeeping, so none can leak.
- *   <li>A direction that holds data and has made no progress for 100 ms is stalled. Under pressure, {@link #check}
- *       prunes and shrinks its buffer.
- *   <li>If memory that cannot be reclaimed starves other connections, the connections that have been stalled for 10 s
- *       are reset.
+ *   <li>After every event, {@link #update} measures the connection's memory usage and charges the difference to the
+ *       budget. Buffers do no accounting of their own, so charges cannot leak.
+ *   <li>A send or receive buffer that holds data and has made no progress for 100 ms is considered stalled. Under
+ *       memory pressure, {@link #check} prunes and shrinks that buffer.
+ *   <li>If unreclaimable memory starves other connections, connections that have been stalled for 10 s are reset.
  * </ol>
  */
 final class ConnectionMemory {
-    /** The heap taken by a connection's objects and table entries, in bytes. {@code IdleConnectionTest} checks that it is an upper bound. */
+    /**
+     * The heap memory used by a connection's objects and table entries, in bytes. {@code IdleConnectionTest} verifies
+     * that this value is an upper bound.
+     */
     static final int OBJECT_OVERHEAD = 1200;
 
     private static final long NEVER = Long.MAX_VALUE;
 
     /**
-     * The time without progress after which a direction is stalled. It is shorter than the peer's minimum
-     * retransmission timeout, so the peer learns of a closed window before it suspects a loss.
+     * The time without progress after which a send or receive buffer is considered stalled. This is shorter than the
+     * peer's minimum retransmission timeout, so the peer sees a zero window before it assumes packet loss.
      */
     private static final long STALL_TIMEOUT = TimeUnit.MILLISECONDS.toNanos(100);
 
     private static final long CHECK_INTERVAL = TimeUnit.SECONDS.toNanos(1);
 
     /**
-     * The granularity of repeated checks, so that thousands of stalled connections wake their thread only a few times
-     * per second.
+     * The granularity to which the times of periodic stall checks are rounded, so that thousands of stalled connections
+     * cause only a few timer wakeups per second.
      */
     private static final long CHECK_ALIGNMENT = CHECK_INTERVAL / 8;
 
@@ -41,8 +43,9 @@ final class ConnectionMemory {
     private static final long EVICTABLE_AFTER = TimeUnit.SECONDS.toNanos(10);
 
     /**
-     * The interval between ACKs while the buffer is pruned. A peer with data beyond a closed window aborts the
-     * connection if it receives nothing for its maximum retransmission timeout.
+     * The interval between zero-window ACKs after unacknowledged data was discarded from the receive buffer. Without
+     * these ACKs, a peer that has sent data beyond the closed window would abort the connection after its maximum
+     * retransmission timeout.
      */
     private static final long REMINDER_INTERVAL = TimeUnit.SECONDS.toNanos(30);
 
@@ -59,8 +62,8 @@ final class ConnectionMemory {
     private int sendPosition;
 
     /**
-     * The time at which each direction counts as stalled unless it makes progress, or {@link #NEVER} while it holds no
-     * data.
+     * The time at which the receive buffer is considered stalled unless it makes progress, or {@link #NEVER} while it
+     * is empty. {@code sendStallsAt} is the equivalent for the send buffer.
      */
     private long readStallsAt = NEVER;
 
@@ -71,7 +74,10 @@ final class ConnectionMemory {
     private boolean isStalled;
     private int stalledBulk;
 
-    /** Whether a writer was refused although the send buffer is empty, so that no acknowledgment will wake it. */
+    /**
+     * Whether a write was rejected for lack of memory while the send buffer was empty. No ACK will arrive to wake the
+     * writer, so a timer must do it.
+     */
     private boolean isWriterStarved;
 
     ConnectionMemory(BufferBudget budget, Sender sender, Receiver receiver) {
@@ -80,17 +86,17 @@ final class ConnectionMemory {
         this.receiver = receiver;
     }
 
-    /** Sets the heap that the connection's owner holds for it, in bytes. */
+    /** Sets the additional heap memory, in bytes, that the application uses for this connection. */
     void ownerHolds(int bytes) {
         ownerBytes = bytes;
     }
 
-    /** Returns whether the connection holds bulk memory while the budget is under pressure. */
+    /** Returns whether the connection holds buffers above the minimum size while the node is under memory pressure. */
     boolean isScarce() {
         return bulk > 0 && budget.isUnderPressure();
     }
 
-    /** Returns whether the connection may stay in TIME-WAIT. */
+    /** Returns whether the connection may stay in TIME-WAIT without exceeding the limit on TIME-WAIT connections. */
     boolean admitsTimeWait() {
         isTimeWaiting = isTimeWaiting || budget.enterTimeWait();
         return isTimeWaiting;
@@ -169,7 +175,7 @@ final class ConnectionMemory {
         }
     }
 
-    /** Schedules a timer that prompts the writer to retry. */
+    /** Schedules a timer to wake a writer that is blocked for lack of memory. */
     void writerStarves(long nowNanos) {
         if (!isWriterStarved) {
             isWriterStarved = true;
@@ -177,7 +183,7 @@ final class ConnectionMemory {
         }
     }
 
-    /** Returns whether a writer is waiting for the budget, and clears that flag. */
+    /** Returns whether a writer is blocked for lack of memory, and clears that flag. */
     boolean takeStarvedWriter() {
         boolean was = isWriterStarved;
         isWriterStarved = false;
@@ -189,7 +195,10 @@ final class ConnectionMemory {
         return isWriterStarved ? nextCheck : Math.max(stallsAt(), nextCheck);
     }
 
-    /** Reclaims what memory a stalled connection can spare. Returns false if it must be reset to free the rest. */
+    /**
+     * Reclaims as much memory as possible if the connection is stalled. Returns false if the connection must be reset
+     * to free its remaining memory.
+     */
     boolean check(long nowNanos) {
         if (nowNanos < stallsAt()) {
             return true;

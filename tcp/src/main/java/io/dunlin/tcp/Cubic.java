@@ -58,7 +58,8 @@ final class Cubic {
     }
 
     /**
-     * Grows the window for data that was acknowledged while the sender was limited by it.
+     * Grows the congestion window for newly acknowledged data. Called only while the sender is limited by the
+     * congestion window.
      *
      * @param bytes the number of newly acknowledged bytes
      * @param acknowledged the cumulative acknowledgment number
@@ -105,7 +106,8 @@ final class Cubic {
     }
 
     /**
-     * Restarts the window after an idle period, because the path's capacity is unknown again (RFC 5681 section 4.1).
+     * Reduces the congestion window to at most the initial window after an idle period, because the capacity estimate
+     * is stale (RFC 5681 section 4.1).
      */
     void onIdle() {
         window = Math.min(window, (double) INITIAL_SEGMENTS * segment);

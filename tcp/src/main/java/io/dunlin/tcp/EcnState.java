@@ -12,14 +12,15 @@ final class EcnState {
     private boolean hasRequested;
     private boolean isEnabled;
 
-    /** Whether outgoing segments carry ECE. That continues until the peer sends CWR. */
+    /** Whether outgoing segments carry the ECE flag. The flag is set on every segment until the peer sends CWR. */
     private boolean isEchoing;
 
     /** Whether the congestion window was reduced and CWR has not been sent yet. */
     private boolean isCwrPending;
 
     /**
-     * The sequence number that ends the current congestion round. Further marks are ignored until it is acknowledged.
+     * The value of SND.NXT when the congestion window was last reduced. Further ECE flags are ignored until this
+     * sequence number is acknowledged.
      */
     private int roundEnd;
 
@@ -31,8 +32,8 @@ final class EcnState {
     }
 
     /**
-     * Returns the ECN flags for an outgoing SYN. A retransmitted SYN has none, because a middlebox may have dropped the
-     * first one on account of them (RFC 3168 section 6.1.1.1).
+     * Returns the ECN flags for an outgoing SYN. A retransmitted SYN has no ECN flags, because they may have caused a
+     * middlebox to drop the original SYN (RFC 3168 section 6.1.1.1).
      *
      * @param isSynAck whether the segment is a SYN-ACK
      */
@@ -51,7 +52,7 @@ final class EcnState {
         isEnabled = syn.has(TcpHeader.FLAG_ACK) ? flags == TcpHeader.FLAG_ECE : flags == REQUEST;
     }
 
-    /** Processes the CWR flag and the congestion mark of an acceptable segment. */
+    /** Processes the CWR flag and the Congestion Experienced (CE) mark of an acceptable segment. */
     void onSegment(Segment segment) {
         if (segment.has(TcpHeader.FLAG_CWR)) {
             isEchoing = false;
@@ -60,7 +61,8 @@ final class EcnState {
     }
 
     /**
-     * Returns whether the segment echoes a congestion mark for the first time in this round.
+     * Returns whether the segment carries the first ECE flag of the current round trip, so that the congestion window
+     * must be reduced.
      *
      * @param next the next sequence number to send
      */
@@ -75,7 +77,7 @@ final class EcnState {
         return true;
     }
 
-    /** Returns whether the congestion window was reduced because of a mark within the last round trip. */
+    /** Returns whether the congestion window was reduced in response to ECN within the last round trip. */
     boolean isInRound() {
         return isInRound;
     }

@@ -8,17 +8,21 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The connectionless flows of a host, each with one remote address and port, for a protocol whose header starts with
- * the two ports. Not thread-safe.
+ * The base class for connectionless flows in a user-space network stack. Each flow exchanges packets with one remote
+ * address and port. The protocol's header must start with the source and destination ports, as in UDP and SCTP. Not
+ * thread-safe.
  */
 public abstract sealed class Flows permits UdpStack, SctpRelay {
     /** The maximum number of unread bytes queued by all flows together. */
     private static final int MAX_QUEUED_BYTES = 1 << 24;
 
-    /** The heap used by a flow and its owner's state, in bytes. */
+    /** The estimated heap memory used per flow, including the application's state for the flow, in bytes. */
     private static final int FLOW_MEMORY = 512;
 
-    /** Queued datagrams are charged in steps of this many bytes, so that the shared budget is not written for each of them. */
+    /**
+     * The granularity, in bytes, at which queued datagrams are charged to the shared memory budget. This avoids
+     * updating the shared counter for every datagram.
+     */
     private static final int CHARGE_STEP = 1 << 16;
 
     final List<IpAddress> addresses;
@@ -35,7 +39,7 @@ public abstract sealed class Flows permits UdpStack, SctpRelay {
     }
 
     /**
-     * Charges flows and their queued datagrams to a shared budget instead of a private one.
+     * Accounts the memory of flows and their queued datagrams to a shared memory budget instead of a private one.
      *
      * @throws IllegalStateException if a flow is open
      */
@@ -47,10 +51,10 @@ public abstract sealed class Flows permits UdpStack, SctpRelay {
     }
 
     /**
-     * Opens a flow from one of the host's addresses to a remote port.
+     * Opens a flow from one of the stack's local addresses to a remote address and port.
      *
      * @param changed called when a datagram arrives and when the flow is closed
-     * @return the flow, or null if the host has no address of that IP version or no port is free
+     * @return the flow, or null if the stack has no address of that IP version or no port is free
      */
     public @Nullable UdpFlow connect(IpAddress target, int targetPort, Runnable changed) {
         for (IpAddress own : addresses) {
@@ -123,7 +127,7 @@ public abstract sealed class Flows permits UdpStack, SctpRelay {
         charged = bytes;
     }
 
-    /** Returns whether a port is in use by something other than a flow. */
+    /** Returns whether a local port is already bound by a socket, and is therefore unavailable to flows. */
     abstract boolean isTaken(int port);
 
     /** Sends a flow's datagram. Returns false if it is too long for an IP packet. */
@@ -135,8 +139,8 @@ public abstract sealed class Flows permits UdpStack, SctpRelay {
     }
 
     /**
-     * Delivers a packet's payload to its flow, which drops it if its queue is full. Returns false if there is no such
-     * flow.
+     * Delivers a packet's payload to the matching flow, or drops the payload if that flow's queue is full. Returns
+     * false if no flow matches.
      */
     boolean take(Memory arrived, int sourcePort, int destinationPort, int data, int length) {
         UdpFlow flow = flows.isEmpty() ? null : flows.get(arrived, 0, sourcePort, destinationPort);

@@ -113,7 +113,7 @@ final class FourTupleTable<T> {
     }
 
     /** Removes an entry, if it is present. */
-    @SuppressWarnings("ReferenceEquality") // A newer entry may have the same four-tuple.
+    @SuppressWarnings("ReferenceEquality") // Compare by identity, because a newer entry may have the same four-tuple.
     void remove(T entry) {
         int at = slot(keyOf.apply(entry));
         if (slots[at] != entry) {
@@ -121,7 +121,7 @@ final class FourTupleTable<T> {
         }
         slots[at] = null;
         count--;
-        // Reinsert the following entries, which the removed one may have displaced.
+        // Reinsert the rest of the probe sequence, so that lookups do not stop at the freed slot.
         for (int next = at + 1 & slots.length - 1; ; next = next + 1 & slots.length - 1) {
             T moved = slots[next];
             if (moved == null) {

@@ -32,8 +32,8 @@ final class HyStart {
     }
 
     /**
-     * Returns the divisor of the window's growth: 1 in slow start, 4 in Conservative Slow Start, or 0 if slow start is
-     * over.
+     * Returns the factor by which congestion window growth is divided: 1 in slow start, or 4 in Conservative Slow
+     * Start. Returns 0 if slow start has ended.
      *
      * @param acknowledged the cumulative acknowledgment number
      * @param next the next sequence number to send

@@ -8,7 +8,7 @@ import io.dunlin.vxlan.wire.Memory;
 import io.dunlin.vxlan.wire.UdpHeader;
 import org.jspecify.annotations.Nullable;
 
-/** An ICMP error that quotes the start of a packet sent by this host (RFC 792, RFC 4443). */
+/** A received ICMP error, which embeds the start of the original packet that this stack sent (RFC 792, RFC 4443). */
 final class IcmpError {
     private static final int MIN_QUOTED_BYTES = 8;
 
@@ -28,7 +28,7 @@ final class IcmpError {
      * Parses an ICMP message.
      *
      * @param at the offset of the ICMP header
-     * @return the error, or null if the message is not an error or its quote is too short
+     * @return the error, or null if the message is not an error or the embedded packet is too short
      */
     static @Nullable IcmpError read(Memory packet, int at, int bytes) {
         int inner = at + IcmpHeader.LENGTH;
@@ -48,12 +48,15 @@ final class IcmpError {
                 : new IcmpError(packet, at, inner, transport);
     }
 
-    /** Returns the protocol of the quoted packet. */
+    /** Returns the IP protocol number of the original packet embedded in the ICMP error. */
     int protocol() {
         return Transport.protocol(packet, inner);
     }
 
-    /** Returns the four-tuple of the quoted packet, whose source is the local side. */
+    /**
+     * Returns the four-tuple of the original packet embedded in the ICMP error. That packet's source is the local
+     * address.
+     */
     FourTuple ends() {
         return new FourTuple(
                 IpHeader.source(packet, inner),
@@ -62,7 +65,10 @@ final class IcmpError {
                 packet.u16(transport + UdpHeader.DESTINATION_PORT));
     }
 
-    /** Returns the offset of the quoted transport header, of which at least eight bytes are present. */
+    /**
+     * Returns the offset of the transport header of the embedded packet. At least eight bytes of that header are
+     * present.
+     */
     int transport() {
         return transport;
     }

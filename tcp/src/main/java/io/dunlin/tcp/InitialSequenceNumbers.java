@@ -28,7 +28,7 @@ final class InitialSequenceNumbers {
         return (int) (nowNanos / TICK) + hash(ends).getInt(0);
     }
 
-    /** Returns the offset that is added to the clock in all timestamps of a four-tuple. */
+    /** Returns the per-connection offset that is added to the clock to form TCP timestamps. */
     int timestampOffset(FourTuple ends) {
         return hash(ends).getInt(Integer.BYTES);
     }

@@ -32,7 +32,7 @@ final class KeepAlive {
         maxProbes = count;
     }
 
-    /** Restarts the idle time, because a segment was received. */
+    /** Resets the idle timer and the probe count when a segment is received. */
     void onSegment(long nowNanos) {
         lastReceived = nowNanos;
         unanswered = 0;

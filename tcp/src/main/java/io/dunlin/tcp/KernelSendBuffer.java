@@ -1,39 +1,45 @@
 package io.dunlin.tcp;
 
 /**
- * Chooses the size of the kernel's send buffer on the host side of a relay. Not thread-safe.
+ * Computes the {@code SO_SNDBUF} value for the kernel socket of a proxied connection. Not thread-safe.
  *
- * <p>Linux grows a send buffer to 4 MB, and a client that stops reading keeps it full. A few hundred such clients would
- * reach {@code tcp_mem} and slow down every program on the host. Once many connections are stalled, relays therefore
- * set {@code SO_SNDBUF}. The size shrinks with the number of stalled connections, and grows with the amount of data
- * that the connection has transferred. Otherwise the kernel's autotuning is left enabled, because it cannot be turned
- * back on.
+ * <p>Linux autotunes a send buffer up to 4 MB, and a client that stops reading keeps that buffer full. A few hundred
+ * such clients would reach the {@code tcp_mem} limit and slow down every program on the host. The proxy therefore sets
+ * {@code SO_SNDBUF} once many connections are stalled. The size decreases with the number of stalled connections, and
+ * increases with the amount of data that the connection has transferred. Until then, the option is left unset, because
+ * setting it disables autotuning permanently.
  */
 public final class KernelSendBuffer {
     /**
-     * The total that is divided among the stalled connections, in bytes. All sizes are option values, which Linux
-     * doubles for its bookkeeping.
+     * The total send buffer size that is divided among the stalled connections, in bytes. All sizes in this class are
+     * {@code SO_SNDBUF} values, which Linux doubles to allow for overhead.
      */
     private static final int SHARED = 1 << 25;
 
     private static final int MIN_SIZE = 1 << 15;
     private static final int MAX_SIZE = 1 << 21;
 
-    /** The number of bytes that a connection must transfer per byte of buffer to exceed its share. */
+    /**
+     * The ratio of bytes transferred to send buffer size. A connection's buffer may exceed its fair share, up to its
+     * total bytes written divided by this value.
+     */
     private static final int EARNING_RATIO = 128;
 
     private final BufferBudget budget;
     private long written;
 
-    /** The configured size, or 0 while the kernel autotunes it. */
+    /** The current {@code SO_SNDBUF} value, or 0 while the kernel autotunes the buffer. */
     private int size;
 
-    /** Creates an instance that initially leaves the size to the kernel. */
+    /** Creates an instance for a socket whose send buffer is still autotuned by the kernel. */
     public KernelSendBuffer(BufferBudget budget) {
         this.budget = budget;
     }
 
-    /** Counts a write, and returns the value to set {@code SO_SNDBUF} to, or 0 to leave it as it is. Short responses never change it. */
+    /**
+     * Records a write, and returns the new value for {@code SO_SNDBUF}, or 0 if the option should not be changed.
+     * Always returns 0 until 32 KiB have been written.
+     */
     public int wrote(int bytes) {
         written += bytes;
         if (written < MIN_SIZE) {

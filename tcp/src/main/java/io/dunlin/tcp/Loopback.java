@@ -2,7 +2,7 @@ package io.dunlin.tcp;
 
 import io.dunlin.vxlan.wire.IpAddress;
 
-/** The loopback addresses of a host in user space. Packets between them never leave the host. */
+/** The loopback addresses of a user-space network stack. Packets between these addresses never leave the stack. */
 public final class Loopback {
     public static final IpAddress IPV4 = IpAddress.parse("127.0.0.1");
     public static final IpAddress IPV6 = IpAddress.parse("::1");

@@ -11,7 +11,10 @@ final class NegotiatedOptions {
     private static final int WINDOW_SHIFT = 7; // Allows windows of up to 8 MB, in steps of 128 bytes.
     private static final int TIMESTAMP_BYTES = 12;
 
-    /** After this time the peer's timestamp clock may have wrapped its sign bit (RFC 7323 section 5.5). */
+    /**
+     * The idle time after which the peer's last timestamp (TS.Recent) is invalid, because the peer's timestamp clock
+     * may have wrapped (RFC 7323 section 5.5).
+     */
     private static final long TIMESTAMP_LIFETIME = TimeUnit.DAYS.toNanos(24);
 
     private final int timestampOffset;
@@ -48,7 +51,7 @@ final class NegotiatedOptions {
         return isSackEnabled;
     }
 
-    /** Returns the scale factor of the windows that this side advertises. */
+    /** Returns the window scale shift count for the receive windows that this side advertises. */
     int windowShift() {
         return isScaled ? WINDOW_SHIFT : 0;
     }

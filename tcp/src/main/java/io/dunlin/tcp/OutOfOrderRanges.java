@@ -25,7 +25,10 @@ final class OutOfOrderRanges {
         return count;
     }
 
-    /** Adds a range and merges it with the ranges that it touches. Returns false if the limit is reached. */
+    /**
+     * Adds a range and merges it with overlapping or adjacent ranges. Returns false if the maximum number of ranges
+     * would be exceeded.
+     */
     boolean add(int from, int to) {
         int at = 0;
         while (at < count && Sequence.isBefore(right[at], from)) {
@@ -68,7 +71,10 @@ final class OutOfOrderRanges {
         return end;
     }
 
-    /** Returns the position of the range for SACK block {@code index}. The most recently updated range comes first. */
+    /**
+     * Returns the array index of the range to report in SACK block {@code index}. The most recently updated range is
+     * reported first.
+     */
     int sackOrder(int index) {
         return index == 0 ? latest : index <= latest ? index - 1 : index;
     }

@@ -3,13 +3,15 @@ package io.dunlin.tcp;
 import io.dunlin.vxlan.wire.Memory;
 
 /**
- * The destination of a host's TCP packets. Each packet is written directly into its final buffer, and data is written
- * only while there is space for it. Packets are therefore neither copied nor dropped before they leave the host.
+ * The output device to which a TCP stack writes its packets. Each packet is written directly into its final buffer, and
+ * data is sent only while the device has space for it. Outgoing packets are therefore neither copied nor dropped
+ * locally.
  */
 public interface Outlet {
     /**
-     * Returns how many segments the outlet currently accepts as one GSO packet. A result of 0 defers data until
-     * {@link TcpStack#resume} is called. Packets without data are always accepted.
+     * Returns the maximum number of segments that the output device currently accepts in one GSO packet. If the result
+     * is 0, the stack defers sending data until {@link TcpStack#resume} is called. Packets without payload are always
+     * accepted.
      */
     int segments();
 

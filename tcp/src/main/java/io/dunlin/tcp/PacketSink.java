@@ -2,7 +2,7 @@ package io.dunlin.tcp;
 
 import io.dunlin.vxlan.wire.Memory;
 
-/** Receives the packets that a host sends. */
+/** A consumer of the outgoing IP packets of a user-space network stack. */
 @FunctionalInterface
 public interface PacketSink {
     /**

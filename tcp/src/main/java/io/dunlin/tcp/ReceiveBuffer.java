@@ -3,8 +3,8 @@ package io.dunlin.tcp;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The receive buffer of a connection. In-order bytes are readable, and out-of-order bytes are stored at their final
- * position in the ring. The ring starts empty and grows on demand.
+ * The receive buffer of a connection, implemented as a ring buffer. In-order bytes are readable, and out-of-order bytes
+ * are stored at their final position. The ring buffer starts empty and grows on demand.
  */
 final class ReceiveBuffer {
     private byte[] ring = Rings.EMPTY;
@@ -21,7 +21,7 @@ final class ReceiveBuffer {
         return ring.length;
     }
 
-    /** Returns the heap used in addition to the ring, in bytes. */
+    /** Returns the heap memory used to track out-of-order ranges, in bytes. */
     int overhead() {
         return gaps == null ? 0 : OutOfOrderRanges.MEMORY;
     }
@@ -51,7 +51,7 @@ final class ReceiveBuffer {
             }
         }
         if (size + ahead + bytes > ring.length) {
-            // Copy the whole ring, to preserve out-of-order data.
+            // Copy the entire ring buffer, to preserve out-of-order data.
             resize(ring.length, Rings.capacityFor(size + ahead + bytes));
         }
         int start = first + size + ahead & ring.length - 1;
@@ -95,21 +95,27 @@ final class ReceiveBuffer {
         size -= bytes;
     }
 
-    /** Keeps only the first bytes, at most {@link #size}, in the smallest ring that holds them. Out-of-order data is discarded. */
+    /**
+     * Truncates the buffer to its first {@code bytes} bytes, which must not exceed {@link #size}, and shrinks its
+     * capacity to fit. Out-of-order data is discarded.
+     */
     void truncate(int bytes) {
         size = bytes;
         gaps = null;
         shrinkTo(Rings.capacityFor(bytes));
     }
 
-    /** Moves to a smaller ring, which must hold {@link #size} bytes, unless there is out-of-order data. */
+    /**
+     * Shrinks the ring buffer to the given capacity, which must be at least {@link #size}. Does nothing while
+     * out-of-order data is buffered.
+     */
     void shrinkTo(int capacity) {
         if (capacity < ring.length && gaps() == null) {
             resize(size, capacity);
         }
     }
 
-    /** Returns whether the ring is allocated but empty, and can therefore be released. */
+    /** Returns whether the ring buffer is allocated but empty, and can therefore be released. */
     boolean isSpare() {
         return size == 0 && gaps() == null && ring.length > 0;
     }

@@ -4,45 +4,49 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The receiving direction of a connection: reassembles the stream, advertises the window, and decides when an
- * acknowledgment is due.
+ * The receive side of a TCP connection. It reassembles the byte stream, advertises the receive window, and decides when
+ * to send an ACK.
  * <pre>
- *      read already | acknowledged, unread | provisional | window    | retracted
- *              position()              committed        next        edge     promised
+ *      read | unread, acknowledged | unread, ACK deferred | open window | retracted window
+ *       position()             committed                 next          edge            promised
  * </pre>
- * Acknowledged data can never be discarded, and there is no way to predict which reader will stall. While the
- * {@link BufferBudget} is under pressure, data is therefore acknowledged only as it is read, and is provisional until
- * then. A reader that keeps up gets a full window. When a reader stalls, its provisional data is {@linkplain #prune
- * pruned} and its window is closed; the peer still has that data, and retransmits it when the window reopens. Without
- * pressure, {@code committed} equals {@code next} and {@code edge} equals {@code promised}, as in any TCP.
+ * Acknowledged data can never be discarded, and there is no way to predict which application will stop reading. While
+ * the {@link BufferBudget} is under memory pressure, received data is therefore acknowledged only when the application
+ * reads it. An application that reads fast enough gets a full window. If the application stops reading, its
+ * unacknowledged data is {@linkplain #prune discarded} and a zero window is advertised; the peer still has that data,
+ * and retransmits it when the window reopens. Without memory pressure, {@code committed} equals {@code next} and
+ * {@code edge} equals {@code promised}, as in standard TCP.
  */
 final class Receiver {
     /**
-     * The delayed ACK timeout, equal to the Linux minimum. A reply usually carries the ACK earlier. RFC 9293 section
-     * 3.8.6.3 allows up to 500 ms.
+     * The delayed ACK timeout, equal to the Linux minimum. The ACK is usually piggybacked on a reply before the timeout
+     * expires. RFC 9293 section 3.8.6.3 allows up to 500 ms.
      */
     private static final long ACK_DELAY = TimeUnit.MILLISECONDS.toNanos(40);
 
     private static final long NEVER = Long.MAX_VALUE;
 
     /**
-     * The number of unread bytes that are acknowledged even under pressure. Together with one Ethernet-sized segment
-     * they fit into the smallest ring.
+     * The number of unread bytes that are acknowledged even under memory pressure. These bytes plus one Ethernet-sized
+     * segment fit in a receive buffer of the minimum size.
      */
     private static final int ALWAYS_COMMITTED = 512;
 
-    /** The number of full windows that a reader must consume before its window doubles. */
+    /** The number of full receive windows that the application must read before the window size is doubled. */
     private static final int WINDOWS_PER_RAISE = 2;
 
-    // Pruned data stays in the sender's kernel, so windows start smaller and grow later while many connections are
-    // stalled.
+    // While many connections are stalled, receive windows start smaller and grow more slowly, because data discarded
+    // here still occupies the sender's kernel buffers.
     private static final int CAUTIOUS_INITIAL_WINDOW = 1 << 15;
     private static final int CAUTIOUS_WINDOWS_PER_RAISE = 32;
 
     private final ReceiveBuffer buffer = new ReceiveBuffer();
     private final BufferBudget budget;
 
-    /** The size limit of the buffer, a power of two. It rises while the reader keeps up, and falls under pressure. */
+    /**
+     * The size limit of the receive buffer, a power of two. The limit grows while the application reads fast enough,
+     * and shrinks under memory pressure.
+     */
     private int limit;
 
     /** The lower bound of {@link #limit}, which is enough for two segments. */
@@ -54,18 +58,21 @@ final class Receiver {
     /** The right edge of the window: data beyond it is dropped. */
     private int edge;
 
-    /** The highest right edge that was ever advertised. */
+    /** The highest right edge of the receive window that has ever been advertised to the peer. */
     private int promised;
 
     /**
-     * Whether provisional data was discarded. If so, the window stays closed and nothing more is acknowledged until the
-     * reader has emptied the buffer.
+     * Whether received but unacknowledged data was discarded to free memory. If so, a zero window is advertised and no
+     * further data is acknowledged until the application has drained the buffer.
      */
     private boolean isPruned;
 
     private boolean hasRetracted;
 
-    /** Whether the reader has peeked at data that it may be about to skip, which prevents pruning. */
+    /**
+     * Whether the application has peeked at data that it has not yet consumed. Such data must not be discarded to free
+     * memory.
+     */
     private boolean isPeeked;
 
     private int shift;
@@ -119,12 +126,17 @@ final class Receiver {
         return next - buffer.size();
     }
 
-    /** Returns whether there is provisional data, which was received but must not be acknowledged yet. */
+    /**
+     * Returns whether any in-order data has been received whose acknowledgment is deferred because of memory pressure.
+     */
     boolean isWithholding() {
         return committed != next;
     }
 
-    /** Returns whether the peer may have sent data that no longer fits the window. */
+    /**
+     * Returns whether the receive window has been shrunk, so that the peer may have sent data beyond its current right
+     * edge.
+     */
     boolean isRetracted() {
         return isPruned || edge != promised;
     }
@@ -150,10 +162,10 @@ final class Receiver {
     }
 
     /**
-     * Returns whether an empty segment may lie before the window only because the peer numbered it by the last edge
-     * that it saw. That edge can be behind the accepted data, because of the rounding of a scaled window (RFC 7323
-     * section 2.4) or after a retraction. The segment's acknowledgment must still be processed, or two such endpoints
-     * would reject each other's ACKs forever.
+     * Returns whether an empty segment may be left of the receive window only because the peer limited its sequence
+     * number to an outdated right window edge. That edge can lag behind the accepted data because scaled windows are
+     * rounded down (RFC 7323 section 2.4), or because the window was shrunk. The segment's ACK field must still be
+     * processed; otherwise two peers in this state would reject each other's ACKs forever.
      */
     boolean isBehindStaleEdge(Segment segment) {
         int behind = committed - segment.sequence;
@@ -206,8 +218,8 @@ final class Receiver {
     }
 
     /**
-     * Returns how many of the needed bytes the budget allows the ring to hold. If that is fewer, the window is
-     * retracted, because further data would be dropped too.
+     * Returns how many of the {@code needed} bytes the receive buffer may hold within the memory budget. If the result
+     * is less than {@code needed}, the receive window is also shrunk, because further data would be dropped too.
      */
     private int affordable(int needed) {
         int held = buffer.capacity();
@@ -225,7 +237,10 @@ final class Receiver {
         return granted;
     }
 
-    /** Advances the acknowledgment number as far as the budget allows. */
+    /**
+     * Advances the acknowledgment number over the received in-order data. Under memory pressure, most data is
+     * acknowledged only after the application has read it.
+     */
     void commit(long nowNanos) {
         if (isPruned) {
             return;
@@ -234,7 +249,10 @@ final class Receiver {
         commitTo(withholds ? position() + ALWAYS_COMMITTED : next, nowNanos);
     }
 
-    /** Commits all in-order data, so that it is acknowledged and can no longer be pruned. */
+    /**
+     * Advances the acknowledgment number over all in-order data, regardless of memory pressure. That data can then no
+     * longer be discarded.
+     */
     void commitAll(long nowNanos) {
         commitTo(next, nowNanos);
     }
@@ -248,7 +266,10 @@ final class Receiver {
         }
     }
 
-    /** Consumes the peer's FIN. It must be next in sequence, and no data may be provisional. */
+    /**
+     * Processes the peer's FIN. The FIN must be next in sequence, and the acknowledgment number must already cover all
+     * preceding data.
+     */
     void receiveFin() {
         committed = ++next;
         edge = Sequence.later(edge, next);
@@ -273,16 +294,20 @@ final class Receiver {
         return buffer;
     }
 
-    /** Returns the largest ring size that counts as basic memory. */
+    /**
+     * Returns the minimum size limit of the receive buffer, in bytes. Buffers up to this size are accounted as basic
+     * per-connection memory.
+     */
     int minLimit() {
         return minLimit;
     }
 
     /**
-     * Releases as much memory as possible, because the reader has stalled.
+     * Frees as much receive buffer memory as possible, because the application has stopped reading.
      *
-     * <p>One provisional segment is kept. The peer has backed off its retransmission timer by the time the reader
-     * continues, and a window update alone does not make Linux retransmit; an acknowledgment of new data does.
+     * <p>One unacknowledged segment is kept, so that there is new data to acknowledge when the application resumes. By
+     * then the peer has backed off its retransmission timer. A window update alone does not make Linux retransmit, but
+     * an ACK of new data does.
      */
     void prune(long nowNanos) {
         if (isPruned || isPeeked) {
@@ -290,7 +315,9 @@ final class Receiver {
         }
         commit(nowNanos);
         if (buffer.size() <= minLimit && edge == promised) {
-            commitAll(nowNanos); // Nothing was lost and little is buffered, so the peer need not wait.
+            // No data was dropped and the buffer is small, so acknowledge everything instead of forcing a
+            // retransmission.
+            commitAll(nowNanos);
         }
         if (isWithholding()) {
             int position = position();
@@ -303,12 +330,12 @@ final class Receiver {
             isImmediate = true;
             budget.countPruned();
         } else {
-            buffer.truncate(buffer.size()); // RFC 2018 section 8 allows discarding out-of-order data
+            buffer.truncate(buffer.size()); // Discard only out-of-order data, as RFC 2018 section 8 permits.
         }
         limit = Math.max(minLimit, Math.min(limit / 2, TcpStack.INITIAL_WINDOW));
     }
 
-    /** Discards everything, because the connection is aborted. */
+    /** Discards all buffered data when the connection is aborted. */
     void discard() {
         buffer.truncate(0);
         committed = next;
@@ -316,7 +343,10 @@ final class Receiver {
 
     // ------------------------------------------------------------------ reading
 
-    /** Returns the number of readable bytes that cannot be pruned. It is 0 only if nothing is readable. */
+    /**
+     * Returns the number of readable bytes, excluding those that may still be discarded under memory pressure. Returns
+     * 0 only if no data is readable.
+     */
     int available() {
         return isPruned ? buffer.size() : buffer.size() - (next - committed);
     }
@@ -346,7 +376,10 @@ final class Receiver {
         }
     }
 
-    /** Doubles the limit for a reader that keeps up, and keeps limit and ring within the connection's share. */
+    /**
+     * Autotunes the receive buffer. Doubles its size limit if the application reads fast enough, but keeps the limit
+     * and the allocated capacity within the connection's share of the memory budget.
+     */
     private void adjustLimit(int taken) {
         readSinceRaise += taken;
         boolean isRaised = readSinceRaise > WINDOWS_PER_RAISE * limit
@@ -374,9 +407,9 @@ final class Receiver {
     }
 
     /**
-     * Returns the window for the next outgoing segment, which acknowledges {@link #committed}. The window is rounded
-     * down, because rounding up would move the edge with every acknowledgment and let a peer fill the buffer without
-     * bound (RFC 7323 section 2.4).
+     * Returns the receive window to advertise in the next outgoing segment, relative to {@link #committed}. The scaled
+     * window is rounded down, because rounding up would advance the right edge with every ACK and let the peer grow the
+     * buffer without bound (RFC 7323 section 2.4).
      *
      * @param isSyn whether the segment is a SYN, whose window is not scaled
      */
@@ -397,7 +430,7 @@ final class Receiver {
         return Math.min(0xffff, edge - committed >>> unit);
     }
 
-    /** Clears the duplicate range after it has been reported. */
+    /** Clears the pending D-SACK block after it has been sent. */
     void clearDuplicate() {
         duplicateLeft = duplicateRight;
     }

@@ -1,18 +1,24 @@
 package io.dunlin.tcp;
 
-/** Sizing and resizing of the byte rings in {@link SendBuffer} and {@link ReceiveBuffer}. A ring's length is a power of two, or 0. */
+/**
+ * Capacity calculation and resizing for the ring buffers of {@link SendBuffer} and {@link ReceiveBuffer}. A ring
+ * buffer's capacity is a power of two, or 0.
+ */
 final class Rings {
     static final byte[] EMPTY = new byte[0];
     static final int MIN_CAPACITY = 2048;
 
     private Rings() {}
 
-    /** Returns the length of the smallest ring that holds the given number of bytes. */
+    /** Returns the smallest valid ring buffer capacity for the given number of bytes. */
     static int capacityFor(int bytes) {
         return bytes == 0 ? 0 : Math.max(MIN_CAPACITY, Integer.highestOneBit(bytes - 1) << 1);
     }
 
-    /** Returns a ring of another length that starts with the {@code bytes} bytes found at {@code first}. */
+    /**
+     * Allocates a ring buffer of the given capacity, and copies {@code bytes} bytes from offset {@code first} of the
+     * old buffer to the start of the new one.
+     */
     static byte[] resized(byte[] ring, int first, int bytes, int capacity) {
         if (capacity == 0) {
             return EMPTY;

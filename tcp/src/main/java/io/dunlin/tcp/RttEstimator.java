@@ -5,8 +5,8 @@ import java.util.concurrent.TimeUnit;
 /** Estimates the round-trip time and computes the retransmission timeout (RFC 6298). */
 final class RttEstimator {
     /**
-     * The minimum retransmission timeout, equal to Linux's TCP_RTO_MIN. RFC 6298 specifies one second. Tail loss probes
-     * fire earlier in any case.
+     * The minimum retransmission timeout, equal to Linux's TCP_RTO_MIN. RFC 6298 recommends one second. Tail loss
+     * probes are sent before this timeout expires.
      */
     private static final long MIN_TIMEOUT = TimeUnit.MILLISECONDS.toNanos(200);
 
@@ -23,7 +23,7 @@ final class RttEstimator {
     private long timeout = INITIAL_TIMEOUT;
     private int backoff;
 
-    /** The reordering window, in quarters of the minimum RTT. */
+    /** The RACK reordering window, in units of one quarter of the minimum RTT. */
     private int reorderingWindow = 1;
 
     /** Updates the estimate with an RTT sample, in nanoseconds. */

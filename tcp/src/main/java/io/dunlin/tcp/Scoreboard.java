@@ -38,7 +38,7 @@ final class Scoreboard {
         return count == 0;
     }
 
-    /** Returns the number of sequence numbers presumed to be in flight. */
+    /** Returns the estimated number of bytes in flight, counting SYN and FIN as one byte each. */
     int inFlight() {
         return inFlight;
     }
@@ -95,12 +95,12 @@ final class Scoreboard {
         return count;
     }
 
-    /** Returns the heap used by the rings, in bytes. */
+    /** Returns the heap memory used by the scoreboard's arrays, in bytes. */
     int memory() {
         return start.length * (2 * Integer.BYTES + Long.BYTES + 1);
     }
 
-    /** Returns whether the rings are allocated but empty, and can therefore be released. */
+    /** Returns whether the scoreboard is empty but its arrays are still allocated, so that they can be released. */
     boolean isSpare() {
         return count == 0 && start.length > 0;
     }
@@ -232,7 +232,9 @@ final class Scoreboard {
         long time = nowNanos - sent[at];
         boolean isOriginal = (marks[at] & RETRANSMITTED) == 0;
         if (!isOriginal && time < minRtt) {
-            return; // The ACK must be for an earlier transmission (RFC 8985 section 6.2).
+            // The ACK arrived less than one minimum RTT after the retransmission, so it must be for an earlier
+            // transmission (RFC 8985 section 6.2).
+            return;
         }
         if (isOriginal) {
             delivery.rttSample = Math.max(1, time);
@@ -264,7 +266,8 @@ final class Scoreboard {
             }
             if (isNewer(sent[at], end[at], newest)) {
                 if ((marks[at] & RETRANSMITTED) == 0) {
-                    // The following segments were sent even later, or are examined once they reach the front.
+                    // Stop scanning: subsequent segments were sent even later, or will be checked once the preceding
+                    // segments are acknowledged.
                     return wait;
                 }
                 continue;

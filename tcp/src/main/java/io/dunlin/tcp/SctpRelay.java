@@ -14,8 +14,9 @@ import java.util.random.RandomGenerator;
 
 /**
  * Relays SCTP packets (RFC 9260) between other hosts, without implementing SCTP itself. Its {@link UdpFlow}s carry
- * whole packets, starting at the SCTP header. Each packet gets the ports of its flow, and any additional addresses that
- * its sender advertises are {@linkplain SctpPacket#lead removed}. Neither the relay nor its flows are thread-safe.
+ * whole packets, starting at the SCTP header. The ports of each packet are rewritten to those of its flow, and any
+ * multihoming addresses that the sender advertises are {@linkplain SctpPacket#lead removed}. Neither the relay nor its
+ * flows are thread-safe.
  */
 public final class SctpRelay extends Flows {
     private static final int HOP_LIMIT = 64;
@@ -33,9 +34,9 @@ public final class SctpRelay extends Flows {
     private final Memory packet;
 
     /**
-     * Creates the relay of a host.
+     * Creates an SCTP relay.
      *
-     * @param addresses the host's addresses
+     * @param addresses the local addresses
      * @param mtu the maximum packet size in bytes; longer packets are fragmented
      * @param random a source of unpredictable numbers
      * @param sink receives the outgoing packets; the buffer is reused after each call
@@ -63,7 +64,9 @@ public final class SctpRelay extends Flows {
     boolean send(FourTuple ends, ByteBuffer data) {
         int length = data.remaining();
         if (length > MAX_PACKET - IpHeader.length(ends.remote())) {
-            return false; // The packet arrived over IPv4, whose shorter header allows a longer payload.
+            // Too long to forward: a packet received over IPv4 can carry a longer payload than fits with an IPv6
+            // header.
+            return false;
         }
         SctpPacket.lead(data, ends.localPort(), ends.remotePort());
         if (IpHeader.length(ends.remote()) + length > mtu) {

@@ -26,7 +26,10 @@ final class Segment {
     int destinationPort;
     int dataLength;
 
-    /** The offsets of the payload pieces. A coalesced packet has several, all of the same length except the last. */
+    /**
+     * The offsets of the payload chunks. A GRO packet has one chunk per coalesced segment, and all chunks except the
+     * last have the same length.
+     */
     private final int[] pieces = new int[PacketBatch.MAX_SEGMENTS];
 
     private int pieceLength;

@@ -38,7 +38,10 @@ final class SegmentOutput {
         send(flags, sequence, TcpStack.NO_DATA, 0, 0);
     }
 
-    /** Returns how many segments can currently be sent as one packet, or 0 if data must wait. */
+    /**
+     * Returns the maximum number of segments that can currently be sent in one GSO packet, or 0 if the output device is
+     * full.
+     */
     int segments() {
         return stack.outlet().segments();
     }
@@ -62,7 +65,8 @@ final class SegmentOutput {
     private void send(int flags, int ecn, int sequence, SendBuffer buffer, int offset, int bytes, int segment) {
         SegmentWriter writer = stack.writer().begin(ends).ecn(ecn);
         extensions.write(writer, stack.now());
-        // SACK blocks above withheld data would make the peer consider that data lost.
+        // Omit SACK blocks while the ACK for in-order data is deferred, because the peer would conclude that the
+        // unacknowledged data was lost.
         if (extensions.isSackEnabled() && bytes == 0 && !receiver.isWithholding()) {
             addSackBlocks(writer);
         }

@@ -4,13 +4,13 @@ import java.util.concurrent.TimeUnit;
 
 /** The effective maximum segment size of a connection: the peer's MSS, or less if the path MTU is smaller. */
 final class SegmentSize {
-    /** The fallback size, which fits every IPv6 path and equals Linux's tcp_base_mss. */
+    /** The fallback MSS for path MTU black holes. It fits every IPv6 path, and equals Linux's tcp_base_mss. */
     private static final int BASE_MSS = 1024;
 
     /** The number of consecutive timeouts after which a path MTU black hole is assumed (RFC 4821 section 7.7). */
     private static final int BLACK_HOLE_RETRIES = 3;
 
-    /** How long a reduced size is kept before the full size is tried again (RFC 8899 section 5.1.1). */
+    /** How long a reduced MSS is used before the original MSS is tried again (RFC 8899 section 5.1.1). */
     private static final long RAISE_INTERVAL = TimeUnit.MINUTES.toNanos(10);
 
     private int maxBytes;
@@ -26,7 +26,7 @@ final class SegmentSize {
         return bytes;
     }
 
-    /** Lowers the size to fit a smaller path MTU. Returns whether the size changed. */
+    /** Reduces the MSS to fit a smaller path MTU. Returns whether the MSS changed. */
     boolean narrow(int smaller, long nowNanos) {
         if (smaller >= bytes) {
             return false;
@@ -37,13 +37,14 @@ final class SegmentSize {
     }
 
     /**
-     * Applies black hole detection after {@code retries} consecutive timeouts. Returns whether the size was reduced.
+     * Performs path MTU black hole detection after {@code retries} consecutive retransmission timeouts. Returns whether
+     * the MSS was reduced.
      */
     boolean timedOut(int retries, long nowNanos) {
         return retries == BLACK_HOLE_RETRIES && narrow(BASE_MSS, nowNanos);
     }
 
-    /** Restores the original size if the reduction has expired. Returns whether the size changed. */
+    /** Restores the original MSS if the reduced value has expired. Returns whether the MSS changed. */
     boolean widen(long nowNanos) {
         if (bytes == maxBytes || nowNanos - narrowedAt < RAISE_INTERVAL) {
             return false;

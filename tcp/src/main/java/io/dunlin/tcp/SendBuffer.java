@@ -28,7 +28,7 @@ final class SendBuffer {
         return limit - size;
     }
 
-    /** Appends as many bytes as fit, and returns their number. */
+    /** Appends as many bytes as fit, and returns the number of bytes appended. */
     int write(byte[] from, int at, int bytes) {
         int taken = Math.min(bytes, remaining());
         if (taken > 0) {
@@ -49,7 +49,7 @@ final class SendBuffer {
         return ring.length;
     }
 
-    /** Moves to the smallest ring that holds both the present data and the given number of bytes. */
+    /** Shrinks the ring buffer to the smallest capacity that fits the buffered data and is at least {@code bytes}. */
     void shrinkTo(int bytes) {
         int capacity = Rings.capacityFor(Math.max(size, bytes));
         if (capacity < ring.length) {
@@ -72,13 +72,13 @@ final class SendBuffer {
         }
     }
 
-    /** Removes the first bytes, which have been acknowledged. */
+    /** Removes the given number of acknowledged bytes from the front of the buffer. */
     void drop(int bytes) {
         size -= bytes;
         first = ring.length == 0 ? 0 : first + bytes & ring.length - 1;
     }
 
-    /** Returns whether the ring is allocated but empty, and can therefore be released. */
+    /** Returns whether the ring buffer is allocated but empty, and can therefore be released. */
     boolean isSpare() {
         return size == 0 && ring.length > 0;
     }

@@ -1,20 +1,26 @@
 package io.dunlin.tcp;
 
-/** The single timer of a {@link Sender}, with its deadline and purpose. */
+/**
+ * The single timer of a {@link Sender}, which serves as the retransmission, tail loss probe, reordering, persist or
+ * override timer.
+ */
 final class SendTimer {
     private static final long NEVER = Long.MAX_VALUE;
 
     private Reason reason = Reason.NOTHING;
     private long due = NEVER;
 
-    /** The purpose of the timer. */
+    /** The kind of timeout for which the timer is armed. */
     enum Reason {
         NOTHING,
         /** The retransmission timeout (RFC 6298). */
         TIMEOUT,
         /** The tail loss probe timeout (RFC 8985 section 7). */
         PROBE,
-        /** The RACK reordering timer, for a segment that may only have been reordered (RFC 8985 section 6.3). */
+        /**
+         * The RACK reordering timer, which waits for a possibly reordered segment before declaring it lost (RFC 8985
+         * section 6.3).
+         */
         REORDERING,
         /** The persist timer, which probes a zero window (RFC 9293 section 3.8.6.1). */
         PERSIST,
@@ -38,7 +44,7 @@ final class SendTimer {
         return this.reason == reason;
     }
 
-    /** Returns whether the timer is waiting for the peer's window rather than for an acknowledgment. */
+    /** Returns whether the timer is armed to wait for the peer's receive window to open, rather than for an ACK. */
     boolean isForWindow() {
         return reason == Reason.PERSIST || reason == Reason.OVERRIDE;
     }
@@ -47,7 +53,7 @@ final class SendTimer {
         return due;
     }
 
-    /** Clears the timer and returns its purpose if it has expired. Otherwise returns {@code NOTHING}. */
+    /** If the timer has expired, clears it and returns the kind of timeout. Otherwise returns {@code NOTHING}. */
     Reason poll(long nowNanos) {
         if (nowNanos < due) {
             return Reason.NOTHING;

@@ -27,8 +27,8 @@ final class SendWindow {
     }
 
     /**
-     * Allows the next segment to update the window even if its sequence number is lower, as happens after this side has
-     * retracted its own window.
+     * Resets SND.WL1, so that the next segment updates the send window even if it has a lower sequence number. The
+     * peer's sequence numbers can decrease after the local receive window was shrunk.
      */
     void rewind(int toSequence) {
         sequence = toSequence;

@@ -5,7 +5,7 @@ import io.dunlin.vxlan.wire.TcpHeader;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The sending direction of a connection: transmits data as fast as flow control and congestion control allow, and
+ * The send side of a TCP connection. It transmits data as fast as flow control and congestion control allow, and
  * retransmits lost segments.
  */
 final class Sender {
@@ -26,12 +26,15 @@ final class Sender {
 
     private static final int DUP_THRESHOLD = 3;
 
-    /** The upper end of the range that RFC 9293 section 3.8.6.2.1 recommends. */
+    /**
+     * The maximum override timeout for silly window syndrome avoidance. This is the upper end of the range recommended
+     * by RFC 9293 section 3.8.6.2.1.
+     */
     private static final long MAX_OVERRIDE_TIMEOUT = TimeUnit.SECONDS.toNanos(1);
 
     /**
-     * The minimum average size of the segments in flight. Under pressure, writing pauses below it, because tracking the
-     * segments takes more memory than their data.
+     * The minimum average size of the segments in flight, in bytes. Under memory pressure, writes are blocked while the
+     * average is lower, because the scoreboard entries would use more memory than the data.
      */
     private static final int MIN_AVERAGE_SEGMENT = 32;
 
@@ -55,7 +58,10 @@ final class Sender {
     private boolean isFinSent;
     private boolean isSackEnabled;
 
-    /** The recovery point. Losses detected before it is acknowledged belong to the same congestion event. */
+    /**
+     * The recovery point: the value of SND.NXT when loss recovery started. Losses detected before this sequence number
+     * is acknowledged belong to the same congestion event.
+     */
     private int roundEnd;
 
     private boolean isInRound;
@@ -107,7 +113,10 @@ final class Sender {
 
     // ------------------------------------------------------------------ application calls
 
-    /** Buffers bytes without consulting the budget, because the caller has checked {@link #writableBytes}. */
+    /**
+     * Appends bytes to the send buffer without checking the memory budget, because the caller has already checked
+     * {@link #writableBytes}.
+     */
     int write(byte[] from, int at, int bytes) {
         return isFinQueued ? 0 : buffer.write(from, at, bytes);
     }
@@ -118,8 +127,8 @@ final class Sender {
     }
 
     /**
-     * Returns the current size limit of the buffer. Written data cannot be discarded, so under pressure the buffer
-     * accepts little more than the peer's window, and stays almost empty if the peer stops reading.
+     * Returns the current size limit of the send buffer. Written data cannot be discarded, so under memory pressure the
+     * limit is close to the peer's receive window. The buffer then stays almost empty if the peer stops reading.
      */
     private int limit() {
         int held = buffer.capacity();
@@ -142,7 +151,7 @@ final class Sender {
         return scoreboard.memory();
     }
 
-    /** Releases the memory that the buffered data does not need. */
+    /** Shrinks the send buffer to fit its contents, and releases unused memory. */
     void trim() {
         buffer.shrinkTo(0);
         releaseMemory();
@@ -187,7 +196,7 @@ final class Sender {
         return window;
     }
 
-    /** Returns whether data is ready to be sent but the outlet is full. */
+    /** Returns whether data is ready to be sent but the output device is full. */
     boolean isAwaitingOutlet() {
         return isAwaitingOutlet;
     }
@@ -207,7 +216,7 @@ final class Sender {
 
     // ------------------------------------------------------------------ sending
 
-    /** Sends as much as the windows and the outlet currently allow. */
+    /** Sends as much data as the receive window, the congestion window and the output device currently allow. */
     void transmit(long nowNanos) {
         if (scoreboard.isEmpty() && lastSent > 0 && nowNanos - lastSent > rtt.timeout()) {
             cubic.onIdle();
@@ -367,8 +376,8 @@ final class Sender {
     }
 
     /**
-     * Shrinks the ring if it far exceeds its share. Twice the share is tolerated, so that a share that hovers at a
-     * boundary causes no copying.
+     * Shrinks the send buffer if its capacity far exceeds the connection's share of the memory budget. Up to twice the
+     * share is tolerated as hysteresis, to avoid repeated resizing.
      */
     private void shrinkToShare() {
         int held = buffer.capacity();
@@ -378,8 +387,8 @@ final class Sender {
     }
 
     /**
-     * Runs RACK loss detection. Returns how long to wait for segments that may only have been reordered, or 0 if there
-     * are none.
+     * Runs RACK loss detection. Returns the reordering timeout for segments that cannot be declared lost yet, or 0 if
+     * there are no such segments.
      */
     private long findLost(long nowNanos) {
         if (delivery.newestSent < 0 || scoreboard.isEmpty()) {
@@ -510,9 +519,13 @@ final class Sender {
         probe.sent(bytes == 0, next);
     }
 
-    /** Records that the peer is alive, so that waiting for its window does not time out the connection. */
+    /**
+     * Records that the peer is alive, so that the connection does not time out while waiting for the peer's receive
+     * window to open.
+     */
     void onPeerAlive() {
-        // The window may have shrunk below the data in flight (RFC 9293 section 3.8.6).
+        // The peer may have shrunk its receive window so that data in flight is now outside it (RFC 9293 section
+        // 3.8.6).
         boolean isBeyondWindow =
                 !scoreboard.isEmpty() && Sequence.isAfter(scoreboard.end(0), unacknowledged + window.bytes());
         if (timer.isForWindow() || isBeyondWindow) {

@@ -4,7 +4,10 @@ import io.dunlin.vxlan.wire.InternetChecksum;
 import io.dunlin.vxlan.wire.Memory;
 import io.dunlin.vxlan.wire.TcpHeader;
 
-/** An outlet that passes single segments with complete checksums to a {@link PacketSink}, reusing one buffer. */
+/**
+ * An output device without offloads. It completes the checksum of each segment and passes the segment to a
+ * {@link PacketSink}, reusing one buffer.
+ */
 final class SingleOutlet implements Outlet {
     private static final int MAX_PACKET = 65_535;
 

@@ -30,11 +30,11 @@ final class TailLossProbe {
     }
 
     /**
-     * Processes an acknowledgment, and returns whether the probe repaired a loss (RFC 8985 section 7.4.2).
+     * Processes an ACK, and returns whether the tail loss probe repaired a loss (RFC 8985 section 7.4.2).
      *
-     * @param isNew whether it acknowledges new data
-     * @param isDuplicate whether it has a D-SACK block
-     * @param blocks the number of its SACK blocks
+     * @param isNew whether the ACK acknowledges new data
+     * @param isDuplicate whether the ACK has a D-SACK block
+     * @param blocks the number of SACK blocks in the ACK
      */
     boolean hasRepairedLoss(int acknowledged, boolean isNew, boolean isDuplicate, int blocks) {
         if (!isInFlight || Sequence.isBefore(acknowledged, end)) {
@@ -42,7 +42,7 @@ final class TailLossProbe {
         }
         boolean isNothingLost = !isRetransmission || isDuplicate || acknowledged == end && !isNew && blocks == 0;
         if (!isNothingLost && acknowledged == end) {
-            return false; // The next acknowledgment will show whether the original arrived too.
+            return false; // The next ACK will show whether the original segment also arrived, or only the probe.
         }
         isInFlight = false;
         return !isNothingLost;

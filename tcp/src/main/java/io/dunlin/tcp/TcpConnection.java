@@ -22,7 +22,7 @@ public final class TcpConnection {
     private static final long NEVER = Long.MAX_VALUE;
     private static final int DEFAULT_MSS = 536; // RFC 9293 section 3.7.1
     private static final int MIN_MSS = 88; // As on Linux; a smaller segment would consist mostly of headers.
-    private static final int MAX_CHALLENGE_ACKS = 10; // Per second.
+    private static final int MAX_CHALLENGE_ACKS = 10; // The rate limit, in challenge ACKs per second.
 
     private final TcpStack stack;
     private final FourTuple ends;
@@ -49,7 +49,7 @@ public final class TcpConnection {
     /** The connection's index in the heap of {@link Timers}, or -1 if it has no timer. */
     int timer = -1;
 
-    /** Whether the connection is queued for space in the outlet. */
+    /** Whether the connection is in the queue of connections that are waiting for space in the output device. */
     boolean isQueuedForOutlet;
 
     private int finSequence;
@@ -107,7 +107,10 @@ public final class TcpConnection {
         return receiver.next();
     }
 
-    /** Sets the callback that runs whenever the connection changes, replacing the previous one. */
+    /**
+     * Sets the callback that runs whenever the connection's state changes or it may have become readable or writable.
+     * Replaces the previous callback.
+     */
     public void onChange(Runnable action) {
         changed = action;
     }
@@ -119,8 +122,8 @@ public final class TcpConnection {
     }
 
     /**
-     * Enables keep-alive probes after the given idle time. A peer that no longer has the connection responds with a
-     * RST, which covers the case that its earlier RST was lost.
+     * Enables keep-alive probes after the given idle time. If the peer has aborted the connection and its RST was lost,
+     * a probe makes the peer send another RST.
      */
     public void keepAlive(Duration idleTime) {
         keepAlive.setIdleTime(idleTime.toNanos());
@@ -135,8 +138,8 @@ public final class TcpConnection {
     }
 
     /**
-     * Charges the heap that the caller holds for this connection to the budget until the connection is closed. The
-     * amount replaces the previous one.
+     * Sets the amount of heap memory that the caller uses for this connection, replacing the previous value. The amount
+     * is charged to the memory budget until the connection is closed.
      */
     public void chargeOverhead(int bytes) {
         memory.ownerHolds(bytes);
@@ -152,7 +155,9 @@ public final class TcpConnection {
         return state != TcpState.SYN_SENT && state != TcpState.SYN_RECEIVED && state != TcpState.CLOSED;
     }
 
-    /** Writes as many bytes as fit into the send buffer, starts sending them, and returns their number. */
+    /**
+     * Writes as many bytes as fit into the send buffer, starts sending them, and returns the number of bytes written.
+     */
     public int write(byte[] from, int at, int bytes) {
         int taken = add(from, at, bytes);
         if (taken > 0) {
@@ -170,8 +175,9 @@ public final class TcpConnection {
     }
 
     /**
-     * Buffers bytes like {@link #add}, using space that an earlier call of {@link #room} reported. The bytes are
-     * accepted even if the budget has tightened since then, so a relay never has to hold data that it has already read.
+     * Appends bytes to the send buffer like {@link #add}, using free space that an earlier call of {@link #room}
+     * reported. The bytes are accepted even if memory pressure has increased since that call, so a proxy never has to
+     * buffer data that it has already read from its other socket.
      */
     public int addGranted(byte[] from, int at, int bytes) {
         int taken = canSend() ? sender.write(from, at, bytes) : 0;
@@ -186,7 +192,7 @@ public final class TcpConnection {
         return sender.buffer().size();
     }
 
-    /** Sends as much of the buffered data as the windows allow. */
+    /** Sends as much of the buffered data as the peer's receive window and the congestion window allow. */
     public void transmit() {
         if (isConnected()) {
             sender.transmit(stack.now());
@@ -201,7 +207,7 @@ public final class TcpConnection {
         };
     }
 
-    /** Reads received bytes without blocking, and returns their number, or -1 at the end of the stream. */
+    /** Reads received data without blocking. Returns the number of bytes read, or -1 at the end of the stream. */
     public int read(byte[] into, int at, int bytes) {
         int taken = peek(into, at, bytes);
         if (taken > 0) {
@@ -210,7 +216,10 @@ public final class TcpConnection {
         return taken;
     }
 
-    /** Copies bytes as {@link #read} does, but leaves them in the buffer. If there were any, call {@link #skip} soon, even if none of them could be used. */
+    /**
+     * Copies received data like {@link #read}, but leaves it in the receive buffer. If any data was returned, the
+     * caller must call {@link #skip} promptly, with a count of 0 if it consumed nothing.
+     */
     public int peek(byte[] into, int at, int bytes) {
         int copied = receiver.peek(into, at, bytes);
         return isFinReceived && receiver.available() == 0 ? -1 : copied;
@@ -250,8 +259,8 @@ public final class TcpConnection {
     }
 
     /**
-     * Returns whether the send buffer has enough free space to be worth waking a writer: a quarter of its current
-     * limit.
+     * Returns whether at least a quarter of the send buffer is free, which is the threshold for waking a blocked
+     * writer.
      */
     public boolean isWritable() {
         int room = room();
@@ -304,7 +313,8 @@ public final class TcpConnection {
             stack.reset(ends, sequenceWithoutData(), receiver.committed());
         }
         if (receiver.available() > 0) {
-            isFinReceived = false; // a truncated stream must not look complete
+            // Discard the FIN too, so that the application does not mistake the truncated stream for a complete one.
+            isFinReceived = false;
             hasFin = false;
             receiver.discard();
         }
@@ -397,11 +407,14 @@ public final class TcpConnection {
         if (state == TcpState.SYN_RECEIVED
                 && segment.has(TcpHeader.FLAG_SYN)
                 && segment.sequence + 1 == receiver.next()) {
-            output.sendSyn(sender.unacknowledged()); // The SYN-ACK was lost.
+            // The peer retransmitted its SYN, so the SYN-ACK was probably lost.
+            output.sendSyn(sender.unacknowledged());
             return;
         }
         if (extensions.isOutdated(segment, stack.now())) {
-            challenge(); // Rate-limited, or two endpoints that reject each other's timestamps would loop forever.
+            // The ACK is rate-limited; otherwise two peers that reject each other's timestamps would exchange ACKs
+            // forever.
+            challenge();
             return;
         }
         if (!receiver.isInWindow(segment) && !isResetAfterFin(segment)) {
@@ -431,7 +444,8 @@ public final class TcpConnection {
             return;
         }
         if (segment.length() == 0) {
-            challenge(); // Rate-limited, because the ACK may be outside the peer's window too.
+            // The ACK is rate-limited to prevent an ACK loop, because it may be outside the peer's window too.
+            challenge();
             if (receiver.isBehindStaleEdge(segment) && segment.has(TcpHeader.FLAG_ACK) && isConnected()) {
                 var _ = onAcknowledgment(segment);
             }
@@ -488,7 +502,7 @@ public final class TcpConnection {
                 || Sequence.isBefore(
                         acknowledgment,
                         sender.unacknowledged() - Math.max(1, sender.window().maxWindow()))) {
-            challenge(); // RFC 5961 section 5
+            challenge(); // The acknowledgment number is outside the acceptable range (RFC 5961 section 5).
             return false;
         }
         sender.onPeerAlive();
@@ -545,8 +559,8 @@ public final class TcpConnection {
     }
 
     /**
-     * Returns whether the peer's FIN can be consumed. Acknowledging a FIN acknowledges all data, so it must wait while
-     * any data is provisional.
+     * Returns whether the peer's FIN can be processed. Acknowledging a FIN acknowledges all preceding data, so the FIN
+     * must wait while the ACK for any data is deferred because of memory pressure.
      */
     private boolean isFinDue() {
         return isFinNext() && !receiver.isWithholding();
@@ -574,7 +588,8 @@ public final class TcpConnection {
         boolean isOwn =
                 !Sequence.isBefore(sequence, sender.unacknowledged()) && Sequence.isBefore(sequence, sender.next());
         if (!isOwn) {
-            return; // The error quotes no outstanding data and may be forged (RFC 5927).
+            // The ICMP error refers to a sequence number that is not in flight, so it may be spoofed (RFC 5927).
+            return;
         }
         if (reason == null) {
             int headers = stack.headers(ends) + extensions.bytes();
@@ -667,7 +682,10 @@ public final class TcpConnection {
         }
     }
 
-    /** Updates the connection's memory charge, its place in the outlet queue and its timer. */
+    /**
+     * Updates the connection's memory accounting, queues the connection if it is waiting for the output device, and
+     * reschedules its timer.
+     */
     private void updateBookkeeping() {
         memory.update(state == TcpState.CLOSED, stack.now());
         if (sender.isAwaitingOutlet()) {
@@ -676,7 +694,7 @@ public final class TcpConnection {
         stack.timers().set(this);
     }
 
-    /** Resumes sending, because the outlet has space again. */
+    /** Resumes sending when the output device has space again. */
     void resume() {
         sender.transmit(stack.now());
         updateBookkeeping();
@@ -689,9 +707,9 @@ public final class TcpConnection {
     }
 
     /**
-     * Returns the sequence number for a segment without data, clamped to the peer's window. A window may shrink below
-     * the data in flight (RFC 9293 section 3.8.6). The peer ignores segments beyond it, including their
-     * acknowledgments, which would cause a deadlock.
+     * Returns the sequence number for a segment without payload, clamped to the right edge of the peer's receive
+     * window. The peer may shrink its window so that SND.NXT is outside it (RFC 9293 section 3.8.6). The peer would
+     * then ignore such segments, including their ACK fields, which would cause a deadlock.
      */
     private int sequenceWithoutData() {
         int end = sender.unacknowledged() + sender.window().bytes();

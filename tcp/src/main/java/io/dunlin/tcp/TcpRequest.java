@@ -64,15 +64,18 @@ public final class TcpRequest {
         return ends.localPort();
     }
 
-    /** Returns the client's initial sequence number, which an ICMP error must quote. */
+    /**
+     * Returns the client's initial sequence number, which an ICMP error must include for the client to accept the
+     * error.
+     */
     public int sequence() {
         return syn.sequence;
     }
 
     /**
-     * Accepts the connection on behalf of the target.
+     * Accepts the connection on behalf of the destination that the client is connecting to.
      *
-     * @param changed called whenever the connection changes
+     * @param changed called whenever the connection's state changes or it may have become readable or writable
      * @return the connection, or null if the request has already been handled
      */
     public @Nullable TcpConnection accept(Runnable changed) {

@@ -18,9 +18,9 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The TCP implementation of one host. It demultiplexes packets to connections, and opens connections and listeners. The
- * caller supplies the time, in monotonic nanoseconds that start at 0. Neither the stack nor the objects that it returns
- * are thread-safe.
+ * A user-space TCP stack. It demultiplexes packets to connections, and opens connections and listeners. The caller
+ * supplies the time, in monotonic nanoseconds that start at 0. Neither the stack nor the objects that it returns are
+ * thread-safe.
  */
 public final class TcpStack {
     static final int SEND_BUFFER = 1 << 20;
@@ -41,10 +41,10 @@ public final class TcpStack {
     private final Map<Integer, List<TcpListener>> listeners = new HashMap<>();
     private final Timers timers = new Timers();
 
-    /** The connections waiting for space in the outlet, in sending order. */
+    /** The connections that are waiting for space in the output device, in FIFO order. */
     private final Queue<TcpConnection> outletQueue = new ArrayDeque<>();
 
-    /** The interceptor for connections to other addresses, or null if the stack accepts only its own. */
+    /** The interceptor for transparent proxying, or null if the stack accepts connections only to its own addresses. */
     private @Nullable ConnectionInterceptor standIn;
 
     private long now;
@@ -52,7 +52,7 @@ public final class TcpStack {
     /**
      * Creates a TCP stack that passes each packet to a sink.
      *
-     * @param addresses the host's addresses
+     * @param addresses the stack's local addresses
      * @param mtu the maximum packet size, in bytes
      * @param random a source of unpredictable numbers
      * @param sink receives the outgoing packets
@@ -62,12 +62,12 @@ public final class TcpStack {
     }
 
     /**
-     * Creates a TCP stack that sends data only when the outlet has space for it.
+     * Creates a TCP stack that sends data only when the output device has space for it.
      *
-     * @param addresses the host's addresses
-     * @param mtu the maximum packet size in bytes, except for packets that the outlet segments
+     * @param addresses the stack's local addresses
+     * @param mtu the maximum packet size in bytes, except for GSO packets
      * @param random a source of unpredictable numbers
-     * @param outlet receives the outgoing packets
+     * @param outlet the output device, which receives the outgoing packets
      */
     public TcpStack(List<IpAddress> addresses, int mtu, RandomGenerator random, Outlet outlet) {
         this(addresses, mtu, random, outlet, BufferBudget.ofHeap());
@@ -77,10 +77,10 @@ public final class TcpStack {
      * Creates a TCP stack that shares a memory budget with other stacks. The other constructors create a private
      * budget.
      *
-     * @param addresses the host's addresses
-     * @param mtu the maximum packet size in bytes, except for packets that the outlet segments
+     * @param addresses the stack's local addresses
+     * @param mtu the maximum packet size in bytes, except for GSO packets
      * @param random a source of unpredictable numbers
-     * @param outlet receives the outgoing packets
+     * @param outlet the output device, which receives the outgoing packets
      * @param budget limits the memory of all connections
      */
     public TcpStack(List<IpAddress> addresses, int mtu, RandomGenerator random, Outlet outlet, BufferBudget budget) {
@@ -94,7 +94,7 @@ public final class TcpStack {
         this.writer = new SegmentWriter(outlet);
     }
 
-    /** Returns the budget that the stack's connections are charged to. */
+    /** Returns the memory budget that limits the buffers of this stack's connections. */
     public BufferBudget budget() {
         return budget;
     }
@@ -133,12 +133,12 @@ public final class TcpStack {
     // ------------------------------------------------------------------ application calls
 
     /**
-     * Opens a connection from one of the host's addresses.
+     * Opens a connection from one of the stack's local addresses.
      *
-     * @param ownPort the local port, or 0 for any free port
-     * @param changed called whenever the connection changes
-     * @return the connection, or null if the host has no address of that IP version, the port is in use, or the budget
-     *     {@linkplain BufferBudget#isFull is full}
+     * @param ownPort the local port, or 0 for an ephemeral port
+     * @param changed called whenever the connection's state changes or it may have become readable or writable
+     * @return the connection, or null if the stack has no address of that IP version, the port is in use, or the memory
+     *     budget {@linkplain BufferBudget#isFull is exhausted}
      */
     public @Nullable TcpConnection connect(IpAddress remote, int port, int ownPort, Runnable changed) {
         for (IpAddress local : addresses) {
@@ -152,9 +152,10 @@ public final class TcpStack {
     /**
      * Opens a connection from any source address, such as that of a proxied client.
      *
-     * @param ownPort the local port, or 0 for any free port
-     * @param changed called whenever the connection changes
-     * @return the connection, or null if the port is in use or the budget {@linkplain BufferBudget#isFull is full}
+     * @param ownPort the local port, or 0 for an ephemeral port
+     * @param changed called whenever the connection's state changes or it may have become readable or writable
+     * @return the connection, or null if the port is in use or the memory budget {@linkplain BufferBudget#isFull is
+     *     exhausted}
      */
     public @Nullable TcpConnection connectFrom(
             IpAddress local, int ownPort, IpAddress remote, int port, Runnable changed) {
@@ -238,12 +239,18 @@ public final class TcpStack {
         }
     }
 
-    /** Returns whether any connection is waiting for space in the {@link Outlet}. */
+    /**
+     * Returns whether any connection has data to send and is waiting for space in the {@linkplain Outlet output
+     * device}.
+     */
     public boolean isWaiting() {
         return !outletQueue.isEmpty();
     }
 
-    /** Lets the waiting connections send in turn. Call this when the outlet has space again. */
+    /**
+     * Resumes sending on the blocked connections, in round-robin order. Call this method when the output device has
+     * space again.
+     */
     public void resume(long nowNanos) {
         now = nowNanos;
         for (int i = outletQueue.size(); i > 0 && outlet.segments() > 0; i--) {
@@ -399,7 +406,7 @@ public final class TcpStack {
         }
     }
 
-    /** Sets the current time for subsequent application calls, without running timers. */
+    /** Updates the stack's clock for subsequent operations, without running timers. */
     public void at(long nowNanos) {
         now = nowNanos;
     }
@@ -411,6 +418,7 @@ public final class TcpStack {
         }
         listeners.values().stream().flatMap(List::stream).toList().forEach(TcpListener::close);
         connections.all().forEach(TcpConnection::abort);
-        timers.all().forEach(TcpConnection::abort); // These are closed connections that still hold unread data.
+        // The connections that still have a timer at this point are closed but hold unread data.
+        timers.all().forEach(TcpConnection::abort);
     }
 }

@@ -17,8 +17,8 @@ final class Transport {
     }
 
     /**
-     * Returns the offset of the transport header relative to {@code ip}, or 0 if the packet there is malformed or a
-     * fragment.
+     * Returns the offset of the transport header relative to the IP header at {@code ip}, or 0 if the packet is
+     * malformed or a fragment.
      */
     static int at(Memory packet, int ip, int bytes) {
         int version = bytes == 0 ? 0 : IpHeader.version(packet, ip);

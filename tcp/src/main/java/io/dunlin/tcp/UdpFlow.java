@@ -6,18 +6,18 @@ import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A UDP flow between a local or proxied address, such as that of an external client, and one remote port. A
- * {@link SctpRelay} uses the same class, with SCTP packets instead of datagrams. Not thread-safe: confined to the
+ * A UDP flow between a local or proxied address, such as that of an external client, and one remote address and port.
+ * An {@link SctpRelay} uses the same class, with SCTP packets instead of datagrams. Not thread-safe: confined to the
  * thread that uses its {@link UdpStack}.
  *
- * <p>A flow has no thread and no timer, and exists until it is closed. The owner must limit the number of flows and
- * close idle ones.
+ * <p>A flow has no thread and no timer, and exists until it is closed. The caller must limit the number of flows and
+ * close idle flows.
  */
 public final class UdpFlow {
     /** The maximum number of unread bytes queued, which is enough for the largest datagram and a few small ones. */
     static final int MAX_QUEUED_BYTES = 1 << 17;
 
-    /** The overhead charged per queued datagram, in bytes. */
+    /** The estimated memory overhead per queued datagram in bytes, which counts toward the queue limit. */
     private static final int DATAGRAM_OVERHEAD = 64;
 
     private final Flows stack;

@@ -7,11 +7,14 @@ import java.util.SequencedMap;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 
-/** Remembers the destinations whose path MTU is below the network's (RFC 1191, RFC 8201), so that datagrams to them are fragmented accordingly. Not thread-safe. */
+/**
+ * A path MTU cache for UDP (RFC 1191, RFC 8201). It records the destinations whose path MTU is lower than the network's
+ * MTU, so that datagrams to those destinations are fragmented accordingly. Not thread-safe.
+ */
 final class UdpPaths {
     private static final int MAX_PATHS = 1024;
 
-    /** After this time the full MTU is tried again (RFC 1191 section 6.3). */
+    /** The lifetime of a cached path MTU, after which the network's full MTU is tried again (RFC 1191 section 6.3). */
     private static final long LIFETIME = TimeUnit.MINUTES.toNanos(10);
 
     /** The minimum path MTU for IPv4, equal to Linux's min_pmtu. */
@@ -19,7 +22,7 @@ final class UdpPaths {
 
     private static final int MIN_IPV6_MTU = 1280;
 
-    /** The MTU towards a destination, and the fragmenter for that size. */
+    /** The path MTU to a destination, and the IP fragmenter for that MTU. */
     record Path(int mtu, Fragmenter fragmenter, long learnedNanos) {}
 
     private final RandomGenerator random;
@@ -37,7 +40,7 @@ final class UdpPaths {
         return narrow.isEmpty() ? full : narrow.getOrDefault(destination, full);
     }
 
-    /** Records the MTU that an ICMP error has reported. Such an error can only lower it. */
+    /** Records the path MTU reported by an ICMP error. A report that would increase the path MTU is ignored. */
     void learn(IpAddress destination, int reported, long nowNanos) {
         int mtu = Math.max(reported, destination.isIpv4() ? MIN_IPV4_MTU : MIN_IPV6_MTU);
         if (mtu < to(destination).mtu()) {

@@ -6,12 +6,15 @@ import java.util.ArrayDeque;
 import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
-/** A bound UDP port of a host. Not thread-safe: confined to the thread that uses its {@link UdpStack}. */
+/**
+ * A bound UDP port in a user-space network stack. Not thread-safe: confined to the thread that uses its
+ * {@link UdpStack}.
+ */
 public final class UdpPort {
     /** The maximum number of unread bytes queued, equal to the default receive buffer size on Linux. */
     private static final int MAX_QUEUED_BYTES = 212_992;
 
-    /** The overhead charged per queued datagram, in bytes. */
+    /** The estimated memory overhead per queued datagram in bytes, which counts toward the queue limit. */
     private static final int DATAGRAM_OVERHEAD = 64;
 
     private final UdpStack stack;
@@ -48,12 +51,12 @@ public final class UdpPort {
     }
 
     /**
-     * Connects the port to one peer. It then receives only that peer's datagrams, and reports its port unreachable
-     * errors.
+     * Connects the port to one peer. Afterwards, only datagrams from that peer are received, and ICMP port unreachable
+     * errors from that peer are reported.
      */
     public void connect(IpAddress remote, int remotePort) {
         peer = new FourTuple(remote, port, remote, remotePort);
-        queue.clear(); // The JDK also discards what arrived before.
+        queue.clear(); // Like the JDK, discard datagrams that were received before connecting.
         bytes = 0;
     }
 
@@ -90,14 +93,17 @@ public final class UdpPort {
         return next;
     }
 
-    /** Returns whether the connected peer has refused a datagram since the last call. */
+    /** Returns whether an ICMP port unreachable error for the connected peer has arrived since the last call. */
     public boolean takeRefusal() {
         boolean was = isRefused;
         isRefused = false;
         return was;
     }
 
-    /** Sends a datagram. Returns false if the host has no address of that IP version, or the datagram is longer than {@link UdpStack#maxDatagram}. */
+    /**
+     * Sends a datagram. Returns false if the stack has no local address of the destination's IP version, or if the
+     * datagram is longer than {@link UdpStack#maxDatagram}.
+     */
     public boolean send(IpAddress to, int toPort, byte[] data) {
         return stack.send(address, port, to, toPort, data);
     }

@@ -15,8 +15,8 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The UDP implementation of one host (RFC 768). It delivers datagrams to open ports, and responds with ICMP port
- * unreachable for closed ones. Neither the stack nor the objects that it returns are thread-safe.
+ * A user-space UDP stack (RFC 768). It delivers datagrams to open ports, and responds with ICMP port unreachable for
+ * closed ports. Neither the stack nor the objects that it returns are thread-safe.
  */
 public final class UdpStack extends Flows {
     private static final int HOP_LIMIT = 64;
@@ -24,7 +24,7 @@ public final class UdpStack extends Flows {
     /** The maximum length of an ICMP error, in bytes (RFC 1812 section 4.3.2.3). */
     private static final int MAX_ICMP_ERROR = 576;
 
-    private static final int MAX_ICMP_ERRORS_PER_SECOND = 100; // Per second.
+    private static final int MAX_ICMP_ERRORS_PER_SECOND = 100;
 
     /** The largest value of the length fields of IP and UDP. */
     private static final int MAX_LENGTH = 65_535;
@@ -39,7 +39,7 @@ public final class UdpStack extends Flows {
     /**
      * Creates a UDP stack.
      *
-     * @param addresses the host's addresses
+     * @param addresses the stack's local addresses
      * @param mtu the maximum packet size in bytes; longer datagrams are fragmented
      * @param random a source of unpredictable numbers
      * @param sink receives the outgoing packets
@@ -77,12 +77,15 @@ public final class UdpStack extends Flows {
         ports.remove(port.port(), port);
     }
 
-    /** Returns the longest datagram that can be sent to an address without fragmentation, in bytes. */
+    /** Returns the maximum UDP payload that can be sent to an address without IP fragmentation, in bytes. */
     public int longest(IpAddress to) {
         return paths.to(to).mtu() - IpHeader.length(to) - UdpHeader.LENGTH;
     }
 
-    /** Returns the longest datagram that can be sent to an address in fragments: 65,507 bytes over IPv4, and 65,527 over IPv6. */
+    /**
+     * Returns the maximum UDP payload that can be sent to an address with IP fragmentation: 65,507 bytes over IPv4, and
+     * 65,527 over IPv6.
+     */
     public static int maxDatagram(IpAddress to) {
         return MAX_LENGTH - UdpHeader.LENGTH - (to.isIpv4() ? IpHeader.length(to) : 0);
     }

@@ -7,14 +7,14 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
- * The IPv4 and IPv6 addresses that a name resolves to. Immutable except for the {@link Rotation}, which determines the
- * first address of an answer.
+ * The IPv4 and IPv6 addresses that a name resolves to. Immutable except for the round-robin counter ({@link Rotation}),
+ * which selects the address listed first in a DNS response.
  */
 final class Addresses {
     static final Addresses NONE = new Addresses(List.of(), new Rotation());
 
     private final int[] ipv4;
-    /** The IPv6 addresses, as two words each. */
+    /** The IPv6 addresses, each stored as two consecutive {@code long}s. */
     private final long[] ipv6;
 
     private final Rotation rotation;

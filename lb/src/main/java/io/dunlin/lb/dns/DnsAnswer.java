@@ -68,7 +68,7 @@ final class DnsAnswer {
         flags |= more;
     }
 
-    /** Adds as many A records as fit, starting at the next address in the rotation. */
+    /** Adds as many A records as fit in the response, starting with the next address in round-robin order. */
     void addIpv4(Addresses addresses) {
         int count = addresses.ipv4Count();
         int fit = fit(count, A_LENGTH);
@@ -81,7 +81,7 @@ final class DnsAnswer {
         }
     }
 
-    /** Adds as many AAAA records as fit, starting at the next address in the rotation. */
+    /** Adds as many AAAA records as fit in the response, starting with the next address in round-robin order. */
     void addIpv6(Addresses addresses) {
         int count = addresses.ipv6Count();
         int fit = fit(count, AAAA_LENGTH);
@@ -117,8 +117,9 @@ final class DnsAnswer {
     }
 
     /**
-     * Adds the SOA record without which a negative answer must not be cached (RFC 2308). Each name is presented as the
-     * apex of its own zone, because caches require the SOA owner to be a suffix of the queried name.
+     * Adds an SOA record to the authority section, so that resolvers can cache the negative response (RFC 2308). The
+     * queried name is presented as the zone apex, because resolvers require the SOA record's owner name to be a suffix
+     * of the queried name.
      */
     void addAuthority() {
         int data = end + RECORD_HEADER;
@@ -149,7 +150,7 @@ final class DnsAnswer {
      */
     int finish(DnsQuery query, int rcode) {
         if (query.hasEdns()) {
-            memory.u8(end, 0); // The root name.
+            memory.u8(end, 0); // The owner name of an OPT record is the root domain.
             memory.u16(end + 1, RecordType.OPT);
             memory.u16(end + 3, UDP_SIZE);
             memory.i32(end + 5, rcode >>> 4 << 24 | (query.isDnssecOk() ? 0x8000 : 0));

@@ -30,7 +30,7 @@ public final class DnsHeader {
 
     /** The QR flag: the message is a response. */
     public static final int RESPONSE = 0x8000;
-    /** The mask of the opcode, which is the kind of query, in the flags. */
+    /** The bitmask of the opcode (the kind of query) within the flags field. */
     public static final int OPCODE = 0x7800;
     /** The AA flag: the answer is authoritative. */
     public static final int AUTHORITATIVE = 0x0400;
@@ -42,14 +42,14 @@ public final class DnsHeader {
     public static final int RECURSION_AVAILABLE = 0x0080;
     /** The CD flag: DNSSEC validation is disabled (RFC 4035 section 3.2.2). */
     public static final int CHECKING_DISABLED = 0x0010;
-    /** The mask of the response code in the flags; see {@link Rcode}. */
+    /** The bitmask of the response code within the flags field; see {@link Rcode}. */
     public static final int RCODE = 0x000f;
 
     private DnsHeader() {}
 
     /**
-     * Returns whether {@code available} bytes are enough for a header. The accessors rely on this check for their
-     * bounds.
+     * Returns whether {@code available} bytes are enough for a DNS header. Call this method first: the accessors do not
+     * check the message length.
      */
     public static boolean checkLength(int available) {
         return available >= LENGTH;
@@ -95,7 +95,7 @@ public final class DnsHeader {
         return memory.u16(at + ADDITIONALS);
     }
 
-    /** Sets the number of entries in each section. */
+    /** Sets the record counts of the question, answer, authority and additional sections. */
     public static void setCounts(Memory memory, int at, int questions, int answers, int authorities, int additionals) {
         memory.u16(at + QUESTIONS, questions);
         memory.u16(at + ANSWERS, answers);

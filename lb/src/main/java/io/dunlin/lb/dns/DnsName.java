@@ -130,8 +130,8 @@ final class DnsName {
     }
 
     /**
-     * Returns a lower-case copy of a name in wire format. Length bytes are unaffected, because they are smaller than
-     * any letter.
+     * Returns a lower-case copy of a name in wire format. Label length bytes are unaffected, because they are at most
+     * 63, below any ASCII letter.
      */
     static byte[] toLowerCase(byte[] name) {
         byte[] lower = name.clone();

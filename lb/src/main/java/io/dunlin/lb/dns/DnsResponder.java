@@ -15,11 +15,11 @@ import org.jspecify.annotations.Nullable;
  * <p>Not thread-safe: each worker has its own instance. Allocation-free.
  */
 public final class DnsResponder {
-    /** The result which means that the message is not a query and gets no response. */
+    /** The return value for a message that is not a DNS query, and to which no response must be sent. */
     public static final int NO_ANSWER = -1;
     /**
-     * The result which means that the name is outside the network. The query is unchanged and should be forwarded
-     * upstream.
+     * The return value for a query for an external name. The query is left unchanged and should be forwarded to an
+     * upstream server.
      */
     public static final int ASK_UPSTREAM = -2;
 
@@ -118,9 +118,9 @@ public final class DnsResponder {
     }
 
     /**
-     * Responds to a reverse query.
+     * Responds to a reverse (PTR) query.
      *
-     * @param owner the name of the address, or null if the address is unassigned
+     * @param owner the domain name assigned to the queried address, or null if the address is unassigned
      */
     private int answerWith(byte @Nullable [] owner) {
         if (owner == null) {

@@ -54,8 +54,8 @@ final class HostsLookup {
     }
 
     /**
-     * Returns the words of the line, with an empty string in place of each host daemon. If the line lacks {@code dns},
-     * that is inserted at the position of the first daemon.
+     * Splits the {@code hosts} line into tokens, and replaces each NSS service that queries a host daemon with an empty
+     * string. If the line does not list {@code dns}, inserts it at the position of the first replaced service.
      */
     private static List<String> services(String words) {
         List<String> all =

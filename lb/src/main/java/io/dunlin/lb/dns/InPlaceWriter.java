@@ -12,9 +12,9 @@ import java.util.Arrays;
  * Overwrites a small text file without replacing its inode. {@code ip netns exec} bind-mounts the files in
  * {@code /etc/netns} once, so running programs would never see a replacement file.
  *
- * <p>A reader sees either the old or the new text, at worst followed by blank lines. The length changes only while the
- * file ends in blank lines, and the text is written with a single system call. The file stays valid if the process is
- * killed between the steps.
+ * <p>A reader sees either the old or the new contents, at worst followed by blank lines. The file is extended or
+ * truncated only by blank lines, and the contents are written with a single system call. The file stays valid if the
+ * process is killed between these steps.
  */
 final class InPlaceWriter {
     private InPlaceWriter() {}

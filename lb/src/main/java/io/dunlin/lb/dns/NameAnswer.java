@@ -35,7 +35,7 @@ public final class NameAnswer {
      * Answers the packet if it is a DNS query.
      *
      * @param mtu the maximum length of the response including its headers, at least 576 bytes
-     * @param zone the zone of the packet's network
+     * @param zone the DNS zone of the packet's network
      */
     public static Outcome answer(PacketBatch batch, int index, int mtu, DnsResponder responder, Zone zone) {
         if (!isQuery(batch, index) || !batch.hasRoom(index, mtu)) {
@@ -70,7 +70,8 @@ public final class NameAnswer {
                 || batch.isSuperPacket(index)) {
             return false;
         }
-        // Resolvers use neither IP options nor extension headers. Rejecting the latter also rejects IPv6 fragments.
+        // Resolvers use neither IPv4 options nor IPv6 extension headers. Rejecting extension headers also excludes IPv6
+        // fragments.
         boolean isWhole = IpHeader.version(memory, ip) == 4
                 ? udp == ip + Ipv4Header.LENGTH && !Ipv4Header.isFragment(memory, ip)
                 : udp == ip + Ipv6Header.LENGTH;

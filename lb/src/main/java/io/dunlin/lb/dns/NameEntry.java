@@ -3,13 +3,13 @@ package io.dunlin.lb.dns;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The DNS data of one name. Immutable; the entries of a hash bucket form a linked list.
+ * The DNS data of one domain name. Immutable; the entries of a hash bucket form a linked list.
  *
  * @param name the name in wire format and lower case
- * @param byKind the addresses for each kind of name. For example, {@code a.b} may be both an endpoint with that name
- *     and the endpoint {@code a} of network {@code b}
+ * @param byKind the addresses for each {@link Kind} of name. For example, {@code a.b} may be both an endpoint with that
+ *     name and the endpoint {@code a} of network {@code b}
  * @param addresses the addresses to answer with, which are the first non-null element of {@code byKind}
- * @param below the number of defined names below this one. If positive, this name exists even if it is not defined
+ * @param below the number of defined subdomains of this name. If positive, the name exists even if it has no records
  *     itself (an empty non-terminal, RFC 8020)
  */
 @SuppressWarnings("ArrayRecordComponent") // The arrays are never compared or modified.
@@ -21,7 +21,10 @@ record NameEntry(
         @Nullable NameEntry next) {
     private static final @Nullable Addresses[] UNDEFINED = new Addresses[Kind.values().length];
 
-    /** The kinds of names, in order of precedence. */
+    /**
+     * What a DNS name refers to: a service, its tasks or an endpoint, each with or without the network name as a
+     * suffix. Listed in order of precedence.
+     */
     enum Kind {
         SERVICE(0),
         SERVICE_OF_NETWORK(1),
@@ -37,7 +40,7 @@ record NameEntry(
         }
     }
 
-    /** Returns an entry for a name that has no definition. */
+    /** Returns an entry for a DNS name that has no addresses yet. */
     static NameEntry named(byte[] name) {
         return new NameEntry(name, UNDEFINED, Addresses.NONE, 0, null);
     }

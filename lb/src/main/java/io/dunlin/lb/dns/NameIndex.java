@@ -5,9 +5,9 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An immutable hash table of entries by name. An {@link Edit} copies only the {@linkplain PagedArray pages} of buckets that
- * it writes, and shares all unchanged chains. A lookup touches two cache lines plus one hot line, whereas a persistent
- * tree would touch several.
+ * An immutable hash table that maps DNS names to their addresses. An {@link Edit} copies only the
+ * {@linkplain PagedArray pages} of the bucket array that it modifies, and shares all unchanged hash chains. A lookup
+ * touches two cache lines plus one that is usually cached, fewer than a persistent tree would.
  */
 final class NameIndex {
     static final NameIndex EMPTY = new NameIndex(PagedArray.blank(PagedArray.PAGE_SIZE), 0);
@@ -61,7 +61,10 @@ final class NameIndex {
             return new NameIndex(buckets.commit(), count);
         }
 
-        /** Returns the addresses of a lower-case name of the given kind, or null if there are none. */
+        /**
+         * Returns the addresses registered for a lower-case DNS name as the given kind (service, tasks or endpoint), or
+         * null if there are none.
+         */
         @Nullable
         Addresses get(byte[] name, Kind kind) {
             NameEntry entry = find(buckets, name);
@@ -69,10 +72,10 @@ final class NameIndex {
         }
 
         /**
-         * Sets the addresses of a name of the given kind.
+         * Sets the addresses registered for a DNS name as the given kind (service, tasks or endpoint).
          *
          * @param name the name in lower case
-         * @param addresses the new addresses, or null to remove the definition
+         * @param addresses the new addresses, or null to remove them
          */
         void put(byte[] name, Kind kind, @Nullable Addresses addresses) {
             NameEntry before = find(buckets, name);
@@ -84,7 +87,7 @@ final class NameIndex {
             }
         }
 
-        /** Adjusts the descendant count of every ancestor of the name. */
+        /** Adjusts the subdomain count of every parent domain of the name. */
         private void countBelow(byte[] name, int change) {
             for (int at = 1 + name[0]; name[at] != 0; at += 1 + name[at]) {
                 byte[] ancestor = Arrays.copyOfRange(name, at, name.length);

@@ -51,7 +51,10 @@ public final class NameStreams {
         REPLY,
         /** The packet was consumed and needs no reply. */
         TAKEN,
-        /** The packet was consumed, and a {@link NameStreams#takeQuery query} is ready to be forwarded upstream. */
+        /**
+         * The packet was consumed and completed a query that must be forwarded upstream. Retrieve the query with
+         * {@link NameStreams#takeQuery}.
+         */
         ASK_UPSTREAM,
         /** The packet is not DNS over TCP and is unchanged. */
         NO_STREAM
@@ -61,7 +64,10 @@ public final class NameStreams {
     @SuppressWarnings("ArrayRecordComponent") // Instances are never compared.
     public record Query(Object connection, byte[] message, IpAddress asker) {}
 
-    /** Identifies a workload by its address, for callers that supply no owner. */
+    /**
+     * Identifies a workload by its network and address, for the per-workload connection limit. Used when the caller
+     * does not identify the workload.
+     */
     private record Peer(int vni, IpAddress address) {}
 
     private final RandomGenerator random;
@@ -83,7 +89,7 @@ public final class NameStreams {
      *
      * @param vni the packet's network
      * @param mtu the network's MTU, in bytes
-     * @param zone the network's zone
+     * @param zone the network's DNS zone
      */
     public Outcome answer(
             PacketBatch batch, int index, int vni, int mtu, DnsResponder responder, Zone zone, long nowNanos) {
@@ -126,7 +132,8 @@ public final class NameStreams {
         connection.lastNanos = nowNanos;
         int sequence = TcpHeader.sequence(memory, tcp);
         if ((flags & RST) != 0) {
-            // Any other RST may be a blind reset attack (RFC 5961 section 3.2).
+            // Accept a RST only with the exact expected sequence number, to prevent blind reset attacks (RFC 5961
+            // section 3.2).
             if (sequence == connection.nextReceived()) {
                 connections.remove(connection);
             }
@@ -184,7 +191,8 @@ public final class NameStreams {
             int length = connection.queryLength();
             int answer = length > 0 ? answerNextQuery(connection, responder, zone) : length;
             if (answer == DnsResponder.ASK_UPSTREAM) {
-                return Outcome.ASK_UPSTREAM; // The response will acknowledge the query.
+                // Send no ACK yet: the segment that carries the DNS response will acknowledge the query.
+                return Outcome.ASK_UPSTREAM;
             }
             if (answer < 0) {
                 connections.remove(connection);
@@ -253,10 +261,10 @@ public final class NameStreams {
     }
 
     /**
-     * Replaces a TCP packet to any other port of the gateway address with a RST, in place (RFC 9293 section 3.5.2). The
-     * packet must have passed {@code IpCheck}. Allocates only the address objects.
+     * Replaces a TCP segment sent to a port of the gateway address other than 53 with a RST, in place (RFC 9293 section
+     * 3.5.2). The packet must have passed {@code IpCheck}. Allocates only the address objects.
      *
-     * @return false if no RST is due; the packet is then unchanged
+     * @return false if the segment must not be answered with a RST; the packet is then unchanged
      */
     public static boolean refuseOtherPort(PacketBatch batch, int index) {
         return isSegment(batch, index) && StreamReply.reset(batch, index);
@@ -315,8 +323,8 @@ public final class NameStreams {
     }
 
     /**
-     * Evicts the connection that has been idle longest if a limit is reached. A workload that has reached its own limit
-     * loses one of its own connections.
+     * Evicts the least recently active connection if a connection limit has been reached. If the workload has reached
+     * the per-workload limit, one of its own connections is evicted.
      */
     private void evictIfFull(Object owner) {
         long ofOwner = connections.stream()

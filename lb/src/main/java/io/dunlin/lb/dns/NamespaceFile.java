@@ -17,12 +17,14 @@ import java.util.Map;
 import java.util.UUID;
 
 /**
- * Manages one kind of file that a node writes for network namespaces, such as {@code /etc/netns/NAME/resolv.conf}. The
- * file starts with three marker lines: the node, whether the directory was created for the file, and the writing
- * {@linkplain WritingProcess process}. Files that someone else wrote or modified are left untouched.
+ * Manages one per-namespace configuration file, such as {@code /etc/netns/NAME/resolv.conf}, for all network namespaces
+ * of a node. The file starts with three comment lines that mark its ownership: the node's name, whether the node
+ * created the parent directory, and the {@linkplain WritingProcess process} that wrote the file. Files that were
+ * written or modified externally are left untouched.
  *
- * <p>Running programs keep seeing the same inode, so updates are made {@linkplain InPlaceWriter in place}. A file left by a
- * killed node is {@linkplain #setAside moved} to a hidden name, and is reused when the namespace next needs the file.
+ * <p>Running programs keep seeing the same inode, so updates are made {@linkplain InPlaceWriter in place}. A file left
+ * behind by a killed node is {@linkplain #setAside renamed} to a hidden name, and is reused when the namespace next
+ * needs the file.
  */
 final class NamespaceFile {
     static final String NODE_MARKER_PREFIX = "# dunlin node ";
@@ -66,16 +68,23 @@ final class NamespaceFile {
         return written.containsKey(namespace);
     }
 
-    /** Returns whether this node left a file for the namespace, in a directory that was created for it. */
+    /**
+     * Returns whether the namespace's file was written by this node and is marked as being in a directory that the node
+     * created.
+     */
     boolean hasOwnDirectory(String namespace) throws IOException {
         return beginsWith(target(namespace), marker + IN_OWN_DIRECTORY);
     }
 
-    /** Writes the file unless someone else's file exists. The directory must exist. */
+    /**
+     * Writes the namespace's file, unless a file that this node did not write already exists. The parent directory must
+     * exist.
+     */
     Outcome write(String namespace, boolean isOwnDirectory, String text) throws IOException {
         byte[] content = content(isOwnDirectory, text);
         Path target = target(namespace);
-        // Stage the file outside the directory, whose entries would all be bind-mounted.
+        // Create the temporary file outside the namespace's directory, because ip netns exec bind-mounts every file in
+        // that directory.
         Path staged = hidden(target);
         try {
             InPlaceWriter.write(staged, content);
@@ -112,7 +121,10 @@ final class NamespaceFile {
         }
     }
 
-    /** Updates a file that this instance wrote. Returns false if it wrote none, or if someone else has modified it. */
+    /**
+     * Updates the namespace's file. Returns false if this instance did not write the file, or if the file has been
+     * modified externally.
+     */
     boolean change(String namespace, boolean isOwnDirectory, String text) throws IOException {
         if (!isUnchanged(namespace)) {
             return false;
@@ -128,7 +140,7 @@ final class NamespaceFile {
         return own != null && Arrays.equals(read(target(namespace)), own);
     }
 
-    /** Removes the file that this instance wrote, unless someone else has modified it. */
+    /** Removes the file that this instance wrote for the namespace, unless the file has been modified externally. */
     void remove(String namespace) throws IOException {
         boolean isOurs = isUnchanged(namespace);
         written.remove(namespace);
@@ -152,7 +164,7 @@ final class NamespaceFile {
     }
 
     /**
-     * Returns whether the file was left by a node that was killed.
+     * Returns whether the file was left behind by a node process that has exited.
      *
      * @param process the process of the calling node
      */
@@ -163,7 +175,7 @@ final class NamespaceFile {
                 && process.hasExited(lines.getLast());
     }
 
-    /** Returns whether the file's marker says that its directory was created for it. */
+    /** Returns whether the file's header comment states that the node created the parent directory. */
     static boolean isInOwnDirectory(Path target) throws IOException {
         List<String> lines = markerOf(target);
         return lines.size() == MARKER_LINES && lines.get(1).equals(IN_OWN_DIRECTORY.strip());
@@ -176,21 +188,27 @@ final class NamespaceFile {
                 .toList();
     }
 
-    /** Hides an abandoned file from new programs, and preserves its inode for running ones. */
+    /**
+     * Renames a stale file to a hidden name, so that new programs do not see it. Running programs keep their bind mount
+     * of the inode.
+     */
     static void setAside(Path target) throws IOException {
         Files.move(target, hidden(target), StandardCopyOption.ATOMIC_MOVE);
     }
 
     /**
-     * Returns whether the file was set aside, or was still being staged when its node was killed. Also recognizes the
-     * names used by version 0.1.0.
+     * Returns whether the path is a hidden file created by this class: a renamed stale file, or a temporary file left
+     * by a killed node. Also recognizes the file names used by version 0.1.0.
      */
     static boolean isHidden(Path path) {
         String name = String.valueOf(path.getFileName());
         return name.startsWith(HIDDEN) || name.startsWith(".resolv") && name.endsWith(".dunlin");
     }
 
-    /** Returns the hidden path of a namespace's file: a fixed-length name next to the namespace directories. */
+    /**
+     * Returns the hidden path for a namespace's file. The path has a fixed-length name and is a sibling of the
+     * per-namespace directories.
+     */
     private static Path hidden(Path target) throws NoSuchFileException {
         Path directory = target.getParent();
         Path root = directory == null ? null : directory.getParent();

@@ -33,9 +33,12 @@ public final class NamespaceResolvConf {
     /** The result of writing a file. */
     public enum Outcome {
         WRITTEN,
-        /** A file that this node had left behind was overwritten. */
+        /** A stale file from an earlier run of this node was overwritten. */
         TAKEN_OVER,
-        /** An existing file was kept. It belongs to someone else, or to another endpoint in the same namespace. */
+        /**
+         * An existing file was left unchanged, because it was written externally or for another endpoint in the same
+         * network namespace.
+         */
         KEPT
     }
 
@@ -45,7 +48,8 @@ public final class NamespaceResolvConf {
     private final NamespaceFile servers;
     private final NamespaceFile lookup;
     /**
-     * The namespaces whose directory was created for the files, by this process or by the one that left them behind.
+     * The network namespaces whose {@code /etc/netns} subdirectory was created by this node, in this run or an earlier
+     * one.
      */
     private final Set<String> ownDirectories = new HashSet<>();
 
@@ -151,7 +155,7 @@ public final class NamespaceResolvConf {
     }
 
     /**
-     * Removes the files left by killed nodes of any name, because they point to gateways that no longer respond.
+     * Removes the stale files left behind by any killed node, because they list name servers that no longer respond.
      *
      * @throws IOException if a file cannot be removed; the other files are still removed
      */
@@ -160,11 +164,11 @@ public final class NamespaceResolvConf {
     }
 
     /**
-     * Hides the files left by killed nodes from new programs. Running programs still see them, and will see the contents
-     * next {@linkplain #write written} for their namespace. {@link #removeAbandoned} removes the files that were not
-     * reused.
+     * Renames the stale files left behind by killed nodes, so that new programs do not see them. Running programs keep
+     * their bind mounts, and see the new contents when their namespace's file is next {@linkplain #write written}.
+     * {@link #removeAbandoned} removes the files that were not reused.
      *
-     * @throws IOException if a file cannot be hidden; the other files are still hidden
+     * @throws IOException if a file cannot be renamed; the other files are still renamed
      */
     public void setAsideAbandoned() throws IOException {
         forEachAbandoned(file -> {
@@ -193,7 +197,7 @@ public final class NamespaceResolvConf {
                 }
             }
         } catch (NoSuchFileException e) {
-            return; // No namespace has any files.
+            return; // The root directory does not exist, so there is nothing to clean up.
         } catch (DirectoryIteratorException e) {
             failure = e.getCause();
         }
@@ -211,8 +215,8 @@ public final class NamespaceResolvConf {
     }
 
     /**
-     * Applies the step to the file if it is abandoned. Returns whether it was, and its directory should be removed with
-     * it.
+     * Applies the action to the file if a killed node left the file behind. Returns true if the action was applied and
+     * that node had created the parent directory, which should then be removed too.
      */
     private boolean applyIfAbandoned(Path file, FileAction step) throws IOException {
         if (!NamespaceFile.isAbandoned(file, process)) {
@@ -234,7 +238,8 @@ public final class NamespaceResolvConf {
         if (!search.isEmpty()) {
             text.append("search ").append(String.join(" ", search)).append('\n');
         }
-        // Try a name without dots as it is first, because it may be a service.
+        // With ndots:0, a single-label name is queried before the search domains are appended, because it may be a
+        // service name.
         return text.append("options ndots:0\n").toString();
     }
 }

@@ -37,7 +37,7 @@ final class PagedArray<T> {
         return pages.length << PAGE_BITS;
     }
 
-    @SuppressWarnings("unchecked") // Only put() writes to a page.
+    @SuppressWarnings("unchecked") // The cast is safe, because only put() stores elements.
     @Nullable
     T get(int index) {
         return (T) pages[index >>> PAGE_BITS][index & PAGE_SIZE - 1];
@@ -66,7 +66,7 @@ final class PagedArray<T> {
             return pages.length << PAGE_BITS;
         }
 
-        @SuppressWarnings("unchecked") // Only put() writes to a page.
+        @SuppressWarnings("unchecked") // The cast is safe, because only put() stores elements.
         @Nullable
         T get(int index) {
             return (T) pages[index >>> PAGE_BITS][index & PAGE_SIZE - 1];

@@ -3,8 +3,8 @@ package io.dunlin.lb.dns;
 import io.dunlin.vxlan.wire.Memory;
 
 /**
- * Operations on the ID and the question, which a query and its response share. The messages may come from untrusted
- * sources.
+ * Operations on the message ID and the question section, which are the same in a DNS query and its response. The
+ * messages may come from untrusted sources.
  */
 public final class Question {
     private static final int TYPE_AND_CLASS = 4;

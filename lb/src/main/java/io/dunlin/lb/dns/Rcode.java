@@ -1,6 +1,6 @@
 package io.dunlin.lb.dns;
 
-/** The DNS response codes in use (IANA, "DNS RCODEs"). Codes above 15 require EDNS. */
+/** The DNS response codes that this server uses (IANA registry "DNS RCODEs"). Codes above 15 require EDNS. */
 public final class Rcode {
     public static final int NOERROR = 0;
     /** The query is malformed. */

@@ -1,6 +1,6 @@
 package io.dunlin.lb.dns;
 
-/** The resource record types and classes in use (IANA, "DNS Resource Record (RR) TYPEs"). */
+/** The DNS resource record types and classes that this server uses (IANA registry "Resource Record (RR) TYPEs"). */
 public final class RecordType {
     public static final int A = 1;
     public static final int SOA = 6;

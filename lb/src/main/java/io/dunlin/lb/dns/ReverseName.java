@@ -10,7 +10,7 @@ import java.util.Arrays;
 final class ReverseName {
     private static final byte[] IPV4_SUFFIX = DnsName.encode("in-addr.arpa");
     private static final byte[] IPV6_SUFFIX = DnsName.encode("ip6.arpa");
-    /** The length in bytes of 32 hex digits, each with its length byte. */
+    /** The encoded length, in bytes, of the 32 single-digit labels of an ip6.arpa name. */
     private static final int IPV6_DIGITS = 64;
 
     private static final int NO_NUMBER = -1;

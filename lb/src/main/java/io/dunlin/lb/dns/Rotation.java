@@ -4,8 +4,8 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 
 /**
- * The round-robin counter that selects the first address of a DNS answer. It outlives the snapshots that contain it.
- * Workers share it without synchronization: a concurrent increment may be lost, which is harmless.
+ * The round-robin counter that selects the address listed first in a DNS response. The counter is carried over when the
+ * DNS zone is updated. Workers share it without synchronization: a concurrent increment may be lost, which is harmless.
  */
 final class Rotation {
     private static final VarHandle TURN;
@@ -21,7 +21,7 @@ final class Rotation {
     @SuppressWarnings("UnusedVariable") // Accessed through TURN.
     private int turn;
 
-    /** Returns the next index below {@code count}, starting at 0. */
+    /** Advances the counter, and returns its previous value modulo {@code count}. */
     int next(int count) {
         int now = (int) TURN.getOpaque(this);
         TURN.setOpaque(this, now + 1);

@@ -18,7 +18,10 @@ import org.jspecify.annotations.Nullable;
 public final class ServiceDirectory {
     private final ServiceTable table;
     private final Map<Integer, Zone> zones;
-    /** The sorted VNIs, parallel to {@code zoneAt}, for lookups that do not box the key. */
+    /**
+     * The VNIs in ascending order, parallel to {@code zoneAt}, so that a DNS zone can be found by binary search without
+     * boxing the VNI.
+     */
     private final int[] vnis;
 
     private final Zone[] zoneAt;
@@ -30,7 +33,7 @@ public final class ServiceDirectory {
         this.zoneAt = IntStream.of(vnis).mapToObj(zones::get).toArray(Zone[]::new);
     }
 
-    /** Returns a directory with the table's services and no zones. */
+    /** Returns a service directory with the given table's services and no DNS zones. */
     public static ServiceDirectory of(ServiceTable table) {
         return new ServiceDirectory(table, Map.of());
     }
@@ -39,14 +42,14 @@ public final class ServiceDirectory {
         return table;
     }
 
-    /** Returns the zone of a network, or null if DNS is not enabled for it. Allocation-free. */
+    /** Returns the DNS zone of a network, or null if DNS is not enabled for the network. Allocation-free. */
     public @Nullable Zone zone(int vni) {
         int index = Arrays.binarySearch(vnis, vni);
         return index < 0 ? null : zoneAt[index];
     }
 
     /**
-     * Returns a new directory with all the given changes applied atomically.
+     * Returns a new service directory with all the given changes applied atomically.
      *
      * @throws IllegalArgumentException under the same conditions as {@link ServiceTable.Edit#putService}
      */
@@ -76,8 +79,8 @@ public final class ServiceDirectory {
     }
 
     /**
-     * A set of changes to a directory, each of which applies to both the table and the zones. Valid only inside
-     * {@link #with}.
+     * A set of changes to a service directory. Each change is applied to both the service table and the DNS zones.
+     * Valid only inside {@link #with}.
      */
     public static final class Edit {
         private final ServiceTable.Edit services;
@@ -97,8 +100,8 @@ public final class ServiceDirectory {
         }
 
         /**
-         * Enables DNS for a network, or changes its settings. The zone includes the services and endpoints that were
-         * added earlier.
+         * Enables DNS for a network, or changes its DNS settings. The DNS zone also includes the services and endpoints
+         * that were added earlier.
          */
         public void putZone(Vni network, ZoneSpec spec) {
             specs.put(network.value(), spec);

@@ -110,7 +110,7 @@ final class StreamConnection {
             return false;
         }
         acknowledged = number;
-        if (isIdle()) { // This is first true when the SYN is acknowledged.
+        if (isIdle()) { // The first ACK that reaches this point acknowledges the SYN and completes the handshake.
             isEstablished = true;
             answer = NOTHING;
         }

@@ -16,7 +16,10 @@ import io.dunlin.vxlan.wire.TcpHeader;
 final class StreamReply {
     private static final int RST = 0x04;
     private static final int MSS_OPTION_LENGTH = 4;
-    /** The maximum number of segments in a reply. A batch has capacity for this many segments per packet. */
+    /**
+     * The maximum number of TCP segments in one GSO reply. A packet batch has capacity for this many segments per
+     * packet.
+     */
     private static final int MAX_SEGMENTS = 16;
 
     private static final int MAX_PACKET = 65_535;
@@ -42,7 +45,10 @@ final class StreamReply {
         reply(batch, index, connection, TcpHeader.FLAG_SYN | TcpHeader.FLAG_ACK, 0, segment);
     }
 
-    /** Replaces the packet with a segment that carries the next {@code bytes} queued bytes. */
+    /**
+     * Overwrites the received packet with a reply segment that carries the next {@code bytes} bytes of the queued DNS
+     * response.
+     */
     static void reply(PacketBatch batch, int index, StreamConnection connection, int flags, int bytes) {
         reply(batch, index, connection, flags, bytes, 0);
     }

@@ -7,9 +7,9 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Identifies the process that wrote a file in a marker line, so that other processes can detect that it has died and
- * the file is abandoned. A PID alone is not enough, because it denotes a different process after a reboot or in another
- * PID namespace (pid_namespaces(7)). In case of doubt, the process is assumed to be running.
+ * Records the writing process in a comment line of a file, so that other processes can detect that the writer has
+ * exited and the file is stale. A PID alone is not enough, because it denotes a different process after a reboot or in
+ * another PID namespace (pid_namespaces(7)). If its status cannot be determined, the writer is assumed to be running.
  *
  * @param proc {@code /proc}, except in tests
  */
@@ -17,15 +17,15 @@ record WritingProcess(Path proc) {
     private static final String PREFIX = "# written by process ";
 
     /**
-     * Returns the marker line for the current process, or an empty string if the system does not provide the necessary
-     * information.
+     * Returns the comment line that identifies the current process, or an empty string if the PID namespace or boot ID
+     * is unavailable.
      */
     String line() {
         String pidScope = pidScope();
         return pidScope == null ? "" : PREFIX + ProcessHandle.current().pid() + pidScope + "\n";
     }
 
-    /** Returns whether the process that wrote the marker line has exited. */
+    /** Returns whether the process identified by the given comment line has exited. */
     boolean hasExited(String line) {
         String pidScope = pidScope();
         if (pidScope == null || !line.startsWith(PREFIX)) {

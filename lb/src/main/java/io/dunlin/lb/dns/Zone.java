@@ -21,7 +21,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Zone {
     private static final String TASKS = "tasks.";
-    /** The constant scope of the address map. A zone covers only one network, so it needs no VNI. */
+    /**
+     * The placeholder VNI used as the key in the reverse lookup map. A DNS zone covers only one network, so its
+     * addresses need no real VNI.
+     */
     private static final int ANY_SCOPE = 0;
 
     private final ZoneSpec spec;
@@ -31,7 +34,10 @@ public final class Zone {
 
     private final List<Mask> subnets;
 
-    /** The zones of the client's other networks. Their own {@code others} lists are not searched for names. */
+    /**
+     * The DNS zones of the other networks that the client is attached to. Name lookups search these zones, but not
+     * recursively.
+     */
     private final List<Zone> others;
 
     private Zone(ZoneSpec spec, NameIndex names, AddressMap<byte[]> owners) {
@@ -46,7 +52,7 @@ public final class Zone {
         this.others = others;
     }
 
-    /** Returns a zone without services or endpoints. */
+    /** Returns an empty DNS zone with the given settings. */
     public static Zone of(ZoneSpec spec) {
         return new Zone(spec, NameIndex.EMPTY, AddressMap.empty());
     }
@@ -56,9 +62,9 @@ public final class Zone {
     }
 
     /**
-     * Returns a view for a workload that is attached to several networks, which searches this zone first and then the
-     * given zones in order. Resolvers treat NXDOMAIN from one server as final, so the gateway that they query must know
-     * the names of all their networks.
+     * Returns a combined view for a workload that is attached to several networks. The view searches this DNS zone
+     * first, and then the given zones in order. Resolvers treat NXDOMAIN from one server as final, so a single gateway
+     * must be able to resolve the names in all of the workload's networks.
      */
     public Zone beside(List<Zone> further) {
         return new Zone(spec, names, owners, subnets, List.copyOf(further));
@@ -69,7 +75,7 @@ public final class Zone {
         return spec.isInternal() && others.stream().allMatch(other -> other.spec.isInternal());
     }
 
-    /** Returns a new zone with the given changes applied. */
+    /** Returns a new DNS zone with the given changes applied. */
     public Zone with(Consumer<Edit> changes) {
         Edit edit = edit();
         changes.accept(edit);
@@ -90,7 +96,7 @@ public final class Zone {
         return found;
     }
 
-    /** Returns the name of an address in wire format, or null if it has none. */
+    /** Returns the domain name assigned to an address, in wire format, or null if the address is unassigned. */
     byte @Nullable [] ownerOf(long high, long low) {
         byte @Nullable [] owner = owners.get(ANY_SCOPE, high, low);
         for (int i = 0; i < others.size() && owner == null; i++) {
@@ -100,8 +106,8 @@ public final class Zone {
     }
 
     /**
-     * Returns whether the address is in a subnet of the client's networks, so that no upstream server can know its
-     * name.
+     * Returns whether the address is in a subnet of one of the client's networks. Reverse queries for such addresses
+     * are never forwarded upstream.
      */
     boolean hasAddress(long high, long low) {
         for (int i = 0; i < subnets.size(); i++) {
@@ -117,7 +123,10 @@ public final class Zone {
         return false;
     }
 
-    /** A subnet as primitive values, because {@link Cidr#contains} requires an address object. */
+    /**
+     * A subnet stored as primitive values, because calling {@link Cidr#contains} would require allocating an address
+     * object.
+     */
     private record Mask(long high, long low, long maskHigh, long maskLow, boolean isIpv4) {
         static Mask of(Cidr subnet) {
             IpAddress base = subnet.base();
@@ -133,7 +142,7 @@ public final class Zone {
         }
     }
 
-    /** A set of changes to a zone. Not thread-safe, and valid only until {@link Zone#with} returns. */
+    /** A set of changes to a DNS zone. Not thread-safe, and valid only until {@link Zone#with} returns. */
     public static final class Edit {
         private final ZoneSpec spec;
         private final NameIndex.Edit names;
@@ -149,7 +158,7 @@ public final class Zone {
             return new Zone(spec, names.commit(), owners.commit());
         }
 
-        /** Adds or replaces a service. Its {@code tasks.} name resolves to its healthy backends. */
+        /** Adds or replaces a service. The name {@code tasks.SERVICE} resolves to the service's healthy backends. */
         public void putService(Service service) {
             List<IpAddress> backends = service.backends().stream()
                     .filter(backend -> backend.state() == Backend.State.HEALTHY)
@@ -234,7 +243,8 @@ public final class Zone {
         }
 
         /**
-         * Removes the reverse entries of a name's addresses, except those that have been reassigned to another name.
+         * Removes the PTR records of a name's addresses, except for addresses that have been reassigned to another
+         * name.
          */
         private void removeReverse(Kind kind, String name) {
             Addresses before = names.get(DnsName.toLowerCase(DnsName.encode(name)), kind);

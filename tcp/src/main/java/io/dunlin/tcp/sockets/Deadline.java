@@ -7,9 +7,11 @@ import java.util.concurrent.locks.Condition;
 import java.util.function.LongSupplier;
 
 /**
- * The time limit of one blocking call, which may wait many times. Every wait can return early, so callers check their condition in a loop. Not thread-safe.
+ * The deadline of one blocking call, which may wait several times. Any wait can return early, so callers must check
+ * their condition in a loop. Not thread-safe.
  *
- * <p>Time spent waiting counts even if the injected clock is frozen, so a call is bounded under a test's clock as well.
+ * <p>Real time spent waiting counts toward the deadline even if the injected clock does not advance, so calls also time
+ * out under a fake clock in tests.
  */
 final class Deadline {
     static final long UNLIMITED = Long.MAX_VALUE;
@@ -39,8 +41,8 @@ final class Deadline {
     }
 
     /**
-     * Waits for a condition of the host's lock, which the caller holds. An interrupt is not thrown, but the thread's
-     * interrupt status is preserved.
+     * Waits on a condition of the socket stack's lock, which the caller must hold. An interrupt causes no exception,
+     * but the thread's interrupt status is preserved.
      */
     void awaitUninterruptibly(SocketHost host, Condition condition) {
         boolean isInterrupted = Thread.interrupted();

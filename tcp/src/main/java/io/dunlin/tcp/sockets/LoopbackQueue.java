@@ -6,20 +6,21 @@ import io.dunlin.vxlan.wire.Memory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds the packets that a host sends from its loopback address to its loopback address. They are delivered when the host's lock is released, because the protocols are not reentrant.
- * Guarded by that lock.
+ * Queues the packets that a socket stack sends to itself over loopback. Delivery is deferred until the stack's lock is
+ * about to be released, because the protocol code is not reentrant. Guarded by that lock.
  */
 final class LoopbackQueue {
     private static final int MAX_PACKET = 65_535;
     private static final int CAPACITY = 4 << 16;
 
     /**
-     * The queued packets, each preceded by its length. Null until the first packet, because most hosts never use
-     * loopback.
+     * The queued packets, each preceded by its length. Allocated lazily, because most socket stacks never use loopback.
      */
     private @Nullable Memory packets;
 
-    /** The buffer for the packet being delivered, because the protocols expect a packet at offset 0. */
+    /**
+     * The buffer for the packet being delivered, because the TCP and UDP stacks expect a packet to start at offset 0.
+     */
     private @Nullable Memory current;
 
     private int head;
@@ -44,7 +45,7 @@ final class LoopbackQueue {
         return tail <= CAPACITY - 2 * MAX_PACKET;
     }
 
-    /** Copies a packet into the queue. A full queue drops it, as any network does. */
+    /** Copies a packet into the queue. The packet is dropped if the queue is full. */
     void add(Memory memory, int ip, int bytes) {
         if (packets == null) {
             packets = Memory.of(new byte[CAPACITY]);
@@ -57,7 +58,7 @@ final class LoopbackQueue {
         }
     }
 
-    /** Delivers all packets, including the replies that they cause. */
+    /** Delivers all queued packets, including any replies that are queued during delivery. */
     void deliverTo(SocketHost host) {
         while (!isEmpty() && packets != null && current != null) {
             int bytes = packets.i32(head);

@@ -17,13 +17,13 @@ import java.util.concurrent.locks.Condition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A UDP port on the overlay. Datagrams above the MTU are fragmented. Names are resolved on the overlay. Timeouts and interrupts work as for {@link java.net.DatagramSocket}. Thread-safe.
- *
+ * A UDP socket on an overlay network. Datagrams larger than the MTU are fragmented. Host names are resolved through the
+ * overlay network's DNS. Timeouts and interrupts work as for {@link java.net.DatagramSocket}. Thread-safe.
  * <pre>{@code
  * try (var socket = endpoint.datagramSocket(0)) {
  *     socket.connect(InetSocketAddress.createUnresolved("dns", 53));
- *     socket.send(question);
- *     byte[] answer = socket.receive(Duration.ofSeconds(2)).toBytes();
+ *     socket.send(query);
+ *     byte[] response = socket.receive(Duration.ofSeconds(2)).toBytes();
  * }
  * }</pre>
  */
@@ -33,8 +33,8 @@ public final class OverlayDatagramSocket implements AutoCloseable {
     private final SocketHost host;
     private final Condition changed;
     private final UdpPort port;
-    private volatile @Nullable InetSocketAddress peer; // written under the host's lock
-    private boolean isClosed; // guarded by the host's lock
+    private volatile @Nullable InetSocketAddress peer; // Written while holding the socket stack's lock.
+    private boolean isClosed; // Guarded by the socket stack's lock.
 
     /** A received datagram and its sender. */
     public record Datagram(InetSocketAddress sender, ByteBuffer data) {
@@ -77,7 +77,10 @@ public final class OverlayDatagramSocket implements AutoCloseable {
         return port.port();
     }
 
-    /** Sets the default receiver, and accepts datagrams only from it. Discards those that have not been received yet. */
+    /**
+     * Connects the socket to a peer, which becomes the default destination and the only accepted source. Datagrams that
+     * are already queued for reading are discarded.
+     */
     public void connect(InetSocketAddress remote) throws IOException {
         InetSocketAddress resolved = host.resolve(remote);
         host.lock();
@@ -102,9 +105,11 @@ public final class OverlayDatagramSocket implements AutoCloseable {
     }
 
     /**
-     * Sends a datagram of up to 65,507 bytes over IPv4, or 65,527 over IPv6. Blocks while the endpoint's send queue is full.
+     * Sends a datagram of up to 65,507 bytes over IPv4, or 65,527 over IPv6. Blocks while the endpoint's send queue is
+     * full.
      *
-     * @throws PortUnreachableException if an earlier datagram to the connected peer was refused. This one is not sent then
+     * @throws PortUnreachableException if an earlier datagram to the connected peer caused an ICMP port unreachable
+     *     error; the current datagram is then not sent
      */
     public void send(byte[] data, InetSocketAddress receiver) throws IOException {
         InetSocketAddress remote = host.resolve(receiver);
@@ -116,14 +121,14 @@ public final class OverlayDatagramSocket implements AutoCloseable {
                 throw new SocketException("Can't send to port 0");
             }
             if (data.length > UdpStack.maxDatagram(to)) {
-                throw new SocketException(
-                        "Message too long: " + data.length + " bytes, and UDP allows " + UdpStack.maxDatagram(to));
+                throw new SocketException("Message too long: " + data.length + " bytes exceeds the UDP maximum of "
+                        + UdpStack.maxDatagram(to));
             }
             host.awaitQueueSpace();
             requireOpen();
             requireNoRefusal();
             if (!port.send(to, remote.getPort(), data)) {
-                throw new NoRouteToHostException("No address of this endpoint for " + remote);
+                throw new NoRouteToHostException("No local address from which to reach " + remote);
             }
         } catch (InterruptedIOException e) {
             throw closedByInterrupt(e);

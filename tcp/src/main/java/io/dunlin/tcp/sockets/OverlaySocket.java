@@ -3,7 +3,10 @@ package io.dunlin.tcp.sockets;
 import java.io.IOException;
 import java.net.Socket;
 
-/** A socket on the overlay. The subclass exists because the constructor that takes an implementation is protected. */
+/**
+ * A TCP socket on an overlay network. This subclass exists only because the {@link Socket} constructor that takes a
+ * {@code SocketImpl} is protected.
+ */
 final class OverlaySocket extends Socket {
     OverlaySocket(SocketHost host) throws IOException {
         super(new SocketOverTcp(host, false));

@@ -12,7 +12,8 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The TCP ports that sockets of one host have bound. As on Linux, two sockets can share an address and a port if both have SO_REUSEADDR and neither listens. Guarded by the host's lock.
+ * Tracks the TCP ports that are bound in one socket stack. As on Linux, two sockets can bind the same address and port
+ * if both have SO_REUSEADDR set and neither is listening. Guarded by the socket stack's lock.
  */
 final class PortBindings {
     /** Linux's default ip_local_port_range. */
@@ -23,7 +24,7 @@ final class PortBindings {
     private final RandomGenerator random;
     private final Map<Integer, List<Binding>> byPort = new HashMap<>();
 
-    /** One socket's claim on a port. */
+    /** The binding of one socket to a local address and port. */
     final class Binding {
         private final @Nullable IpAddress address;
         private final int port;
@@ -75,9 +76,9 @@ final class PortBindings {
     }
 
     /**
-     * Claims a port other than 0.
+     * Binds a specific, nonzero port.
      *
-     * @param address null for the wildcard address
+     * @param address the local address, or null for the wildcard address
      */
     Binding bind(@Nullable IpAddress address, int port, boolean isReusable) throws BindException {
         var binding = new Binding(address, port, isReusable);
@@ -90,8 +91,8 @@ final class PortBindings {
     }
 
     /**
-     * Tries the unbound ephemeral ports, starting at a random one (RFC 6056). Returns the first non-null result, or
-     * null if no port was suitable.
+     * Applies a function to each unbound ephemeral port, starting at a random port (RFC 6056). Returns the first
+     * non-null result, or null if there is none.
      */
     <T> @Nullable T tryEphemeralPorts(IntFunction<@Nullable T> attempt) {
         int first = random.nextInt(EPHEMERAL_PORTS);

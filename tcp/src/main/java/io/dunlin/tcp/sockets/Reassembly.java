@@ -15,9 +15,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reassembles fragmented packets (RFC 791 section 3.2, RFC 8200 section 4.5). Fragments may arrive in any order, and
- * overlapping fragments cause the whole packet to be dropped (RFC 5722). Thread-safe: all hosts of a node share one
- * instance, so that the memory limit applies per node.
+ * Reassembles fragmented IP packets (RFC 791 section 3.2, RFC 8200 section 4.5). Fragments may arrive in any order, and
+ * overlapping fragments cause the whole packet to be dropped (RFC 5722). Thread-safe: all socket stacks of a node share
+ * one instance, so that the memory limit applies per node.
  *
  * <p>As on Linux, incomplete packets are limited by a timeout and by their total size, and the oldest is evicted first.
  */
@@ -28,7 +28,7 @@ final class Reassembly {
     /** The reassembly timeout, equal to Linux's ipfrag_time. */
     static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-    /** The overhead charged per fragment, in bytes. */
+    /** The estimated memory overhead per buffered fragment in bytes, which counts toward the memory limit. */
     private static final int FRAGMENT_OVERHEAD = 128;
 
     private static final int UNIT = 8;
@@ -88,9 +88,9 @@ final class Reassembly {
     }
 
     /**
-     * Adds a copy of a fragment.
+     * Adds a copy of an IP fragment.
      *
-     * @param scope identifies the receiving host, because different networks can use the same addresses
+     * @param scope identifies the receiving socket stack, because different networks can use the same addresses
      * @return the reassembled packet, or null if it is still incomplete or the fragment is invalid
      */
     synchronized @Nullable Memory add(Object scope, Memory packet, int bytes, long nowNanos) {

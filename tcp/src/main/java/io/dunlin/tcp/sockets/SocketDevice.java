@@ -14,9 +14,9 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The packet device through which a node's worker drives a {@link SocketHost}. When the worker polls, TCP writes data
- * directly into the worker's batch, as GSO packets of up to 64 KB, and it reads incoming packets in place. Packets sent
- * between polls, such as acknowledgments and datagrams, are queued in the {@link MemoryDevice}.
+ * The packet device that connects a {@link SocketHost} to a data path worker thread. When the worker polls the device,
+ * TCP writes outgoing data directly into the worker's batch, as GSO packets of up to 64 KB. Incoming packets are read
+ * in place. Packets sent between polls, such as ACKs and UDP datagrams, are queued in the {@link MemoryDevice}.
  */
 final class SocketDevice implements PacketDevice, Outlet {
     /** The maximum number of bytes in one send call to the underlay, which is the payload limit of UDP over IPv4. */
@@ -27,7 +27,10 @@ final class SocketDevice implements PacketDevice, Outlet {
 
     private static final int MAX_PACKET = 65_535;
 
-    /** Senders of datagrams wait above this many queued bytes. It is a quarter of the queue, which leaves space for the fragments of the last datagram and for TCP. */
+    /**
+     * The number of queued bytes above which UDP senders block. This is a quarter of the queue's capacity, which leaves
+     * space for the fragments of the last datagram and for TCP segments.
+     */
     private static final int CONGESTED_BYTES = 128 << 10;
 
     /** The maximum overhead per packet in the queue, in bytes. */
@@ -37,7 +40,10 @@ final class SocketDevice implements PacketDevice, Outlet {
     private final SocketHost host;
     private final int maxSegments;
 
-    /** The buffer for a packet that is not in a batch. This field and the next two are guarded by the host's lock. */
+    /**
+     * The buffer for a packet that is sent or received outside a batch. Guarded by the socket stack's lock, as are
+     * {@code singleBytes} and {@code batch}.
+     */
     private final Memory single = Memory.of(new byte[MAX_PACKET]);
 
     private final ByteBuffer singleBytes = single.segment().asByteBuffer();
@@ -47,12 +53,12 @@ final class SocketDevice implements PacketDevice, Outlet {
 
     private final LoopbackQueue loopback = new LoopbackQueue();
 
-    /** Bytes queued since the worker last emptied the queue. Guarded by the host's lock. */
+    /** The number of bytes queued since the worker last drained the queue. Guarded by the socket stack's lock. */
     private long queuedBytes;
 
     private volatile Signal worker = () -> {};
 
-    /** Whether the host has data for the worker to fetch. */
+    /** Whether the socket stack has outgoing data, so that the worker should poll this device. */
     private volatile boolean isReady;
 
     SocketDevice(MemoryDevice queue, SocketHost host) {
@@ -62,7 +68,7 @@ final class SocketDevice implements PacketDevice, Outlet {
                 Math.clamp(MAX_SEND_BYTES / (queue.mtu() + ENCAPSULATION_OVERHEAD), 1, PacketBatch.MAX_SEGMENTS);
     }
 
-    // ------------------------------------------------------------------ called by the host
+    // ------------------------------------------------------------------ called by the socket stack
 
     /** Signals the worker to poll this device. */
     void signalWorker() {

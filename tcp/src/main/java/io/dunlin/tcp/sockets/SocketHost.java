@@ -29,8 +29,8 @@ import javax.net.SocketFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The sockets of one host on an overlay network: its TCP and UDP stacks, and the thread that runs their timers.
- * Thread-safe. A virtual thread that blocks on a socket does not pin its carrier thread.
+ * The user-space socket stack of one endpoint on an overlay network: its TCP and UDP implementations, and the thread
+ * that runs their timers. Thread-safe. A virtual thread that blocks on a socket does not pin its carrier thread.
  */
 public final class SocketHost implements AutoCloseable {
     private static final long MAX_SLEEP = TimeUnit.SECONDS.toNanos(10);
@@ -42,8 +42,9 @@ public final class SocketHost implements AutoCloseable {
     private static final long MIN_SLEEP = TimeUnit.MILLISECONDS.toNanos(4);
 
     /**
-     * The number of polls that guarantee a flush. The first may already have passed the queue, the second empties it,
-     * and the third proves that the second's batch was sent.
+     * The number of worker polls after which a queued packet is guaranteed to have been sent. The first poll may have
+     * checked the queue before the packet was added, the second drains the queue, and the third shows that the second
+     * poll's batch has been sent.
      */
     private static final int POLLS_TO_FLUSH = 3;
 
@@ -59,7 +60,10 @@ public final class SocketHost implements AutoCloseable {
     private final Reassembly fragments;
     private final Thread thread;
 
-    /** Distinguishes this host's fragments from those of the node's other hosts. */
+    /**
+     * The key that separates this socket stack's IP fragments from those of the node's other socket stacks in the
+     * shared reassembly buffer.
+     */
     private final Object fragmentScope = new Object();
 
     /** Signaled whenever the lock is released while {@link #observers} is positive. */
@@ -70,27 +74,31 @@ public final class SocketHost implements AutoCloseable {
     /** A view of the buffer into which UDP writes its packets, created for the first packet. */
     private ByteBuffer udpPacket = ByteBuffer.allocate(0);
 
-    /** The time at which the timer thread plans to wake up. */
+    /** The time at which the timer thread is scheduled to wake up. */
     private long asleepUntil;
 
     /** The time at which the lock was acquired. */
     private long lockedAt;
 
-    /** The number of times that the worker has fetched packets. */
+    /** The number of times that the data path worker has polled for outgoing packets. */
     private long polls;
 
     private int observers;
 
-    /** Whether socket calls fail. Packets still pass until the host is detached, so that resets can be sent. */
+    /**
+     * Whether the socket stack is closed, so that socket operations fail. Packets are still processed until the stack
+     * is detached from its device, so that RSTs can be sent.
+     */
     private volatile boolean isClosed;
 
     private volatile boolean isDetached;
 
     /**
-     * Starts a host that takes over the device's packets. Nothing else may read from the device.
+     * Starts a socket stack on a packet device. The stack takes exclusive ownership of the device's packets, so no
+     * other code may read from the device.
      *
      * @param name the name for the timer thread
-     * @param addresses the host's addresses
+     * @param addresses the stack's local addresses
      * @param nanoClock a monotonic clock, in nanoseconds
      * @param random a source of unpredictable numbers
      */
@@ -104,7 +112,10 @@ public final class SocketHost implements AutoCloseable {
         this(name, device, addresses, names, nanoClock, random, BufferBudget.ofHeap());
     }
 
-    /** Starts a host like the other constructor, but charges its connections and flows to a shared budget. */
+    /**
+     * Starts a socket stack like the other constructor, but accounts the memory of its connections and flows to a
+     * shared memory budget.
+     */
     public SocketHost(
             String name,
             MemoryDevice device,
@@ -242,7 +253,10 @@ public final class SocketHost implements AutoCloseable {
         wake(isTimerEarlier, hasOutput);
     }
 
-    /** Returns whether the timer thread has to wake up earlier than it planned to. */
+    /**
+     * Moves the timer thread's wakeup time forward if a TCP timer is due before it. Returns whether the timer thread
+     * must be woken.
+     */
     private boolean advanceAlarm() {
         long due = Math.max(tcp.due(), lockedAt + MIN_SLEEP);
         boolean isEarlier = due < asleepUntil;
@@ -266,13 +280,14 @@ public final class SocketHost implements AutoCloseable {
     }
 
     /**
-     * Waits for a condition of the lock, and may return early. Waiting releases the lock, so this first triggers the
-     * same work as {@link #unlock}. Otherwise the caller could wait for the reply to a packet that is never sent.
+     * Waits on a condition of the socket stack's lock, and may return early. Waiting releases the lock, so this method
+     * first performs the same deferred work as {@link #unlock}. Otherwise the caller could wait for the reply to a
+     * packet that is never sent.
      *
      * @param nanos the maximum time to wait, or {@link Deadline#UNLIMITED}
      * @return the remaining time
      */
-    @SuppressWarnings("WaitNotInLoop") // The callers loop.
+    @SuppressWarnings("WaitNotInLoop") // The callers check their condition in a loop.
     long await(Condition condition, long nanos) throws InterruptedException {
         if (!device.loopback().isEmpty()) {
             device.loopback().deliverTo(this);
@@ -299,7 +314,10 @@ public final class SocketHost implements AutoCloseable {
         return new Deadline(nanoClock, Deadline.UNLIMITED);
     }
 
-    /** Waits until something may have changed. The caller holds the lock. */
+    /**
+     * Waits until another thread has used the socket stack, or until the deadline expires. The caller must hold the
+     * stack's lock.
+     */
     void awaitActivity(Deadline deadline) {
         observers++;
         try {
@@ -313,7 +331,10 @@ public final class SocketHost implements AutoCloseable {
         return polls;
     }
 
-    /** Waits while the device's queue is too full for another datagram, as a kernel does for a full send buffer. The caller holds the lock. */
+    /**
+     * Blocks while the device's transmit queue is too full for another datagram, like a kernel socket with a full send
+     * buffer. The caller must hold the socket stack's lock.
+     */
     void awaitQueueSpace() throws InterruptedIOException {
         while (device.isCongested() && !isClosed) {
             device.signalWorker();
@@ -326,7 +347,10 @@ public final class SocketHost implements AutoCloseable {
         }
     }
 
-    /** Waits until the worker has sent all packets that are queued now. The caller holds the lock. */
+    /**
+     * Waits until the data path worker has sent all currently queued packets. The caller must hold the socket stack's
+     * lock.
+     */
     void flush(Deadline deadline) {
         long target = polls + POLLS_TO_FLUSH;
         while (polls < target && !isDetached && !deadline.isExpired()) {
@@ -342,8 +366,8 @@ public final class SocketHost implements AutoCloseable {
     }
 
     /**
-     * Runs an action on the host's TCP stack while holding the host's lock, for APIs other than Java sockets.
-     * Connection callbacks run under the same lock. Neither may block.
+     * Runs an action on the TCP stack while holding this object's internal lock. Intended for adapters to APIs other
+     * than Java sockets. Connection callbacks run under the same lock. Neither the action nor the callbacks may block.
      */
     public <T extends @Nullable Object> T withTcp(Function<TcpStack, T> action) {
         lock();
@@ -355,8 +379,8 @@ public final class SocketHost implements AutoCloseable {
     }
 
     /**
-     * Runs an action on the host's UDP stack while holding the host's lock. To send many datagrams, use one call, so
-     * that the lock is acquired only once.
+     * Runs an action on the UDP stack while holding this object's internal lock. To send many datagrams, use a single
+     * action, so that the lock is acquired only once.
      */
     public <T extends @Nullable Object> T withUdp(Function<UdpStack, T> action) {
         lock();
@@ -367,7 +391,7 @@ public final class SocketHost implements AutoCloseable {
         }
     }
 
-    /** Runs an action on the host's SCTP relay while holding the host's lock. */
+    /** Runs an action on the SCTP relay while holding this object's internal lock. */
     public <T extends @Nullable Object> T withSctp(Function<SctpRelay, T> action) {
         lock();
         try {
@@ -377,7 +401,7 @@ public final class SocketHost implements AutoCloseable {
         }
     }
 
-    /** Returns the budget that the host's connections and flows are charged to. */
+    /** Returns the memory budget that limits the buffers of this socket stack's connections and flows. */
     public BufferBudget budget() {
         return tcp.budget();
     }
@@ -399,14 +423,17 @@ public final class SocketHost implements AutoCloseable {
         return InetAddress.getByAddress(host, found.getFirst().toInetAddress().getAddress());
     }
 
-    /** Resolves the address on the overlay unless it is resolved already. */
+    /** Resolves the address through the overlay network's DNS, unless it is already resolved. */
     InetSocketAddress resolve(InetSocketAddress address) throws UnknownHostException {
         return address.isUnresolved()
                 ? new InetSocketAddress(resolve(address.getHostString()), address.getPort())
                 : address;
     }
 
-    /** Returns the socket layer of the host's TCP, for APIs other than {@code java.net}. */
+    /**
+     * Returns the low-level TCP socket operations (listen, connect and close), for adapters to APIs other than
+     * {@code java.net}.
+     */
     public TcpSockets tcpSockets() {
         return tcpSockets;
     }
@@ -436,7 +463,7 @@ public final class SocketHost implements AutoCloseable {
         isClosed = true;
     }
 
-    /** Resets all connections, and closes all ports. The caller holds the lock. */
+    /** Resets all TCP connections and closes all ports. The caller must hold the socket stack's lock. */
     void closeAll() {
         tcp.closeAll();
         udp.closeAll();
@@ -444,8 +471,8 @@ public final class SocketHost implements AutoCloseable {
     }
 
     /**
-     * Closes all sockets immediately, without waiting for data or resets to be sent. {@link SocketHosts#shutDown} does
-     * wait, and closing an endpoint calls that first.
+     * Closes all sockets immediately, without waiting for pending data or RSTs to be sent. For a graceful shutdown,
+     * call {@link SocketHosts#shutDown} first, as closing an endpoint does.
      */
     @Override
     public void close() {
@@ -461,12 +488,12 @@ public final class SocketHost implements AutoCloseable {
         LockSupport.unpark(thread);
     }
 
-    /** Returns whether the host's sockets have been closed. */
+    /** Returns whether this socket stack has been closed. */
     public boolean isClosed() {
         return isClosed;
     }
 
-    /** Returns whether the host is detached from its device, so that nothing can be sent any more. */
+    /** Returns whether the socket stack has been detached from its packet device and can no longer send packets. */
     boolean isDetached() {
         return isDetached;
     }

@@ -12,40 +12,40 @@ import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
 /**
- * Opens the {@link SocketHost}s of one node, which share its memory limits, and shuts them down without losing data.
- * Thread-safe.
+ * Creates the socket stacks ({@link SocketHost}) of one node, which share the node's memory limits, and shuts them down
+ * gracefully. Thread-safe.
  *
- * <p>A kernel keeps sending after a program has exited. A TCP stack in user space cannot, so {@link #shutDown} does
- * that work first, while the node's workers and routes still exist:
+ * <p>A kernel keeps sending buffered data after a program has exited, but a user-space TCP stack cannot.
+ * {@link #shutDown} therefore performs these steps while the node's workers and routes still exist:
  * <ol>
- *   <li>It waits until the peers have acknowledged the data of all connections whose output is closed. Sockets work as
- *       usual meanwhile.
- *   <li>It waits briefly for the acknowledgments of their FINs.
- *   <li>It marks all hosts as closed, so that their sockets fail.
- *   <li>It resets the remaining connections, a few at a time, and waits until a worker has sent the resets.
- *   <li>It lets the hosts respond a little longer, because a peer that missed a segment accepts a reset only after a
+ *   <li>Wait until the peers have acknowledged the data of all connections whose output is shut down. Sockets remain
+ *       usable during this step.
+ *   <li>Wait briefly for the FINs of those connections to be acknowledged.
+ *   <li>Mark all socket stacks as closed, so that socket operations fail.
+ *   <li>Reset the remaining connections in batches, and wait until a worker has sent the RSTs.
+ *   <li>Keep processing packets for a short time, because a peer that missed a segment accepts a RST only after a
  *       challenge ACK (RFC 5961 section 3.2).
  * </ol>
  */
 public final class SocketHosts {
     /**
-     * The time to wait for FINs to be acknowledged, which allows two retransmissions. A peer that has acknowledged all
-     * data and stays silent for longer does not justify the whole drain timeout.
+     * How long to wait for FINs to be acknowledged, which allows two retransmissions. This is limited separately from
+     * the drain timeout, because the peer has already acknowledged all data.
      */
     private static final Duration FIN_TIMEOUT = Duration.ofSeconds(1);
 
-    /** The time limit for sending the resets. Only a stuck worker takes this long. */
+    /** The timeout for sending the RSTs during shutdown. It expires only if a data path worker is stuck. */
     private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(2);
 
     /**
-     * How long the hosts keep responding to challenge ACKs. This also lets the resets arrive before the peers' nodes
-     * learn that the endpoint is gone and drop its packets.
+     * How long the socket stacks keep responding to challenge ACKs after sending their RSTs. The delay also lets the
+     * RSTs arrive before remote nodes learn that the endpoint was removed and start dropping its packets.
      */
     private static final Duration CHALLENGE_TIME = Duration.ofMillis(100);
 
     /**
-     * The number of resets sent at a time. They fit easily into the device's queue, which drops packets when it is
-     * full.
+     * The number of RSTs queued before waiting for them to be sent. The batch is small enough not to overflow the
+     * device's transmit queue.
      */
     private static final int RESETS_PER_FLUSH = 128;
 
@@ -55,7 +55,7 @@ public final class SocketHosts {
     private final Reassembly fragments = new Reassembly();
 
     /**
-     * Creates the shared state of a node's socket hosts.
+     * Creates the state that is shared by all socket stacks of a node.
      *
      * @param nanoClock a monotonic clock
      * @param random a thread-safe source of unpredictable numbers
@@ -68,10 +68,11 @@ public final class SocketHosts {
     }
 
     /**
-     * Starts a host that takes over the device's packets, and is closed with the device.
+     * Starts a socket stack that takes exclusive ownership of the device's packets. The stack is closed when the device
+     * is closed.
      *
-     * @param name the name for its thread
-     * @param addresses the host's own addresses
+     * @param name the name for the stack's timer thread
+     * @param addresses the stack's local addresses
      */
     public SocketHost open(String name, MemoryDevice device, List<IpAddress> addresses, Names names, Routes routes) {
         return new SocketHost(name, device, addresses, names, routes, this);
@@ -94,9 +95,11 @@ public final class SocketHosts {
     }
 
     /**
-     * Waits until the peers have acknowledged all connections whose output is closed. Returns at once if there are none. An interrupt does not end the wait, and stays set.
+     * Waits until the peers have acknowledged the remaining data and the FIN of every connection whose output is shut
+     * down. Returns immediately if there are no such connections. The wait is uninterruptible, and the interrupt status
+     * is preserved.
      *
-     * @param timeout the limit for all hosts together
+     * @param timeout the total timeout for all the given socket stacks
      */
     public void drain(List<SocketHost> hosts, Duration timeout) {
         var data = new Deadline(nanoClock, timeout);
@@ -123,9 +126,10 @@ public final class SocketHosts {
     }
 
     /**
-     * {@linkplain #drain Drains} the hosts, closes their sockets and resets the remaining connections. When it returns, the resets have left the node, and the devices can be closed.
+     * {@linkplain #drain Drains} the given socket stacks, closes their sockets and resets the remaining connections.
+     * When this method returns, the RSTs have been sent and the packet devices can be closed.
      *
-     * @param drainTimeout the limit of the drain for all hosts together
+     * @param drainTimeout the total drain timeout for all the given socket stacks
      * @return the number of closed connections that were reset with unacknowledged data
      */
     public int shutDown(List<SocketHost> hosts, Duration drainTimeout) {
@@ -152,7 +156,9 @@ public final class SocketHosts {
         }
     }
 
-    /** Resets connections and counts them. */
+    /**
+     * Resets the remaining connections during shutdown, and counts the RSTs sent and the connections that lost data.
+     */
     private static final class Resets {
         private int sent;
         private int truncated;

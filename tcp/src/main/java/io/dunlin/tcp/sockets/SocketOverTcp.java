@@ -24,12 +24,15 @@ import java.util.Set;
 import java.util.concurrent.locks.Condition;
 import org.jspecify.annotations.Nullable;
 
-/** A {@code java.net} socket on a {@link SocketHost}. It blocks where the JDK's own sockets do, and throws the same exceptions. Thread-safe. */
+/**
+ * The {@link SocketImpl} for TCP sockets on a {@link SocketHost}. It has the same blocking behavior and throws the same
+ * exceptions as the JDK's implementation. Thread-safe.
+ */
 final class SocketOverTcp extends SocketImpl {
     private final SocketHost host;
     private final Condition changed;
 
-    // Guarded by the host's lock.
+    // Guarded by the socket stack's lock.
     private final SocketSettings settings;
     private @Nullable Binding binding;
     private @Nullable InetSocketAddress local;
@@ -58,7 +61,7 @@ final class SocketOverTcp extends SocketImpl {
         return millis == 0 ? host.noDeadline() : host.deadline(Duration.ofMillis(millis));
     }
 
-    /** Waits for a change of the socket. May return early. */
+    /** Waits until the socket's state changes. May return spuriously. */
     private void await(Deadline deadline, String timeoutMessage) throws IOException {
         if (deadline.isExpired()) {
             throw new SocketTimeoutException(timeoutMessage);
@@ -94,9 +97,9 @@ final class SocketOverTcp extends SocketImpl {
     }
 
     /**
-     * Connects, and resolves an unresolved address on the overlay network. Programs that use a socket factory either
-     * leave resolution to the socket, or have already failed to resolve the name on the host. {@link java.net.Socket}
-     * closes itself on failure.
+     * Connects to a remote address, resolving it through the overlay network's DNS if it is unresolved. An address is
+     * unresolved if the application leaves name resolution to the socket, or if the operating system's resolver did not
+     * know the name. On failure, {@link java.net.Socket} closes itself.
      */
     @Override
     protected void connect(SocketAddress endpoint, int timeoutMillis) throws IOException {
@@ -145,7 +148,8 @@ final class SocketOverTcp extends SocketImpl {
             }
             requireOpen();
             TcpFailure failure = attempt.failure();
-            // A reset follows a complete handshake, and the peer may have sent data before it.
+            // A reset does not fail the connect: the handshake completed, and the peer may have sent data before the
+            // RST.
             if (failure != null && failure != TcpFailure.RESET) {
                 throw failure.toException();
             }
@@ -230,7 +234,10 @@ final class SocketOverTcp extends SocketImpl {
         return current;
     }
 
-    /** Describes a connection that broke after its handshake. Only {@code connect} throws the subclasses of {@link SocketException}. */
+    /**
+     * Creates the exception for a connection that failed after its handshake. The result is a plain
+     * {@link SocketException}, because only {@code connect} throws its subclasses.
+     */
     private static SocketException broken(TcpConnection connection, String otherwise) {
         TcpFailure failure = connection.failure();
         return new SocketException(
@@ -408,7 +415,8 @@ final class SocketOverTcp extends SocketImpl {
         try {
             requireOpen();
             settings.set(option, value);
-            if (option != SocketOptions.SO_TIMEOUT) { // Some clients set it before every read.
+            // Skip this for SO_TIMEOUT, which some clients set before every read.
+            if (option != SocketOptions.SO_TIMEOUT) {
                 applySettings();
             }
         } finally {

@@ -13,11 +13,11 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Relays bytes in both directions between a non-blocking operating system socket and a connection on an overlay
- * network. Each side is read only as fast as the other accepts data, and a half-close is propagated. Not thread-safe.
+ * Relays bytes in both directions between a non-blocking kernel socket and a TCP connection on an overlay network. Each
+ * side is read only as fast as the other side accepts data, and a half-close is propagated. Not thread-safe.
  *
- * <p>The relay buffers no data of an established connection. Data that the socket does not accept stays in the
- * connection's buffer, where the node's budget counts it and can reclaim it.
+ * <p>Once the connection is established, the relay buffers no data itself. Data that the kernel socket does not accept
+ * stays in the connection's receive buffer, where it counts toward the node's memory budget and can be reclaimed.
  */
 public final class SocketRelay {
     /** The maximum number of buffers that a relay transfers in each direction before yielding to other relays. */
@@ -29,10 +29,13 @@ public final class SocketRelay {
      */
     public static final Duration SILENCE = Duration.ofMinutes(1);
 
-    /** The maximum number of bytes read from the socket before the connection is established. */
+    /** The maximum number of bytes read from the kernel socket before the overlay connection is established. */
     private static final int MAX_EARLY_BYTES = 1 << 14;
 
-    /** The heap used by the relay, its owner, the channel and its selection key, in bytes. */
+    /**
+     * The estimated heap memory used by the relay, the object that manages it, the channel and its selection key, in
+     * bytes.
+     */
     private static final int OBJECT_OVERHEAD = 1100;
 
     private static final int MIN_OFFER = 1 << 14;
@@ -45,39 +48,52 @@ public final class SocketRelay {
     private final KernelSendBuffer sendBuffer;
 
     /**
-     * The data written before the connection is established, so that it is sent with the final ACK of the handshake. It
-     * is retained in case another connection replaces this one, and is null once the connection is established.
+     * The data written to the overlay connection before its handshake completed, which is sent with the final ACK of
+     * the handshake. A copy is kept so that it can be replayed if the connection attempt is retried. Null once the
+     * connection is established.
      */
     private byte @Nullable [] early;
 
     /** The number of bytes of {@link #early} that the connection has accepted. */
     private int earlyTaken;
 
-    /** Whether the socket reached end of stream before the connection was established. Guarded by the host's lock. */
+    /**
+     * Whether the kernel socket reached end of stream before the overlay connection was established. Guarded by the
+     * socket stack's lock.
+     */
     private boolean isFinPending;
 
     /**
-     * The number of peeked bytes that the socket has accepted. They are skipped the next time the host's lock is held,
-     * which saves one lock acquisition.
+     * The number of bytes that have been written to the kernel socket but not yet removed from the overlay connection's
+     * receive buffer. They are removed the next time the socket stack's lock is held, which saves one lock acquisition.
      */
     private int delivered = NOT_PEEKED;
 
     /**
-     * The maximum number of bytes per socket write. It adapts to what the socket accepts, because copying more is
-     * wasted.
+     * The maximum number of bytes per write to the kernel socket. The limit adapts to how much the socket accepts, to
+     * avoid copying data that cannot be written.
      */
     private int offer = MAX_OFFER;
 
-    /** Whether the last socket write was partial, and the socket has not become ready since. */
+    /**
+     * Whether the last write to the kernel socket was partial, and the selector has not reported the socket as ready
+     * since then.
+     */
     private boolean isSocketFull;
 
-    /** Whether the last peek drained the connection, so that nothing more is available until it changes. */
+    /**
+     * Whether the last peek returned all available data of the overlay connection, so that there is nothing to read
+     * until more data arrives.
+     */
     private boolean isConnectionDrained;
 
-    /** Whether the socket has been drained, and has not become ready since. */
+    /**
+     * Whether the last read drained the kernel socket, and the selector has not reported the socket as ready since
+     * then.
+     */
     private boolean isSocketDrained;
 
-    /** Whether the connection's send buffer is full. Guarded by the host's lock. */
+    /** Whether the overlay connection's send buffer is full. Guarded by the socket stack's lock. */
     private boolean isConnectionFull;
 
     private boolean isSocketEof;
@@ -85,19 +101,19 @@ public final class SocketRelay {
     private int operations;
 
     /**
-     * Creates a relay for a socket.
+     * Creates a relay for a kernel socket.
      *
-     * @param host the host that owns the connection
+     * @param host the socket stack that owns the overlay connection
      */
     public SocketRelay(SocketHost host, SocketChannel socket) {
         this(host, socket, new byte[0]);
     }
 
     /**
-     * Creates a relay that sends a prefix before the socket's data.
+     * Creates a relay that sends a prefix before the kernel socket's data.
      *
-     * @param host the host that owns the connection
-     * @param first the bytes to write to the connection first
+     * @param host the socket stack that owns the overlay connection
+     * @param first the bytes to write to the overlay connection first
      */
     public SocketRelay(SocketHost host, SocketChannel socket, byte[] first) {
         this.host = host;
@@ -106,20 +122,22 @@ public final class SocketRelay {
         this.early = first;
     }
 
-    /** Restarts the relay for a new connection, which replaces one that was never established. */
+    /**
+     * Resets the relay for a new connection attempt, after the previous overlay connection failed to be established.
+     */
     public void begin() {
         earlyTaken = 0;
     }
 
-    /** Notifies the relay that the socket has become ready. */
+    /** Notifies the relay that the selector has reported the kernel socket as ready. */
     public void ready() {
         isSocketDrained = false;
         isSocketFull = false;
     }
 
     /**
-     * Returns whether a change of the connection may have given the relay work to do. Most changes are only
-     * acknowledgments. The caller must hold the host's lock.
+     * Returns whether the relay may have work to do after an event on the overlay connection. Most events are pure ACKs
+     * that need no action. The caller must hold the socket stack's lock.
      */
     public boolean isConcerned(TcpConnection connection) {
         return connection.available() > 0
@@ -130,7 +148,7 @@ public final class SocketRelay {
 
     /**
      * Relays a short response on the calling thread, which avoids waking another thread. The caller must hold the
-     * host's lock, and no thread may be in {@link #carry}.
+     * socket stack's lock, and {@link #carry} must not be running concurrently.
      *
      * @param buffer a scratch buffer, whose length limits the size of the response
      * @return whether nothing else remains to be relayed
@@ -207,7 +225,8 @@ public final class SocketRelay {
     }
 
     /**
-     * Peeks at the connection's data for the socket, and returns the number of bytes, or -1 at the end of the stream.
+     * Copies data from the overlay connection without consuming it. Returns the number of bytes copied, or -1 at the
+     * end of the stream.
      */
     private int peek(TcpConnection connection, byte[] buffer) throws IOException {
         host.lock();
@@ -216,7 +235,8 @@ public final class SocketRelay {
             int desired = isSocketFull ? 0 : Math.min(offer, buffer.length);
             int bytes = connection.peek(buffer, 0, desired);
             boolean isClosed = connection.state() == TcpState.CLOSED;
-            // Check both under one lock, or a FIN that arrives in between would look like an abort.
+            // Check for data and for closure under a single lock acquisition; otherwise a FIN that arrives between the
+            // checks would be mistaken for an abort.
             if (bytes == 0 && isClosed && connection.available() == 0) {
                 throw broken();
             }
@@ -227,7 +247,10 @@ public final class SocketRelay {
         }
     }
 
-    /** Removes the bytes that the socket has accepted from the connection. The caller must hold the host's lock. */
+    /**
+     * Removes the bytes that were already written to the kernel socket from the overlay connection's receive buffer.
+     * The caller must hold the socket stack's lock.
+     */
     private void skipDelivered(TcpConnection connection) {
         if (delivered != NOT_PEEKED) {
             connection.skip(delivered);
@@ -239,7 +262,10 @@ public final class SocketRelay {
         return new IOException("the connection was aborted");
     }
 
-    /** Relays data from the socket to the connection. Returns {@code OP_READ} to wait for more data, or 0. */
+    /**
+     * Relays data from the kernel socket to the overlay connection. Returns {@code OP_READ} if the selector should wait
+     * for more data, or 0 otherwise.
+     */
     private int toConnection(TcpConnection connection, byte[] buffer) throws IOException {
         int space = isSocketEof && early == null && delivered == NOT_PEEKED ? 0 : space(connection);
         for (int round = 0; round < MAX_ROUNDS && !isSocketEof && !isSocketDrained; round++) {
@@ -263,7 +289,8 @@ public final class SocketRelay {
         try {
             skipDelivered(connection);
             if (isConnectionEof && connection.state() == TcpState.CLOSED) {
-                // The stream was complete before the reset, so let the kernel deliver what it has buffered.
+                // The FIN was received before the connection closed, so close the kernel socket gracefully and let it
+                // send its buffered data.
                 socket.close();
                 throw broken();
             }
@@ -290,7 +317,10 @@ public final class SocketRelay {
         connection.chargeOverhead(OBJECT_OVERHEAD + (early == null ? 0 : bytes.length));
     }
 
-    /** Returns how many bytes the connection accepts. The caller must hold the host's lock. */
+    /**
+     * Returns the number of bytes that can be written to the overlay connection. The caller must hold the socket
+     * stack's lock.
+     */
     private int writableBytes(TcpConnection connection) {
         int space = connection.room();
         if (early != null) {
@@ -316,7 +346,9 @@ public final class SocketRelay {
                     isFinPending = true;
                     begin(
                             connection,
-                            early); // The handshake may have completed since room(), and then no change follows.
+                            // Check now whether the handshake has completed since room() was called, because no further
+                            // event would report it.
+                            early);
                 }
                 return 0;
             }

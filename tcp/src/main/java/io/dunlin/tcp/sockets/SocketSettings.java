@@ -22,7 +22,7 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The options of one socket, with the defaults and the ranges that the JDK has on Linux. Not thread-safe. */
+/** The options of one socket, with the same default values and valid ranges as the JDK on Linux. Not thread-safe. */
 final class SocketSettings {
     private static final int BUFFER = 1 << 17;
     private static final int MAX_LINGER = 65_535;
@@ -57,7 +57,7 @@ final class SocketSettings {
 
     private final boolean isServer;
 
-    /** Holds only the options that were set. */
+    /** The values of the options that were set explicitly. All other options have their default values. */
     private final Map<SocketOption<?>, Object> values = new HashMap<>();
 
     private int timeoutMillis;
@@ -125,7 +125,7 @@ final class SocketSettings {
         return value;
     }
 
-    /** Sets an option by its number in {@link SocketOptions}. */
+    /** Sets the option identified by a {@link SocketOptions} constant. */
     void set(int option, Object value) throws SocketException {
         switch (option) {
             case SocketOptions.SO_TIMEOUT -> timeoutMillis = (int) value;
@@ -136,7 +136,7 @@ final class SocketSettings {
         }
     }
 
-    /** Returns an option by its number in {@link SocketOptions}. */
+    /** Returns the value of the option identified by a {@link SocketOptions} constant. */
     Object get(int option) throws SocketException {
         return switch (option) {
             case SocketOptions.SO_TIMEOUT -> timeoutMillis;
@@ -153,12 +153,12 @@ final class SocketSettings {
         return option;
     }
 
-    /** Applies the options that TCP itself needs to know. */
+    /** Applies TCP_NODELAY and the keep-alive options to a connection. */
     void applyTo(TcpConnection connection) {
         connection.immediate(get(TCP_NODELAY));
         connection.keepAliveTiming(
                 Duration.ofSeconds(get(TCP_KEEPIDLE)), Duration.ofSeconds(get(TCP_KEEPINTERVAL)), get(TCP_KEEPCOUNT));
         connection.keepAlive(get(SO_KEEPALIVE));
-        connection.transmit(); // TCP_NODELAY releases what Nagle's algorithm has held back.
+        connection.transmit(); // If TCP_NODELAY was just enabled, send the data that Nagle's algorithm has delayed.
     }
 }

@@ -24,14 +24,14 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The socket layer that an operating system adds to TCP: the rules for local addresses and ports, routing errors, and
- * SO_LINGER. The {@code java.net} sockets and the Netty channels of a {@link SocketHost} both use it, so they behave
- * alike. Thread-safe.
+ * Implements the socket semantics that an operating system provides on top of TCP: binding of local addresses and
+ * ports, routing errors, and SO_LINGER. The {@code java.net} sockets and the Netty channels of a {@link SocketHost}
+ * both use this class, so they behave consistently. Thread-safe.
  */
 public final class TcpSockets {
     /**
-     * How long a connection attempt waits before calling {@link #requireNeighbor}. Linux gives up on ARP after the same
-     * time.
+     * How long a connection attempt waits for a response before {@link #requireNeighbor} checks whether the destination
+     * exists. This matches the ARP resolution timeout on Linux.
      */
     public static final Duration NEIGHBOR_TIMEOUT = Duration.ofSeconds(3);
 
@@ -39,8 +39,8 @@ public final class TcpSockets {
     private static final int MAX_BACKLOG = 4096;
 
     /**
-     * The maximum number of polls for which a close waits for its connection's data, on a host that always has more to
-     * send.
+     * The maximum number of worker polls for which a close is deferred while data is waiting to be sent. The limit
+     * ensures that the close completes even if the socket stack is continuously busy.
      */
     private static final int MAX_POLLS_BEFORE_CLOSE = 8;
 
@@ -48,11 +48,13 @@ public final class TcpSockets {
     private final List<IpAddress> addresses;
     private final Routes routes;
 
-    // Guarded by the host's lock.
+    // Guarded by the socket stack's lock.
     private final PortBindings bindings;
     private final Queue<PendingClose> pendingCloses = new ArrayDeque<>();
 
-    /** The last step of a close, and the latest poll after which it runs. */
+    /**
+     * A deferred close operation, and the worker poll count at which it runs even if data is still waiting to be sent.
+     */
     private record PendingClose(Runnable step, long lastPoll) {}
 
     TcpSockets(SocketHost host, List<IpAddress> addresses, Routes routes, RandomGenerator random) {
@@ -64,14 +66,14 @@ public final class TcpSockets {
 
     // ------------------------------------------------------------------ binding and listening
 
-    /** Claims a local address and port. The caller holds the host's lock. */
+    /** Binds a local address and port. The caller must hold the socket stack's lock. */
     Binding bind(InetAddress address, int port, boolean isReusable) throws BindException {
         return bindings.bind(ownAddress(address), port == 0 ? unusedPort() : port, isReusable);
     }
 
     /**
-     * Returns an ephemeral port that no connection uses. The socket's peer is not known yet, so the port cannot be
-     * shared.
+     * Returns an ephemeral port that no connection uses. The port cannot be shared with other connections, because the
+     * socket's remote address is not known yet.
      */
     private int unusedPort() throws BindException {
         var used = new BitSet();
@@ -95,7 +97,10 @@ public final class TcpSockets {
         return own;
     }
 
-    /** Listens on a bound port, which is released when the listener is closed. The caller holds the host's lock. */
+    /**
+     * Listens on a bound port, which is released when the listener is closed. The caller must hold the socket stack's
+     * lock.
+     */
     TcpListener listen(Binding binding, int backlog, Runnable changed) throws BindException {
         int capacity = Math.clamp(backlog, 1, MAX_BACKLOG) + 1; // Linux queues one more connection than the backlog.
         TcpListener listener = host.tcp().listen(binding.address(), binding.port(), capacity, () -> {
@@ -113,8 +118,9 @@ public final class TcpSockets {
     /**
      * Binds a port and listens on it.
      *
-     * @param changed runs under the host's lock whenever a connection can be accepted, and when the listener is closed
-     * @throws BindException if the address is not the host's, or the port is in use
+     * @param changed called with the socket stack's lock held whenever a connection can be accepted, and when the
+     *     listener is closed
+     * @throws BindException if the address is not a local address, or the port is in use
      */
     public TcpListener listen(InetSocketAddress local, int backlog, Runnable changed) throws IOException {
         host.lock();
@@ -129,12 +135,13 @@ public final class TcpSockets {
     // ------------------------------------------------------------------ connecting
 
     /**
-     * Starts a connection attempt and returns at once. The wildcard address stands for the loopback address.
+     * Starts a connection attempt without blocking. A wildcard remote address is treated as the loopback address.
      *
-     * @param local the local address and port, or null for any
-     * @param changed runs under the host's lock whenever the connection changes
-     * @throws NoRouteToHostException if the host has no route to the address
-     * @throws BindException if the local address is not the host's, or no local port is free
+     * @param local the local address and port, or null to choose them automatically
+     * @param changed called with the socket stack's lock held whenever the connection's state changes or it may have
+     *     become readable or writable
+     * @throws NoRouteToHostException if there is no route to the remote address
+     * @throws BindException if the local address does not belong to this socket stack, or no local port is free
      */
     public TcpConnection connect(InetSocketAddress remote, @Nullable InetSocketAddress local, Runnable changed)
             throws IOException {
@@ -146,7 +153,8 @@ public final class TcpSockets {
             IntFunction<@Nullable TcpConnection> fromPort =
                     port -> host.tcp().connectFrom(source, port, target, remote.getPort(), changed);
             int ownPort = local == null ? 0 : local.getPort();
-            // A full budget refuses every port, so one attempt is enough to count the refusal.
+            // If the memory budget is exhausted, every port would fail. Try only once, so that the failure is counted
+            // only once.
             TcpConnection connection = ownPort != 0 || host.budget().isFull()
                     ? fromPort.apply(ownPort)
                     : bindings.tryEphemeralPorts(fromPort);
@@ -161,7 +169,10 @@ public final class TcpSockets {
         }
     }
 
-    /** Returns the address that packets for the given one are sent to. */
+    /**
+     * Returns the effective destination address: the loopback address if the given address is the wildcard address, and
+     * otherwise the given address.
+     */
     static IpAddress destination(InetAddress address) {
         IpAddress given = IpAddress.of(address);
         return address.isAnyLocalAddress() ? Loopback.like(given) : given;
@@ -179,9 +190,10 @@ public final class TcpSockets {
     }
 
     /**
-     * Fails a connection attempt that has had no response for {@link #NEIGHBOR_TIMEOUT}, if the address is unassigned.
-     * Checking earlier would fail attempts that merely race with the announcement of a new endpoint. May block briefly,
-     * and must be called without the host's lock.
+     * Throws {@link NoRouteToHostException} if the address is in a directly attached subnet but is not assigned to any
+     * endpoint. Call this method once a connection attempt has had no response for {@link #NEIGHBOR_TIMEOUT}; an
+     * earlier check could fail because a new endpoint has not been announced yet. May block briefly, and must be called
+     * without holding the socket stack's lock.
      */
     public void requireNeighbor(InetAddress address) throws NoRouteToHostException {
         if (routes.isUnassigned(IpAddress.of(address))) {
@@ -192,22 +204,25 @@ public final class TcpSockets {
     // ------------------------------------------------------------------ closing
 
     /**
-     * Closes a connection as the JDK closes a socket on Linux. Blocks only if {@code lingerSeconds} is positive.
+     * Closes a connection with the same semantics as closing a JDK socket on Linux. Blocks only if
+     * {@code lingerSeconds} is positive.
      *
-     * @param lingerSeconds the value of SO_LINGER. If negative, the remaining data is sent in the background. If 0, the connection is reset. If positive, this method also waits that
-     *     long for the peer to acknowledge everything
+     * @param lingerSeconds the value of SO_LINGER. If negative, the remaining data is sent in the background. If 0, the
+     *     connection is reset. If positive, this method also waits up to that many seconds for the peer to acknowledge
+     *     all data
      */
     public void close(TcpConnection connection, int lingerSeconds) {
         host.lock();
         try {
             connection.onChange(() -> {});
             if (host.isClosed()) {
-                connection.abort(); // A FIN would make a truncated stream look complete.
+                // Send a RST, because a FIN would make the peer mistake the truncated stream for a complete one.
+                connection.abort();
             } else if (lingerSeconds == 0) {
                 afterSending(connection::abort);
             } else {
                 connection.end();
-                // This resets the connection if it has unread data (RFC 2525 section 2.17).
+                // TcpConnection.close() resets the connection if it has unread data (RFC 2525 section 2.17).
                 afterSending(connection::close);
                 linger(connection, lingerSeconds);
             }
@@ -228,19 +243,21 @@ public final class TcpSockets {
                 deadline.await(host, changed);
             }
         } catch (InterruptedIOException e) {
-            // The connection is closed either way. The data goes out in the background, and the interrupt stays set.
+            // Stop lingering. The remaining data is sent in the background, and the thread's interrupt status remains
+            // set.
         }
     }
 
-    /** Returns whether the output is shut down and the peer has not yet acknowledged all of it. */
+    /** Returns whether the connection's output is shut down and the peer has not yet acknowledged the FIN. */
     static boolean isFinUnacknowledged(TcpConnection connection) {
         TcpState state = connection.state();
         return state == TcpState.FIN_WAIT_1 || state == TcpState.CLOSING || state == TcpState.LAST_ACK;
     }
 
     /**
-     * Runs the last step of a close once the worker has fetched what can be sent now. A kernel transmits during {@code write} and {@code close}, so the last message and the FIN precede
-     * any reset. Here they wait for the worker, and an earlier reset would discard them.
+     * Defers the final step of a close until the data path worker has sent the pending segments. A kernel transmits
+     * during {@code write} and {@code close}, so the last data and the FIN always precede any RST. In this stack those
+     * segments wait for the worker's next poll, and resetting the connection earlier would discard them.
      */
     private void afterSending(Runnable step) {
         if (host.tcp().isWaiting()) {
@@ -250,7 +267,10 @@ public final class TcpSockets {
         }
     }
 
-    /** Called under the host's lock after the worker has fetched a batch. */
+    /**
+     * Runs the deferred close operations that are due. Called with the socket stack's lock held, after the data path
+     * worker has polled for packets.
+     */
     void afterPoll() {
         while (!pendingCloses.isEmpty()
                 && (!host.tcp().isWaiting() || pendingCloses.element().lastPoll() <= host.polls())) {
@@ -258,7 +278,10 @@ public final class TcpSockets {
         }
     }
 
-    /** Returns whether the worker must poll again to finish a close. The caller holds the host's lock. */
+    /**
+     * Returns whether any deferred close is waiting for another poll by the data path worker. The caller must hold the
+     * socket stack's lock.
+     */
     boolean hasPendingCloses() {
         return !pendingCloses.isEmpty();
     }

@@ -28,7 +28,10 @@ import org.jspecify.annotations.Nullable;
  * datagrams sequentially. Each TCP connection has a virtual thread, which answers its queries in order (RFC 7766).
  */
 public final class DnsServer implements AutoCloseable {
-    /** The number of attempts to find a port that is free for both UDP and TCP. The first nearly always succeeds. */
+    /**
+     * The maximum number of attempts to find an ephemeral port that is free for both UDP and TCP. The first attempt
+     * nearly always succeeds.
+     */
     private static final int BIND_ATTEMPTS = 16;
 
     /** The maximum number of concurrent connections. Additional connections are closed. */
@@ -37,7 +40,9 @@ public final class DnsServer implements AutoCloseable {
     /** The idle timeout of a connection (RFC 7766 section 6.2.3). */
     private static final long IDLE_NANOS = 10_000_000_000L;
 
-    /** Accepting pauses for this long after it has failed, usually for lack of file descriptors. */
+    /**
+     * The delay before retrying after {@code accept} fails, which usually means that file descriptors are exhausted.
+     */
     private static final long ACCEPT_BACKOFF_NANOS = 100_000_000L;
 
     private final DatagramChannel datagrams;
@@ -65,7 +70,7 @@ public final class DnsServer implements AutoCloseable {
      * Starts a server.
      *
      * @param address the address to bind; with port 0 the kernel chooses a port, the same for both protocols
-     * @param zone supplies the network's current zone for each query
+     * @param zone supplies the network's current DNS zone for each query
      * @param forwarder the forwarder for external names, which is not closed with the server
      * @param nanoClock a monotonic clock, in nanoseconds
      */
@@ -142,7 +147,7 @@ public final class DnsServer implements AutoCloseable {
         try {
             datagrams.send(ByteBuffer.wrap(answer), client);
         } catch (IOException e) {
-            // The client will retry.
+            // The response could not be sent; the client will retry its query.
         }
     }
 

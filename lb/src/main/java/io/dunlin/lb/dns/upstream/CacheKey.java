@@ -14,7 +14,10 @@ import org.jspecify.annotations.Nullable;
 final class CacheKey {
     private static final int AUTHENTIC_DATA = 0x0020;
     private static final int FLAGS = DnsHeader.RECURSION_DESIRED | AUTHENTIC_DATA | DnsHeader.CHECKING_DISABLED;
-    /** The DO flag is stored in the position of the QR flag, which is never set in a query. */
+    /**
+     * The bit in which the cache key stores the EDNS DO flag. It reuses the position of the QR flag, which is never set
+     * in a query.
+     */
     private static final int DNSSEC_OK = DnsHeader.RESPONSE;
 
     private final byte[] bytes;
@@ -41,7 +44,8 @@ final class CacheKey {
         }
         byte[] bytes = Arrays.copyOfRange(query, DnsHeader.LENGTH, end + 2);
         int name = bytes.length - 6;
-        for (int i = 0; i < name; i++) { // Length bytes are unaffected, because they are smaller than any letter.
+        // Convert to lower case. Label length bytes are unaffected, because they are below any ASCII letter.
+        for (int i = 0; i < name; i++) {
             bytes[i] = bytes[i] >= 'A' && bytes[i] <= 'Z' ? (byte) (bytes[i] | 0x20) : bytes[i];
         }
         Memory.of(bytes).u16(bytes.length - 2, flags & FLAGS | (Edns.isDnssecOk(query) ? DNSSEC_OK : 0));

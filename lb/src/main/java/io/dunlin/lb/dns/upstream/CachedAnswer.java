@@ -23,7 +23,9 @@ final class CachedAnswer {
     /** The UDP payload size advertised through EDNS, in bytes (DNS Flag Day 2020). */
     private static final int UDP_SIZE = 1232;
 
-    /** The TTL cap, which limits how long an upstream mistake persists (RFC 8767 section 4). */
+    /**
+     * The maximum TTL in seconds, which limits how long an incorrect upstream record stays cached (RFC 8767 section 4).
+     */
     private static final int MAX_SECONDS = 86_400;
     /** The TTL cap for negative responses. RFC 2308 section 5 reports that one to three hours work well. */
     private static final int MAX_NEGATIVE_SECONDS = 10_800;
@@ -110,7 +112,10 @@ final class CachedAnswer {
         return hits.incrementAndGet() >= minHits && nowNanos - sinceNanos >= seconds * (NANOS - NANOS / 10);
     }
 
-    /** Returns whether the caller should start a refresh. Only one caller per retry interval receives true. */
+    /**
+     * Returns whether the caller should refresh this cache entry. Returns true at most once per retry interval, across
+     * all threads.
+     */
     boolean beginRefresh(long retryNanos, long nowNanos) {
         long due = refreshDueNanos.get();
         return nowNanos - due >= 0 && refreshDueNanos.compareAndSet(due, nowNanos + retryNanos);

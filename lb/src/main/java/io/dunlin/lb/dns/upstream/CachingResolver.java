@@ -30,15 +30,15 @@ final class CachingResolver {
     static final long STALE_TIMEOUT_NANOS = 1_800_000_000L;
 
     /**
-     * How long stale responses are served immediately after all servers failed, and the minimum interval between
-     * refreshes of an entry (RFC 8767 section 5).
+     * After all upstream servers have failed, the period during which stale responses are served without waiting for
+     * the servers. Also the minimum interval between refreshes of a cache entry (RFC 8767 section 5).
      */
     static final long RECHECK_NANOS = 30_000_000_000L;
 
-    /** How long the host's resolver configuration is assumed to be unchanged after it was checked. */
+    /** The minimum interval between checks for changes to the host's resolver configuration. */
     static final long CONFIG_CHECK_INTERVAL_NANOS = 1_000_000_000L;
 
-    /** The number of hits from which an entry is refreshed before it expires. */
+    /** The minimum number of cache hits for an entry to be refreshed before it expires. */
     static final int PREFETCH_MIN_HITS = 3;
 
     /** Runs a task on a thread that may block, or discards it if too many tasks are in flight. */
@@ -115,7 +115,8 @@ final class CachingResolver {
             if (answer != null) {
                 return answer.answer(query, isStream, nanoClock.getAsLong());
             }
-            // The other query's response was not cacheable.
+            // The concurrent identical query left no cached response, so query the servers again unless that query got
+            // no response.
             return isAnswered ? search.resolve(query, isStream, Long.MAX_VALUE) : null;
         }
         byte[] answer = null;
@@ -157,7 +158,7 @@ final class CachingResolver {
         if (entry != null) {
             cache.put(question, entry);
         } else if ((DnsHeader.flags(Memory.of(answer), 0) & DnsHeader.TRUNCATED) == 0) {
-            cache.remove(question); // The cached response is outdated.
+            cache.remove(question); // Evict the cached response, which has been superseded by an uncacheable one.
         }
     }
 

@@ -79,8 +79,8 @@ final class Edns {
     }
 
     /**
-     * Returns a copy of the message without its OPT record. Returns the message itself if it has no OPT record, or if
-     * other records follow that.
+     * Returns a copy of the message without its OPT record. Returns the original message if it has no OPT record, or if
+     * the OPT record is not the last record.
      */
     static byte[] without(byte[] message) {
         Records edns = find(message);

@@ -14,7 +14,7 @@ public interface Exchange {
      */
     Conversation open(InetSocketAddress server, boolean isStream, long timeoutNanos) throws IOException;
 
-    /** The channel for one query to one server. Not thread-safe. */
+    /** A connection to one upstream server, used for a single DNS query. Not thread-safe. */
     interface Conversation extends AutoCloseable {
         void send(byte[] message) throws IOException;
 

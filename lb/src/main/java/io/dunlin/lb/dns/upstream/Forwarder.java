@@ -16,7 +16,9 @@ import org.jspecify.annotations.Nullable;
  * virtual thread, and the number in flight is bounded. Responses are cached according to their TTL. Thread-safe.
  */
 public final class Forwarder implements AutoCloseable {
-    /** The pseudo-client that background cache refreshes count against. */
+    /**
+     * The client key used for background cache refreshes, so that they are subject to the per-client concurrency limit.
+     */
     private static final Object BACKGROUND_CLIENT = new Object();
 
     private final CachingResolver resolver;

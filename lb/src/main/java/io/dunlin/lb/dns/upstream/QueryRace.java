@@ -16,8 +16,8 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends one query to several servers with overlapping attempts, so that a slow server does not delay the next. Not
- * thread-safe.
+ * Sends one DNS query to several servers with overlapping attempts, so that a slow server does not delay failover to
+ * the next server. Not thread-safe.
  *
  * <p>A server without EDNS support may respond with an error that consists of only a header (RFC 6891 section 7). The
  * query is then retried immediately without EDNS.
@@ -130,8 +130,8 @@ final class QueryRace implements AutoCloseable {
     /**
      * Waits for a response from any server.
      *
-     * @param latest a server whose refusal or failure ends the wait early, or null to wait for all servers
-     * @return the response, or null if no usable one arrived in time
+     * @param latest a server whose error response or failure ends the wait early, or null to wait for all servers
+     * @return the response, or null if no usable response arrived in time
      */
     byte @Nullable [] await(long nanos, @Nullable InetSocketAddress latest) {
         long until = nanoClock.getAsLong() + nanos;
@@ -141,7 +141,8 @@ final class QueryRace implements AutoCloseable {
                 return null;
             }
             Attempt attempt = attempts.removeFirst();
-            attempts.addLast(attempt); // Rotate, so that the next attempt is polled next.
+            // Move the attempt to the back of the queue, so that the attempts are polled in round-robin order.
+            attempts.addLast(attempt);
             long wait = Math.min(attempt.endNanos, until) - now;
             boolean isDone = wait <= 0 || poll(attempt, attempts.size() == 1 ? wait : Math.min(wait, SLICE_NANOS));
             if (!isDone) {
@@ -186,7 +187,7 @@ final class QueryRace implements AutoCloseable {
                 }
             }
         } catch (IOException e) {
-            return true; // The server is unreachable. Treat that like a timeout, without the wait.
+            return true; // The server is unreachable, so fail the attempt without waiting for the timeout.
         }
     }
 

@@ -17,11 +17,14 @@ import java.util.function.ToIntFunction;
  * @param search the search domains, from the last {@code search} or {@code domain} line
  */
 public record ResolvConf(List<IpAddress> nameservers, List<String> search) {
-    /** The maximum number of name servers used. The C library uses only three. */
+    /** The maximum number of name servers read from resolv.conf. By comparison, the C library reads only three. */
     public static final int MAX_NAMESERVERS = 8;
 
     private static final int MAX_SEARCH = 32;
-    /** The maximum number of characters parsed, which exceeds any real file. The rest is ignored. */
+    /**
+     * The maximum number of characters parsed, which is more than any realistic resolv.conf contains. The rest of the
+     * file is ignored.
+     */
     private static final int MAX_CHARACTERS = 65_536;
 
     /** The C library's defaults for the timeout (RES_TIMEOUT) and the number of attempts (RES_DFLRETRY). */
@@ -75,7 +78,8 @@ public record ResolvConf(List<IpAddress> nameservers, List<String> search) {
      */
     public static UpstreamConfig upstream(String text, ToIntFunction<String> interfaces, Consumer<String> leftOut) {
         var servers = new LinkedHashMap<
-                String, InetSocketAddress>(); // Keyed by text, because InetAddress.equals ignores the scope.
+                // Keyed by address string, because InetAddress.equals ignores the IPv6 scope ID.
+                String, InetSocketAddress>();
         int seconds = DEFAULT_SECONDS;
         int attempts = DEFAULT_ATTEMPTS;
         boolean isNamed = false;
@@ -120,7 +124,8 @@ public record ResolvConf(List<IpAddress> nameservers, List<String> search) {
             }
             return true;
         } catch (IllegalArgumentException e) {
-            return false; // For example, a link-local address with a scope.
+            // The address cannot be parsed, for example because it is a link-local address with a scope ID.
+            return false;
         }
     }
 }

@@ -16,22 +16,25 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An exchange that uses one host socket per query, so that each query has its own source port. The socket is connected,
- * so the kernel filters out other senders and reports an unreachable port. A pending UDP receive holds a buffer of the
- * query's EDNS payload size, at most 4 KiB.
+ * A DNS transport that opens one host socket per query, so that each query has its own source port. The socket is
+ * connected, so the kernel filters out other senders and reports ICMP port unreachable errors. A pending UDP receive
+ * holds a buffer of the query's EDNS payload size, at most 4 KiB.
  */
 public final class SocketExchange implements Exchange {
     private static final int NANOS_PER_MILLI = 1_000_000;
     private static final int FIRST_PORT = 1024;
     private static final int PORTS = 65_536 - FIRST_PORT;
-    /** The number of random ports tried before falling back to the kernel's choice, which is easier to predict. */
+    /**
+     * The number of random source ports tried before falling back to a kernel-assigned ephemeral port, which is easier
+     * to predict.
+     */
     private static final int BIND_ATTEMPTS = 16;
 
     private final RandomGenerator random;
     private final LongSupplier nanoClock;
 
     /**
-     * Creates an exchange.
+     * Creates a socket-based DNS transport.
      *
      * @param random a thread-safe, unpredictable source of port numbers
      * @param nanoClock a monotonic clock, in nanoseconds

@@ -28,8 +28,8 @@ public final class StreamMessages {
     private StreamMessages() {}
 
     /**
-     * Returns the message with its length prefix, for a single write. Two writes would produce two packets, which some
-     * servers mishandle.
+     * Prepends the length prefix to a message, so that both can be sent with a single write. Two writes would produce
+     * two TCP segments, which some servers mishandle.
      */
     public static byte[] framed(byte[] message, int length) {
         if (length > MAX_LENGTH) {

@@ -14,18 +14,18 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Queries upstream servers in order until one responds. A slow server's response is still accepted while the next
+ * Queries upstream DNS servers in order until one responds. A slow server's response is still accepted while the next
  * server is queried. Each query has a random ID and source port, and a response is accepted only if its source, ID and
  * question match (RFC 5452 section 9.1). The rest of the message passes through unchanged in both directions, including
  * EDNS if the server supports it.
  *
- * <p>A server that did not respond is temporarily moved to the end of the order. A server that is one of this node's
- * gateways is skipped, because it would cause a forwarding loop.
+ * <p>A server that did not respond is temporarily tried last. A server whose address is one of this node's gateway
+ * addresses is skipped, because it would cause a forwarding loop.
  *
  * <p>Thread-safe. {@link #ask} blocks the calling thread.
  */
 public final class Upstreams {
-    /** How long an unresponsive server stays at the end of the order. */
+    /** How long an unresponsive server is deprioritized, so that the other servers are tried first. */
     static final long PENALTY_NANOS = 10_000_000_000L;
 
     /** How long to wait for a server before also querying the next one. */
