@@ -8,18 +8,23 @@ import io.dunlin.vxlan.wire.Memory;
 
 /**
  * Authenticates and decrypts the ESP packets of one security association in place (RFC 4303 section 3.4). Not
- * thread-safe. Does not allocate, unless the engine does.
+ * thread-safe. Does not allocate, unless the AES-GCM implementation does.
  */
 public final class EspOpen implements AutoCloseable {
-    /** The result for a packet that is too short, is not padded to four bytes, or has an invalid trailer. */
+    /**
+     * The error code returned for a packet that is too short, is not padded to four bytes, or has an invalid trailer.
+     */
     public static final int MALFORMED = -1;
-    /** The result for a packet that is a replay, or is older than the replay window. */
+    /** The error code returned for a packet that is a replay, or is older than the replay window. */
     public static final int REPLAYED = -2;
-    /** The result for a packet that failed authentication: it was encrypted with another key or modified in transit. */
+    /**
+     * The error code returned for a packet that failed authentication: it was encrypted with another key or modified in
+     * transit.
+     */
     public static final int NOT_AUTHENTIC = -3;
     /**
-     * The result for a payload with an unexpected protocol. This includes dummy packets, which must be dropped silently
-     * (RFC 4303 section 2.6).
+     * The error code returned for a payload with an unexpected protocol. This includes dummy packets, which must be
+     * dropped silently (RFC 4303 section 2.6).
      */
     public static final int OTHER_PROTOCOL = -4;
 

@@ -9,7 +9,7 @@ import io.dunlin.vxlan.wire.Memory;
 /**
  * Encrypts payloads into ESP packets of one security association (RFC 4303 section 3.3), in place or into another
  * buffer. The IV is derived from the sequence number and is therefore unique, as RFC 4106 section 3.1 requires. Not
- * thread-safe. Does not allocate, unless the engine does.
+ * thread-safe. Does not allocate, unless the AES-GCM implementation does.
  */
 public final class EspSeal implements AutoCloseable {
     private final OutboundSa sa;

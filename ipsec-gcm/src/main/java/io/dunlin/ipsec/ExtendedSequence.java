@@ -7,13 +7,13 @@ final class ExtendedSequence {
     private ExtendedSequence() {}
 
     /**
-     * Reconstructs a sequence number from its low half (RFC 4303 appendix A2). The result is within the replay window,
-     * or among the 2^32 − size numbers above it.
+     * Reconstructs a 64-bit sequence number from its low 32 bits (RFC 4303 appendix A2). The result is within the
+     * replay window, or among the 2^32 − size numbers above it.
      *
      * @param low the received low 32 bits
      * @param highest the highest authenticated sequence number
      * @param size the size of the replay window, less than 2^32
-     * @return the sequence number, or 0 (never valid) if it would precede the first
+     * @return the sequence number, or 0 (which is never valid) if the result would be negative
      */
     static long of(int low, long highest, int size) {
         long lowest = highest - size + 1; // the bottom of the window, which may be negative

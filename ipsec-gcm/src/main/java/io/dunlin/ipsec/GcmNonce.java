@@ -24,7 +24,7 @@ final class GcmNonce {
 
     void set(long sequence, long iv) {
         memory.i64(IV, iv);
-        // Branch-free, so that code compiled for one sequence number width also serves the other.
+        // Shift instead of branching, so that the same JIT-compiled code handles 32-bit and 64-bit sequence numbers.
         memory.i64(SEQUENCE, sequence << Long.SIZE - sequenceBytes * Byte.SIZE);
     }
 

@@ -25,14 +25,14 @@ public final class InboundSa {
     private final ReplayWindow window;
 
     /**
-     * All ones if the IV is the full sequence number, otherwise zero. Using a mask lets the same compiled code serve
-     * both cases.
+     * A mask with all bits set if the IV is the full 64-bit sequence number, otherwise zero. Masking instead of
+     * branching lets the same JIT-compiled code handle both cases.
      */
     private final long ivMask;
 
     /**
-     * A possibly stale copy of the window's highest sequence number. {@link #accept} detects any replay that this
-     * misses.
+     * A copy of the replay window's highest sequence number, for the lock-free replay check. The copy may be stale,
+     * which is safe because {@link #accept} repeats the check under the lock.
      */
     @SuppressWarnings("UnusedVariable") // accessed through HIGHEST
     private long highest;
@@ -51,9 +51,9 @@ public final class InboundSa {
     }
 
     /**
-     * Creates an association for a sender whose sequence numbers do not start at 1. Numbers below {@code first} are
-     * treated as replays. If the high half of extended sequence numbers must be inferred, {@code first} must be less
-     * than 2^31 away from the sender's number.
+     * Creates a security association for a sender whose sequence numbers do not start at 1. Numbers below {@code first}
+     * are treated as replays. If the high 32 bits of extended sequence numbers must be inferred, {@code first} must be
+     * within 2^31 of the sender's current sequence number.
      *
      * @param first the lowest acceptable sequence number
      */
@@ -72,6 +72,7 @@ public final class InboundSa {
         return spi;
     }
 
+    /** Returns whether this security association uses extended (64-bit) sequence numbers. */
     public boolean isExtended() {
         return isExtended;
     }
@@ -82,7 +83,7 @@ public final class InboundSa {
 
     /**
      * Performs the replay check before decryption. Returns the full sequence number, or 0 if the packet is a replay or
-     * older than the window. The common case of a number above the highest avoids the lock, which cost 2% of a node's
+     * is older than the replay window. In-order packets take a lock-free fast path, because locking cost 2% of a node's
      * receive time.
      */
     long expect(int low, long iv) {
@@ -103,7 +104,10 @@ public final class InboundSa {
         return (int) sequence == low && window.isNew(sequence) ? sequence : 0;
     }
 
-    /** Records an authenticated packet. Returns false if another worker recorded it first. */
+    /**
+     * Marks the sequence number of an authenticated packet as received. Returns false if it is a replay, which happens
+     * if another worker thread accepted the same number first.
+     */
     synchronized boolean accept(long sequence) {
         if (!window.isNew(sequence)) {
             return false;

@@ -16,7 +16,7 @@ import javax.crypto.spec.HKDFParameterSpec;
 public final class KeyDerivation {
     public static final int BOOT_ID_LENGTH = 16;
 
-    // Neither context string is a prefix of the other.
+    // The HKDF info prefixes, for domain separation. Neither string is a prefix of the other.
     private static final byte[] CONTEXT = "dunlin esp 1".getBytes(UTF_8);
     private static final byte[] SHARED_CONTEXT = "dunlin shared 1".getBytes(UTF_8);
 
@@ -55,11 +55,11 @@ public final class KeyDerivation {
     }
 
     /**
-     * Derives a key for a purpose other than ESP. All holders of the ring key derive the same key, and it reveals
-     * nothing about the ring key.
+     * Derives a key for a purpose other than ESP. All nodes that have the cluster key derive the same key, and the
+     * derived key reveals nothing about the cluster key.
      *
      * @param ringKey the cluster key, 16 or 32 bytes; the derived key has the same length
-     * @param epoch the epoch of the ring key
+     * @param epoch the epoch of the cluster key
      * @param purpose a label for the key's use; each label yields a different key
      */
     public static byte[] derive(byte[] ringKey, long epoch, String purpose) {

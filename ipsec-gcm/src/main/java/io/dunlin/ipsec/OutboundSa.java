@@ -21,7 +21,7 @@ public final class OutboundSa {
     private final Spi spi;
     private final SaKey key;
     private final boolean isExtended;
-    private final long before; // the sequence number before the first
+    private final long before; // the first sequence number minus one
     private final long last;
     private final long ivMask;
 
@@ -41,13 +41,13 @@ public final class OutboundSa {
     }
 
     /**
-     * Creates an association whose key may have been used before, such as a manually configured one.
+     * Creates a security association whose key may have been used before, such as a manually configured key.
      *
-     * @param first the first sequence number: 1, or a number above all that the receiver has seen, so that packets are
-     *     not rejected as replays. Numbers only increase from there, so none is used twice
+     * @param first the first sequence number: 1, or a number higher than any that the receiver has seen, so that
+     *     packets are not rejected as replays. Sequence numbers only increase from there, so none is used twice
      * @param packets the number of packets that may be sent, starting at {@code first}
      * @param ivMask a fresh random number. Each IV is the sequence number XOR this mask, so IVs almost certainly differ
-     *     from those of earlier runs
+     *     from those used before a restart
      */
     public OutboundSa(Spi spi, SaKey key, boolean isExtended, long first, long packets, long ivMask) {
         SequenceNumbers.checkFirst(first, isExtended);
@@ -69,6 +69,7 @@ public final class OutboundSa {
         return spi;
     }
 
+    /** Returns whether this security association uses extended (64-bit) sequence numbers. */
     public boolean isExtended() {
         return isExtended;
     }

@@ -31,7 +31,8 @@ final class ReplayWindow {
         this.words = new long[wordCount];
         this.highest = first - 1;
         Arrays.fill(words, -1);
-        // higher numbers in the same word are still acceptable
+        // mark everything before the first sequence number as received, then clear the remaining bits of the current
+        // bitmap word
         words[word(highest)] = -1L >>> (WORD - 1 - (highest & WORD - 1));
     }
 
@@ -39,12 +40,15 @@ final class ReplayWindow {
         return size;
     }
 
-    /** Returns the highest number received, or the number before the first if none was. */
+    /**
+     * Returns the highest sequence number received, or the first valid sequence number minus one if none has been
+     * received.
+     */
     long highest() {
         return highest;
     }
 
-    /** Returns whether the number has not been received and is not older than the window. */
+    /** Returns whether the sequence number has not been received yet and is not older than the replay window. */
     boolean isNew(long sequence) {
         if (sequence == 0) {
             return false;
@@ -55,7 +59,10 @@ final class ReplayWindow {
         return Long.compareUnsigned(highest - sequence, size) < 0 && (words[word(sequence)] & bit(sequence)) == 0;
     }
 
-    /** Records the number of an authenticated packet. The number must have passed {@link #isNew}. */
+    /**
+     * Marks the sequence number of an authenticated packet as received, advancing the window if necessary. The number
+     * must have passed {@link #isNew}.
+     */
     void accept(long sequence) {
         if (Long.compareUnsigned(sequence, highest) > 0) {
             long steps = Math.min((sequence >>> 6) - (highest >>> 6), words.length);

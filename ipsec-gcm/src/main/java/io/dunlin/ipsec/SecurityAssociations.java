@@ -67,7 +67,10 @@ public record SecurityAssociations(List<Outbound> outbound, List<Inbound> inboun
         }
     }
 
-    /** Returns the union of both snapshots. Where they have the same VTEP or SPI, this snapshot takes precedence. */
+    /**
+     * Returns the union of these security associations and the given ones. If both have an association for the same
+     * VTEP or SPI, the association in this object takes precedence.
+     */
     public SecurityAssociations and(SecurityAssociations others) {
         var sending = new ArrayList<>(outbound);
         for (Outbound other : others.outbound()) {
@@ -85,7 +88,7 @@ public record SecurityAssociations(List<Outbound> outbound, List<Inbound> inboun
         return new SecurityAssociations(sending, receiving);
     }
 
-    /** Wipes all keys. No node may still be using them. */
+    /** Wipes all keys. Call this only when no node uses these security associations any longer. */
     public void wipe() {
         outbound.forEach(each -> each.sa().key().close());
         inbound.forEach(each -> each.sa().key().close());

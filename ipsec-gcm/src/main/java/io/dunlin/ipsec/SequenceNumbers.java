@@ -11,8 +11,8 @@ final class SequenceNumbers {
     private SequenceNumbers() {}
 
     /**
-     * Returns the last sequence number, after which an association is exhausted. Extended numbers use 63 of their 64
-     * bits, which is more than can ever be sent.
+     * Returns the maximum sequence number, after which a security association is exhausted. Extended sequence numbers
+     * are limited to 2^63 − 1, which cannot be reached in practice.
      */
     static long last(boolean isExtended) {
         return isExtended ? LAST_EXTENDED : LAST;

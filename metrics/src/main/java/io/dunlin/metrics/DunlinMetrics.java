@@ -31,7 +31,10 @@ import java.util.function.LongSupplier;
  * and tags.
  */
 public final class DunlinMetrics implements MeterBinder, AutoCloseable {
-    /** How long values are cached. A scrape reads all meters within this time, so it queries the node once. */
+    /**
+     * How long metric values are cached. A scrape reads all meters within this time, so the node is queried only once
+     * per scrape.
+     */
     private static final long CACHE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final OverlayNode node;
@@ -112,8 +115,9 @@ public final class DunlinMetrics implements MeterBinder, AutoCloseable {
     }
 
     /**
-     * Registers a series. Registries reference a meter's state object weakly and its function strongly, so the function
-     * captures this object to keep it alive as long as its meters.
+     * Registers a time series with a Micrometer registry. Micrometer holds a meter's state object only weakly, but its
+     * value function strongly. The function therefore captures this binder, which keeps the binder from being
+     * garbage-collected while its meters are registered.
      */
     private io.micrometer.core.instrument.Meter register(Series series, MeterRegistry registry) {
         Meter<Reading> meter = series.meter();

@@ -20,7 +20,11 @@ public final class Exposition {
         this(node, System::currentTimeMillis);
     }
 
-    /** @param wallClock supplies the time in milliseconds since the epoch */
+    /**
+     * Creates a renderer with a custom clock.
+     *
+     * @param wallClock supplies the time in milliseconds since the epoch
+     */
     Exposition(OverlayNode node, LongSupplier wallClock) {
         this.node = node;
         this.wallClock = wallClock;

@@ -6,7 +6,7 @@ import java.util.List;
  * The definition of one metric, which Prometheus calls a metric family.
  *
  * @param name the Prometheus name, without the {@code _total} or {@code _info} suffix
- * @param unit the unit with which the name ends, such as {@code bytes}, or empty for a dimensionless number
+ * @param unit the unit suffix of the name, such as {@code bytes}, or empty for a dimensionless number
  * @param help a one-line description
  * @param labels the names of the labels that distinguish the metric's series
  * @param reader reads the metric's values

@@ -1,8 +1,9 @@
 package io.dunlin.metrics;
 
 /**
- * Writes metrics in the OpenMetrics 1.0 or Prometheus 0.0.4 text format. The formats differ in a counter's name in
- * metadata lines, in units, in the escaping of quotes in help text, and in the final line. Not thread-safe.
+ * Writes metrics in the OpenMetrics 1.0 or Prometheus 0.0.4 text format. OpenMetrics differs in four ways: its metadata
+ * lines omit a counter's {@code _total} suffix, it has {@code # UNIT} lines, it escapes quotes in help text, and it
+ * ends with {@code # EOF}. Not thread-safe.
  */
 final class MetricsText {
     /** The initial buffer capacity, enough for about two hundred series. */

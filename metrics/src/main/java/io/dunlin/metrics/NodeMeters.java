@@ -24,8 +24,8 @@ import java.util.stream.Stream;
 
 /**
  * The definitions of all node metrics. Series are labelled by network, service, state or reason, never by endpoint, so
- * their cardinality depends on the configuration and not on the load. Every value of a state or reason label is
- * exported from the start, so that its first change is visible.
+ * their cardinality depends on the configuration and not on the load. Series for all values of a state or reason label
+ * are exported from startup, initially as 0, so that monitoring systems see their first increase.
  */
 final class NodeMeters {
     private static final List<String> NONE = List.of();
@@ -61,7 +61,7 @@ final class NodeMeters {
                 Meter.gauge(
                         "dunlin_awaited",
                         "",
-                        "Conditions that the node is waiting for before it can reach its peers: peer state or keys.",
+                        "Prerequisites (peer state, encryption keys) that the node still needs before it can reach its peers.",
                         NONE,
                         (now, series) -> series.add(now.node().waitsFor().size())),
                 Meter.gauge(
@@ -156,7 +156,7 @@ final class NodeMeters {
                 Meter.gauge(
                         "dunlin_peer_paths",
                         "",
-                        "Other nodes, by whether workload packets reach them and return.",
+                        "Other nodes, by the state of the data path to them: whether packets get through in both directions.",
                         List.of("state"),
                         (now, series) -> addAll(
                                 PeerPath.State.values(),
@@ -166,14 +166,14 @@ final class NodeMeters {
                 Meter.counter(
                         "dunlin_address_conflicts",
                         "",
-                        "Claims of an address that another endpoint already had.",
+                        "Attempts to claim an IP address that was already assigned to another endpoint.",
                         NONE,
                         (now, series) ->
                                 now.cluster().map(ClusterStats::conflicts).ifPresent(series::add)),
                 Meter.counter(
                         "dunlin_refused_records",
                         "",
-                        "Records from other nodes that were rejected.",
+                        "Gossip records from other nodes that this node rejected.",
                         List.of("reason"),
                         (now, series) -> now.cluster().ifPresent(cluster -> {
                             for (ClusterStats.Refusal reason : ClusterStats.Refusal.values()) {
@@ -307,7 +307,10 @@ final class NodeMeters {
         return Math.max(0, now.nowMillis() - createdMillis) / 1e3;
     }
 
-    /** Adds the number of items in each state, including states with no items. */
+    /**
+     * Adds one time series per enum constant, whose value is the number of list elements in that state. States that do
+     * not occur are reported as 0.
+     */
     private static <S extends Enum<S>, T> void addAll(
             S[] states, List<T> items, Function<T, S> stateOf, Meter.Series series) {
         Map<S, Long> counts = items.stream().collect(groupingBy(stateOf, counting()));
@@ -316,7 +319,7 @@ final class NodeMeters {
         }
     }
 
-    /** Returns the constant's name as the command line displays it. */
+    /** Converts an enum constant to a label value in lowercase with hyphens, as the command line displays it. */
     private static String labelValue(Enum<?> value) {
         return value.name().toLowerCase(Locale.ROOT).replace('_', '-');
     }

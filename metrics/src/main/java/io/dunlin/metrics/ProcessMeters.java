@@ -79,7 +79,11 @@ final class ProcessMeters {
         });
     }
 
-    /** @param bytes the value, or -1 if it is undefined, in which case the series is omitted */
+    /**
+     * Adds the time series for one JVM memory area.
+     *
+     * @param bytes the value, or -1 if it is undefined, in which case the series is omitted
+     */
     private static void add(long bytes, String area, Meter.Series series) {
         if (bytes >= 0) {
             series.add(bytes, area);

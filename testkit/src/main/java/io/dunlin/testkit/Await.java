@@ -6,8 +6,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
- * Polls for a condition that another thread, process or the kernel makes true. Parks between polls, so as not to take
- * the CPU from them.
+ * Polls until another thread, another process or the kernel makes a condition true. The calling thread parks between
+ * polls instead of busy-waiting.
  */
 public final class Await {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);

@@ -42,7 +42,10 @@ public final class Ipv6Packet {
         return new Ipv6Packet(IpAddress.parse(source), IpAddress.parse(destination));
     }
 
-    /** Starts a packet between addresses that have no distinct text form, such as IPv4-mapped addresses. */
+    /**
+     * Creates a builder from parsed addresses. Use this for addresses, such as IPv4-mapped ones, whose string
+     * representation would be that of an IPv4 address.
+     */
     public static Ipv6Packet of(IpAddress source, IpAddress destination) {
         return new Ipv6Packet(source, destination);
     }

@@ -231,7 +231,7 @@ public final class LossyRelay implements AutoCloseable {
             release();
         }
 
-        /** Returns the time until the next held datagram is due, in nanoseconds. */
+        /** Returns the time until the next delayed datagram is due to be sent, in nanoseconds. */
         long waitNanos() {
             long wait = held.isEmpty() ? Long.MAX_VALUE : HOLD_NANOS / 4;
             Held next = onLink.peek();
@@ -240,7 +240,8 @@ public final class LossyRelay implements AutoCloseable {
 
         @SuppressWarnings("NonAtomicVolatileUpdate") // There is only one writer.
         private void relay(ByteBuffer bytes) throws IOException {
-            // Draw the same random numbers for every datagram, whichever faults apply.
+            // Always draw the same amount of random numbers per datagram, so that the faults depend only on the seed
+            // and the datagram's position in the stream.
             boolean dropped = random.nextDouble() < faults.drop;
             boolean doubled = random.nextDouble() < faults.duplicate;
             boolean late = random.nextDouble() < faults.delay;
@@ -261,7 +262,7 @@ public final class LossyRelay implements AutoCloseable {
                 send(bytes.duplicate());
             }
             if (late && held.size() < MAX_HELD) {
-                // The + 1 accounts for this datagram itself.
+                // Add 1 because the countdown of passing datagrams is also decremented for this datagram.
                 held.add(new Held(copy(bytes), others + 1, System.nanoTime() + HOLD_NANOS));
             } else {
                 send(bytes);

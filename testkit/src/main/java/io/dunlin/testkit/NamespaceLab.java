@@ -43,7 +43,7 @@ public final class NamespaceLab implements AutoCloseable {
     private int ports;
 
     /**
-     * Creates a lab that contains only the bridge.
+     * Creates a test network that initially contains only the bridge.
      *
      * @param underlayMtu the MTU of all underlay devices, in bytes
      */
@@ -55,8 +55,8 @@ public final class NamespaceLab implements AutoCloseable {
     }
 
     /**
-     * Returns the reason why namespaces or the given programs are unavailable, if there is one, for use in a test
-     * assumption.
+     * Returns the reason to skip a test that needs network namespaces and the given programs, or empty if the test can
+     * run.
      */
     public static Optional<String> obstacle(String... programs) {
         if (!System.getProperty("os.name").equals("Linux")) {
@@ -80,7 +80,10 @@ public final class NamespaceLab implements AutoCloseable {
         }
     }
 
-    /** Creates a namespace that has only a loopback device. Other methods of the lab refer to it by {@code name}. */
+    /**
+     * Creates a network namespace that has only a loopback device. The other methods of this class refer to it by
+     * {@code name}.
+     */
     public NamespaceLab namespace(String name) {
         Program.run(SHORT, List.of("ip", "netns", "add", prefix + name)).orFail();
         namespaces.add(name);
@@ -141,7 +144,7 @@ public final class NamespaceLab implements AutoCloseable {
         return Path.of("/run/netns", prefix + name);
     }
 
-    /** Runs {@code ip} in a namespace; fails the test if it fails. */
+    /** Runs {@code ip} in a network namespace and returns its output. Fails the test if the command fails. */
     public String ip(String name, String... arguments) {
         return Program.run(SHORT, List.of(with(new String[] {"ip", "-n", prefix + name}, arguments)))
                 .orFail()
@@ -198,7 +201,7 @@ public final class NamespaceLab implements AutoCloseable {
         return Stream.concat(Arrays.stream(first), Arrays.stream(rest)).toArray(String[]::new);
     }
 
-    /** Kills the processes that the lab started, and deletes its namespaces. */
+    /** Kills the processes that this object started, and deletes the network namespaces that it created. */
     @Override
     public void close() {
         for (Process process : started.reversed()) {

@@ -60,7 +60,8 @@ public final class SimulatedUnderlay {
     }
 
     /**
-     * Adds a host with the given address. It serves both as a node's socket and as the test's access to its queue.
+     * Adds a simulated host with the given address. A node uses the returned object as its UDP socket, and the test
+     * uses it to inspect and inject datagrams.
      *
      * @throws IllegalArgumentException if the address is in use
      */

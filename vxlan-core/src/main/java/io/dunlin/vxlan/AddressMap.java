@@ -25,14 +25,17 @@ import org.jspecify.annotations.Nullable;
 public final class AddressMap<V> {
     private static final int SLOTS = 256;
     /**
-     * At this depth a page grows instead of splitting, so that crafted hash collisions cannot grow the directory
-     * without bound.
+     * The maximum depth of the extendible hash table. At this depth a full hash page grows instead of splitting, so
+     * that crafted hash collisions cannot grow the page directory without bound.
      */
     private static final int MAX_DEPTH = 20;
 
     private static final int NEIGHBOUR_BITS = 6; // a 64-bit bitmap covers 2^6 addresses
 
-    /** Index of the key word that holds the scope (low half) and the index of the slot's first value (high half). */
+    /**
+     * The position, within a hash slot's key, of the long that holds the scope (a VNI or 0) in its low 32 bits and the
+     * index of the slot's first value in its high 32 bits.
+     */
     private static final int SCOPE = 0;
 
     private static final int HIGH = 1;
@@ -69,7 +72,7 @@ public final class AddressMap<V> {
         return (V) directory[directoryIndex(hash, depth)].get(scope, high, low, hash);
     }
 
-    /** Starts an edit. This map is not affected by it. */
+    /** Returns an editor that builds a modified copy of this map. This map is not changed. */
     public Edit<V> edit() {
         return new Edit<>(this);
     }
@@ -79,7 +82,8 @@ public final class AddressMap<V> {
     public void forEach(Consumer<? super V> action) {
         Page last = null;
         for (Page page : directory) {
-            // Directory entries that share a page are adjacent, because they have the same high bits.
+            // Visit each hash page only once. The page directory may point to a page several times, but those pointers
+            // are always adjacent.
             if (page != last) {
                 for (int i = 0; i < page.count; i++) {
                     action.accept((V) Objects.requireNonNull(page.values[i]));
@@ -102,8 +106,9 @@ public final class AddressMap<V> {
     }
 
     /**
-     * The slots of address blocks and their values. A page is modified only by the edit that owns it, before that edit
-     * is committed.
+     * A page (bucket) of the extendible hash table. Each hash slot holds one block of 64 consecutive addresses. Pages
+     * are copy-on-write: only the {@link Edit} that created a page may modify it, and only until that edit is
+     * committed.
      */
     private static final class Page {
         private final int depth;
@@ -111,7 +116,10 @@ public final class AddressMap<V> {
         private final long[] keys;
         private int usedSlots;
 
-        /** The values, grouped by slot in the order of {@link #first}, and sorted by address within a slot. */
+        /**
+         * The values of this hash page. The values of each hash slot are contiguous, start at the index returned by
+         * {@link #first}, and are sorted by address.
+         */
         private @Nullable Object[] values;
 
         private int count;
@@ -156,8 +164,8 @@ public final class AddressMap<V> {
         }
 
         /**
-         * Returns the slot of the address's block or, if the block is absent, the bitwise complement of the slot it
-         * would occupy.
+         * Returns the index of the hash slot for the 64-address block that contains the address. If the block is
+         * absent, returns the bitwise complement of the insertion point.
          */
         int find(int scope, long high, long low, long hash) {
             long neighbourhood = low >>> NEIGHBOUR_BITS;
@@ -173,7 +181,7 @@ public final class AddressMap<V> {
             return ~slot;
         }
 
-        /** Claims a free slot for an empty block. The caller must call {@link #put} next. */
+        /** Initializes a free hash slot for a new block of 64 addresses. The caller must call {@link #put} next. */
         void insert(int free, int scope, long high, long low) {
             int key = free * WIDTH;
             keys[key + SCOPE] = (long) count << Integer.SIZE | Integer.toUnsignedLong(scope);
@@ -183,9 +191,9 @@ public final class AddressMap<V> {
         }
 
         /**
-         * Stores a value in a block's slot.
+         * Stores the value for an address in the given hash slot.
          *
-         * @return whether the address is new
+         * @return true if the address was added, or false if its value was replaced
          */
         boolean put(int slot, long low, Object value) {
             long present = keys[slot * WIDTH + PRESENT];
@@ -218,7 +226,10 @@ public final class AddressMap<V> {
             }
         }
 
-        /** Adjusts the first-value index of every slot whose values are stored after those of the given slot. */
+        /**
+         * Updates the hash slots' indexes into the value array after an insertion or removal in the given slot has
+         * shifted the later values.
+         */
         private void moveFirst(int slot, int by) {
             long first = first(slot);
             for (int key = 0; key < keys.length; key += WIDTH) {
@@ -244,7 +255,7 @@ public final class AddressMap<V> {
             usedSlots--;
         }
 
-        /** Copies a slot's block into a page that does not contain it yet. */
+        /** Copies the addresses and values of a hash slot to another hash page, which must not contain them yet. */
         void copyInto(Page target, int slot) {
             int mask = target.slots() - 1;
             int free = (int) hashOf(slot) & mask;
@@ -272,7 +283,7 @@ public final class AddressMap<V> {
             return hash((int) keys[key + SCOPE], keys[key + HIGH], keys[key + LOW]);
         }
 
-        /** Returns the index of the slot's first value. */
+        /** Returns the index in the value array at which the values of the given hash slot start. */
         private int first(int slot) {
             return (int) (keys[slot * WIDTH + SCOPE] >>> Integer.SIZE);
         }
@@ -281,7 +292,10 @@ public final class AddressMap<V> {
             return 1L << low; // the shift uses only the low six bits
         }
 
-        /** Returns the number of lower addresses present in the block. */
+        /**
+         * Returns the number of bits set in the bitmap below the address's own bit, which is the position of the
+         * address's value within its hash slot.
+         */
         private static int rank(long present, long low) {
             return Long.bitCount(present & bit(low) - 1);
         }
@@ -337,8 +351,8 @@ public final class AddressMap<V> {
 
         /** Returns a new map with the changes applied. */
         public AddressMap<V> commit() {
-            // The new map takes over the pages and the directory. The pages stay immutable because their owner, this
-            // edit, cannot be used again.
+            // The new map takes ownership of the hash pages and the page directory. They are effectively immutable,
+            // because only this edit could modify them and it cannot be used after the commit.
             var map = new AddressMap<V>(directory, depth, size);
             directory = new Page[0];
             return map;
@@ -385,8 +399,8 @@ public final class AddressMap<V> {
         }
 
         /**
-         * Points the lower half of the directory entries for {@code page} to {@code zero}, and the upper half to
-         * {@code one}.
+         * Replaces {@code page} in the page directory of the hash table. The lower half of its pointers is set to
+         * {@code zero}, and the upper half to {@code one}.
          */
         private void replace(int index, Page page, Page zero, Page one) {
             if (!ownsDirectory) {

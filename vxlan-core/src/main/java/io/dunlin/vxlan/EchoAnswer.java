@@ -51,7 +51,7 @@ public final class EchoAnswer {
         Memory memory = batch.memory();
         int ip = batch.start(index);
         int icmp = batch.transport(index);
-        boolean whole = icmp == ip + Ipv6Header.LENGTH; // without extension headers it cannot be a fragment
+        boolean whole = icmp == ip + Ipv6Header.LENGTH; // an IPv6 packet without extension headers cannot be a fragment
         if (batch.protocol(index) != IpProtocol.ICMPV6
                 || !whole
                 || IcmpHeader.type(memory, icmp) != IcmpHeader.V6_ECHO_REQUEST

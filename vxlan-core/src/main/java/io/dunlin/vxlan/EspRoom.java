@@ -13,9 +13,11 @@ public final class EspRoom {
     private static final int ALIGNMENT = 4;
     private static final int CHECK_VALUE = 16;
 
-    /** The number of bytes added before the VXLAN header. */
+    /** The number of bytes that ESP encryption adds before the VXLAN header. */
     public static final int BEFORE = HEADER + UdpHeader.LENGTH;
-    /** The maximum number of bytes added after the packet. */
+    /**
+     * The maximum number of bytes that ESP encryption appends to a packet: padding, trailer and integrity check value.
+     */
     public static final int MOST_BEHIND = ALIGNMENT - 1 + TRAILER + CHECK_VALUE;
 
     private EspRoom() {}

@@ -9,11 +9,12 @@ import io.dunlin.vxlan.wire.Memory;
 import io.dunlin.vxlan.wire.UdpHeader;
 
 /**
- * Computes the {@linkplain PacketBatch#flow flow hash}, which selects a flow's source port on the underlay. The hash is
+ * Computes the {@linkplain PacketBatch#flow flow hash}, which selects a flow's outer UDP source port. The hash is
  * symmetric: both directions of a flow have the same value.
  *
- * <p>The source port of a flow's replies determines its worker. With a symmetric hash, each worker sends from its own
- * subset of the ports and therefore needs fewer messages per batch (docs/adr/0026).
+ * <p>The kernel assigns a flow to a worker thread by the outer source port of the flow's incoming packets. With a
+ * symmetric hash, each worker therefore sends from its own subset of the source ports, and needs fewer sendmmsg(2)
+ * messages per batch (docs/adr/0026).
  */
 public final class FlowHash {
     /** The port value for a packet that has no ports, or whose ports must not affect the hash. */
@@ -49,17 +50,21 @@ public final class FlowHash {
         return protocol == IpProtocol.TCP || protocol == IpProtocol.UDP;
     }
 
-    /** Converts an IPv4 address to the form that {@link #of} expects. */
+    /** Converts an IPv4 address to a 64-bit hash input for {@link #of}. */
     static long address(int ipv4) {
         return Integer.toUnsignedLong(ipv4) << Short.SIZE;
     }
 
-    /** Converts an IPv6 address to the form that {@link #of} expects. */
+    /** Reduces an IPv6 address to a 64-bit hash input for {@link #of}. */
     static long address(long high, long low) {
         return mix(high, low);
     }
 
-    /** @param ports the source port in the high 16 bits and the destination port in the low 16 bits */
+    /**
+     * Returns the symmetric hash of a flow's addresses, ports and protocol.
+     *
+     * @param ports the source port in the high 16 bits and the destination port in the low 16 bits
+     */
     static int of(long source, long destination, int ports, int protocol) {
         long sum = mix(source ^ ports >>> Short.SIZE, protocol) + mix(destination ^ ports & 0xffff, protocol);
         return (int) (sum ^ sum >>> 32);

@@ -74,7 +74,10 @@ public final class ForwardingTable {
         return vteps.get(vni, high, low) != null;
     }
 
-    /** Returns the endpoint-independent route to a VTEP, or null if the VTEP is not a member of the network. */
+    /**
+     * Returns the route to a VTEP itself, without any endpoint's MAC address, or null if the VTEP is not a member of
+     * the network.
+     */
     public Route.@Nullable Remote vtep(int vni, long high, long low) {
         Vtep found = vteps.get(vni, high, low);
         return found == null ? null : found.shared();
@@ -127,8 +130,8 @@ public final class ForwardingTable {
         }
 
         /**
-         * Adjusts the VTEP's reference count for an added or removed route. Returns the shared route if it equals the
-         * given route, otherwise the given route.
+         * Adjusts a VTEP's reference count when a route to it is added or removed, and returns the route instance to
+         * store. Routes without an explicit MAC address are deduplicated to one shared instance per VTEP.
          */
         private Route.Remote count(Vni vni, Route.Remote route, int change) {
             IpAddress to = route.vtep();

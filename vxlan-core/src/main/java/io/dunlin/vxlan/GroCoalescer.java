@@ -41,7 +41,7 @@ public final class GroCoalescer {
 
     private static final int LAST_ONLY = TcpHeader.FLAG_PSH | TcpHeader.FLAG_FIN;
 
-    // The pending GRO packet of each lane. The flow hash selects the lane.
+    // The state of the GRO packets under construction, one per hash bucket. The flow hash selects the bucket.
     private final int[] first = new int[LANES];
     private final int[] last = new int[LANES];
     private final int[] network = new int[LANES];
@@ -54,7 +54,7 @@ public final class GroCoalescer {
     private final int[] nextIdentification = new int[LANES];
     private final boolean[] verified = new boolean[LANES];
 
-    /** The indexes of the first packets of all GRO packets with more than one segment, in order. */
+    /** The batch index of the first segment of each GRO packet that has more than one segment. */
     private final int[] joined;
 
     private final SegmentTrain train = new SegmentTrain();
@@ -71,7 +71,11 @@ public final class GroCoalescer {
         this(capacity, KernelRelease.here().mostDatagrams());
     }
 
-    /** @param maxDatagrams the maximum number of UDP datagrams in one GRO packet */
+    /**
+     * Creates a coalescer with an explicit limit for UDP.
+     *
+     * @param maxDatagrams the maximum number of UDP datagrams in one GRO packet
+     */
     GroCoalescer(int capacity, int maxDatagrams) {
         this.maxDatagrams = maxDatagrams;
         joined = new int[capacity];
@@ -114,8 +118,8 @@ public final class GroCoalescer {
     }
 
     /**
-     * Like {@link #add}, for a packet that {@link HeaderRun} has found to continue the run of the last packet added.
-     * Fields that it has compared are not compared again.
+     * A faster variant of {@link #add} for a packet whose headers {@link HeaderRun} has already matched against those
+     * of the previously added packet. The matched fields are not compared again.
      */
     public void addRepeating(PacketBatch batch, int index, int vni) {
         int lane = lane(batch.flow(index));
@@ -127,8 +131,8 @@ public final class GroCoalescer {
     }
 
     /**
-     * Coalesces the datagrams that follow a packet and were segmented from the same GSO packet. They must still start
-     * with their VXLAN headers, and need no other pipeline stage.
+     * Coalesces, in bulk, the datagrams that directly follow a packet and were segmented from the same GSO packet.
+     * These datagrams must still start with their VXLAN headers; they skip all other packet processing.
      *
      * @param index the packet just passed to {@link #addRepeating}
      * @return the index after the last coalesced packet
@@ -194,8 +198,8 @@ public final class GroCoalescer {
     }
 
     /**
-     * Returns whether the packet's IP header and ports match those of the lane. {@link HeaderRun} compares the same
-     * fields.
+     * Returns whether the packet's IP header and ports match those of the pending GRO packet. {@link HeaderRun}
+     * compares the same fields.
      */
     private boolean hasMatchingHeaders(PacketBatch batch, int index, int lane, int bytesBefore) {
         Memory memory = batch.memory();
@@ -211,8 +215,8 @@ public final class GroCoalescer {
     }
 
     /**
-     * Returns whether a packet with matching headers directly follows the lane's last segment and fits in the GRO
-     * packet.
+     * Returns whether a packet with matching headers is the next segment in sequence for the pending GRO packet, and
+     * fits within the GRO size limits.
      */
     private boolean follows(PacketBatch batch, int index, int lane) {
         Memory memory = batch.memory();

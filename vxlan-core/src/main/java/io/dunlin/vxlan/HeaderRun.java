@@ -12,12 +12,13 @@ import io.dunlin.vxlan.wire.UdpHeader;
 import io.dunlin.vxlan.wire.VxlanHeader;
 
 /**
- * Recognizes datagrams whose headers match those of an earlier datagram, so that the results of {@link VxlanDecap},
- * {@link IpCheck} and the forwarding lookup can be reused. Bulk traffic arrives in runs of dozens of packets, and the
- * comparison costs a quarter of the full checks (PathBenchmark).
+ * A receive fast path for a run of packets, that is, consecutive datagrams with matching headers. Only the first packet
+ * goes through {@link VxlanDecap}, {@link IpCheck} and the forwarding lookup; the others reuse the results. Bulk
+ * traffic arrives as dozens of such packets at a time, and comparing headers costs a quarter as much as the full checks
+ * (PathBenchmark).
  *
  * <p>Fields that vary between packets are still validated: lengths, the IPv4 header checksum and the TCP data offset. A
- * SYN never continues a run, because {@link MssClamp} must inspect it.
+ * SYN never takes the fast path, because {@link MssClamp} must inspect it.
  */
 public final class HeaderRun {
     private static final int BEFORE_IP = VxlanHeader.LENGTH + EthernetHeader.LENGTH;
@@ -27,24 +28,29 @@ public final class HeaderRun {
     private int maxLength;
 
     /**
-     * The partial checksum that {@link PeerOffloads} expects in a packet of {@link #unfinishedLength} bytes. Cached
-     * because most packets in a run have the same length.
+     * The cached pseudo-header checksum for a packet of {@link #unfinishedLength} bytes, used to detect partial
+     * checksums as in {@link PeerOffloads}. Caching pays off because consecutive packets of a flow usually have the
+     * same length.
      */
     private int unfinished;
 
     private int unfinishedLength;
 
-    /** Creates an instance with no active run. */
+    /** Creates an instance that matches no packet until {@link #begin} is called. */
     public HeaderRun() {}
 
-    /** Ends the current run, if any. Must be called at least once before each batch. */
+    /**
+     * Discards the reference packet, so that no packet matches until {@link #begin} is called again. Must be called at
+     * least once before each batch.
+     */
     public void end() {
         first = PacketBatch.NO_PACKET;
     }
 
     /**
-     * Starts a run with a TCP or UDP packet that passed all stages and is forwarded unchanged to a local device. Any
-     * other packet, such as a GSO packet, ends the run.
+     * Sets the reference packet against which the headers of the following datagrams are compared. It must be a fully
+     * validated TCP or UDP packet that is forwarded unchanged to a local device. Passing any other packet, such as a
+     * GSO packet, is equivalent to calling {@link #end}.
      */
     public void begin(PacketBatch batch, int index) {
         int ip = batch.start(index);
@@ -64,14 +70,15 @@ public final class HeaderRun {
     }
 
     /**
-     * Returns whether a datagram that starts with its VXLAN header continues the run. If so, the packet is left as the
-     * regular stages would leave it: it starts with its IP header, its transport header and flow hash are set, and a
-     * partial checksum is marked as by {@link PeerOffloads}.
+     * Returns whether the headers of a VXLAN datagram match those of the packet passed to {@link #begin}. If so, the
+     * datagram is decapsulated as on the slow path: it then starts with its IP header, its transport header offset and
+     * flow hash are set, and a partial checksum is marked as in {@link PeerOffloads}.
      */
     public boolean goesOn(PacketBatch batch, int index) {
         if (first == PacketBatch.NO_PACKET
                 || batch.isSuperPacket(index)
-                || !batch.cameAlike(index, first) // a forged packet must not inherit the checks of an authentic one
+                // an unencrypted, possibly forged packet must not be accepted because it resembles an authenticated one
+                || !batch.cameAlike(index, first)
                 || batch.peerLow(index) != batch.peerLow(first)
                 || batch.peerHigh(index) != batch.peerHigh(first)) {
             return false;

@@ -38,7 +38,11 @@ final class IcmpError {
         };
     }
 
-    /** @param rest the four bytes of the ICMP header that follow the checksum */
+    /**
+     * Rewrites an IPv4 packet into an ICMP error with the given type and code.
+     *
+     * @param rest the four bytes of the ICMP header that follow the checksum
+     */
     static void replaceIpv4(PacketBatch batch, int index, int mtu, int from, int type, int code, int rest) {
         Memory memory = batch.memory();
         int sender = Ipv4Header.source(memory, batch.start(index));
@@ -55,7 +59,11 @@ final class IcmpError {
         batch.setTransport(index, IpProtocol.ICMP, icmp);
     }
 
-    /** @param rest the four bytes of the ICMP header that follow the checksum */
+    /**
+     * Rewrites an IPv6 packet into an ICMPv6 error with the given type and code.
+     *
+     * @param rest the four bytes of the ICMP header that follow the checksum
+     */
     static void replaceIpv6(
             PacketBatch batch, int index, int mtu, long fromHigh, long fromLow, int type, int code, int rest) {
         Memory memory = batch.memory();

@@ -30,7 +30,10 @@ public final class IpCheck {
     private static final int OPTION_END = 0;
     private static final int OPTION_NOP = 1;
 
-    /** Limits the work spent on a packet with a long chain of extension headers. No real host sends this many. */
+    /**
+     * The maximum number of IPv6 extension headers, which bounds the parsing work per packet. Legitimate packets have
+     * fewer.
+     */
     private static final int MAX_EXTENSIONS = 8;
 
     private static final int MAX_PACKET = 65_535;
@@ -214,8 +217,9 @@ public final class IpCheck {
             return DropReason.ND_UNANSWERED; // neighbor discovery is link-local and never forwarded (RFC 4861)
         }
         batch.setTransport(i, protocol, at);
-        // All fragments of a packet must take the same path. Only the first has ports, and in IPv6 the others may name
-        // an extension header instead of the protocol, so neither ports nor protocol are hashed.
+        // All fragments of a packet must get the same flow hash. Only the first fragment contains the ports, and later
+        // IPv6 fragments may specify an extension header instead of the transport protocol. Fragments are therefore
+        // hashed by address only.
         int ports = FlowHash.hasPorts(protocol) && !more ? UdpHeader.ports(memory, at) : FlowHash.NO_PORTS;
         batch.setFlow(i, FlowHash.of(from, to, ports, more ? 0 : protocol));
         return null;

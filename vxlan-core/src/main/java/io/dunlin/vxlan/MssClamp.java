@@ -51,7 +51,8 @@ public final class MssClamp {
                 if (TcpHeader.optionWord(memory, tcp, at + 2) <= limit) {
                     return false;
                 }
-                Segmenter.completeChecksum(batch, index); // the incremental update needs a complete checksum
+                // the incremental checksum update below does not work on a partial (offloaded) checksum
+                Segmenter.completeChecksum(batch, index);
                 TcpHeader.setOptionWord(memory, tcp, at + 2, limit);
                 return true;
             }

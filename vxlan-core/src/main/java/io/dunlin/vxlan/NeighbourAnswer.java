@@ -29,7 +29,7 @@ public final class NeighbourAnswer {
     private NeighbourAnswer() {}
 
     /**
-     * Rewrites the ARP request at the start of the packet into a reply.
+     * Rewrites an ARP request into an ARP reply, in place.
      *
      * @return null if the packet has become an encapsulated reply for the originating VTEP; otherwise the reason to
      *     drop it
@@ -93,8 +93,8 @@ public final class NeighbourAnswer {
         }
         long sourceHigh = Ipv6Header.sourceHigh(memory, ip);
         long sourceLow = Ipv6Header.sourceLow(memory, ip);
-        // An unspecified source address means duplicate address detection (RFC 4862 section 5.4). The reply goes to the
-        // all-nodes address, which here reaches only the requester.
+        // An unspecified source address means duplicate address detection (RFC 4862 section 5.4). The reply is
+        // addressed to the all-nodes multicast group, but is tunneled only to the requesting VTEP.
         boolean probe = sourceHigh == 0 && sourceLow == 0;
         if (!NeighbourMessage.areOptionsRight(memory, icmp, bytes)
                 || sourceHigh >>> 56 == 0xff
@@ -107,9 +107,11 @@ public final class NeighbourAnswer {
                 || !(table.route(vni, targetHigh, targetLow) instanceof Route.Local local)) {
             return DropReason.ND_UNANSWERED;
         }
-        int behind = batch.isOpened(index) ? EspRoom.MOST_BEHIND : 0; // the reply will be encrypted too
+        // reserve space for the ESP trailer if the reply will be encrypted
+        int behind = batch.isOpened(index) ? EspRoom.MOST_BEHIND : 0;
         if (!batch.hasRoom(index, Ipv6Header.LENGTH + NeighbourMessage.LENGTH_WITH_MAC + behind)) {
-            return DropReason.ND_UNANSWERED; // the reply is longer than the probe and would overwrite the next datagram
+            // the advertisement is longer than the solicitation and would overwrite the next datagram in the buffer
+            return DropReason.ND_UNANSWERED;
         }
         int flags = NeighbourMessage.FLAG_OVERRIDE | (probe ? 0 : NeighbourMessage.FLAG_SOLICITED);
         Ipv6Header.write(

@@ -7,13 +7,14 @@ import io.dunlin.vxlan.wire.TcpHeader;
 import io.dunlin.vxlan.wire.UdpHeader;
 
 /**
- * The pipeline stage that detects offloads which a peer's Linux VXLAN device delegated to an interface that never
- * performed them. A veth interface accepts partial checksums and GSO packets and forwards them unchanged
- * (docs/adr/0007).
+ * Detects received packets whose checksum or segmentation offload was never performed. This happens if the peer is a
+ * Linux VXLAN device that sends through a veth interface, because a veth accepts partial checksums and GSO packets and
+ * forwards them unchanged (docs/adr/0007).
  *
  * <p>A partial checksum (CHECKSUM_PARTIAL in Linux's include/linux/skbuff.h) is the uninverted sum of the
- * pseudo-header: {@code __tcp_v4_send_check} and {@code udp4_hwcsum} write {@code ~csum_tcpudp_magic(…, 0)}. A complete
- * checksum has that value in one of 65,536 packets, which is harmless because completing it again gives the same value.
+ * pseudo-header: {@code __tcp_v4_send_check} and {@code udp4_hwcsum} write {@code ~csum_tcpudp_magic(…, 0)}. In one of
+ * 65,536 packets, a complete checksum happens to have the same value. Such a false positive is harmless, because
+ * recomputing the checksum gives the same result.
  */
 public final class PeerOffloads {
     private PeerOffloads() {}
@@ -46,7 +47,7 @@ public final class PeerOffloads {
         return transport != PacketBatch.NO_TRANSPORT
                 && (protocol == IpProtocol.TCP || protocol == IpProtocol.UDP)
                 && batch.memory().u16(checksumAt(batch, index)) == unfinished(batch, index)
-                // Linux completes checksums before it fragments a packet
+                // a fragment never has a partial checksum, because Linux computes the checksum before fragmenting
                 && !Segmenter.isFragment(batch.memory(), batch.start(index), transport);
     }
 

@@ -48,7 +48,7 @@ public final class ProbeFrame {
         return IP + (isIpv4 ? Ipv4Header.LENGTH : Ipv6Header.LENGTH) + UdpHeader.LENGTH + BfdHeader.LENGTH;
     }
 
-    /** Returns whether the datagram is a probe frame. The check is cheap for all other datagrams. */
+    /** Returns whether the datagram is a BFD probe frame. Other datagrams are rejected after a few comparisons. */
     public static boolean is(PacketBatch batch, int index) {
         Memory memory = batch.memory();
         int at = batch.start(index);
@@ -156,7 +156,8 @@ public final class ProbeFrame {
             Ipv4Header.write(memory, ip, Ipv4Header.LENGTH + datagram, TTL, IpProtocol.UDP, from.lowInt(), LOOPBACK);
             return ip + Ipv4Header.LENGTH;
         }
-        IpAddress loopback = IpAddress.ofIpv4(LOOPBACK); // as an IPv4-mapped IPv6 address
+        // IPv6 probes are addressed to the IPv4-mapped loopback address
+        IpAddress loopback = IpAddress.ofIpv4(LOOPBACK);
         EthernetHeader.write(memory, at + VxlanHeader.LENGTH, MAC, mac, EthernetHeader.TYPE_IPV6);
         Ipv6Header.write(
                 memory, ip, datagram, IpProtocol.UDP, TTL, from.high(), from.low(), loopback.high(), loopback.low());

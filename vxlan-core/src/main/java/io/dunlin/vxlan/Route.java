@@ -10,7 +10,7 @@ public sealed interface Route {
     /**
      * A route to an endpoint on this node.
      *
-     * @param mac the endpoint's MAC address, which frames addressed to it carry
+     * @param mac the endpoint's MAC address, which is the expected destination MAC of incoming frames
      */
     record Local(PacketDevice device, long mac) implements Route {}
 
@@ -33,7 +33,10 @@ public sealed interface Route {
         }
     }
 
-    /** A route to the network's gateway address. The node itself replies for this address, to local endpoints only. */
+    /**
+     * A route to the network's gateway address. The node itself handles packets for this address, and only those from
+     * local endpoints.
+     */
     record Gateway() implements Route {}
 
     /** A route that drops packets with the given reason. */

@@ -9,10 +9,10 @@ import io.dunlin.vxlan.wire.TcpHeader;
 import io.dunlin.vxlan.wire.UdpHeader;
 
 /**
- * Finds a train: the datagrams that follow a segment and were segmented from the same GSO packet. They have the same
- * length, and their headers differ only in counters and checksums. The test compares ten words per datagram, whereas
- * {@link HeaderRun} and {@link GroCoalescer} read about forty fields. Those two classes handle all packets outside a
- * train.
+ * Finds consecutive received datagrams that were segmented from the same GSO packet, so that they can be coalesced in
+ * bulk. Such datagrams have the same length, and their headers differ only in sequence numbers, IP identifications and
+ * checksums. This class compares ten 64-bit words per datagram, whereas {@link HeaderRun} and {@link GroCoalescer},
+ * which handle all other packets, read about forty header fields.
  *
  * <p>Not thread-safe. Does not allocate.
  */
@@ -20,20 +20,24 @@ final class SegmentTrain {
     private static final int BEFORE_IP = VxlanEncap.OVERHEAD;
     private static final int NO_CHECKSUM = 0;
 
-    /** The headers of the leading segment, starting with the VXLAN header. */
+    /**
+     * The headers of the first segment, starting with the VXLAN header. Later datagrams are compared against these
+     * bytes.
+     */
     private final long[] pattern = new long[PacketBatch.HEAD_ROOM / Long.BYTES];
 
-    /** The bits of the pattern that must match. */
+    /** A bit mask that selects the header bits to compare. */
     private final long[] mask = new long[pattern.length];
 
     private int words;
 
     /**
-     * Returns the index after the last datagram of the train. Does not modify the batch.
+     * Returns the index after the last consecutive datagram that was segmented from the same GSO packet as
+     * {@code leader}. Does not modify the batch.
      *
      * @param leader a segment that passed all checks and was stripped to its payload; its original headers still
-     *     precede the payload
-     * @param headers the length of the leader's IP and transport headers, in bytes
+     *     precede the payload in memory
+     * @param headers the length of that segment's IP and transport headers, in bytes
      * @param limit the exclusive upper bound on the indexes to examine
      */
     int end(PacketBatch batch, int leader, int headers, int limit) {
@@ -65,8 +69,8 @@ final class SegmentTrain {
     }
 
     /**
-     * Returns the index after the datagrams with the leader's length and origin. The length check is the bounds check
-     * for all later reads.
+     * Returns the index of the first datagram after {@code leader} that differs from it in length or sender. The length
+     * comparison also serves as the bounds check for all later reads.
      */
     private static int endOfSameLengthAndOrigin(PacketBatch batch, int leader, int length, int limit) {
         int i = leader + 1;
@@ -83,8 +87,8 @@ final class SegmentTrain {
     }
 
     /**
-     * Loads the pattern and resets the mask. The last word may extend past the packet, at most into
-     * {@link PacketBatch#TAILROOM}.
+     * Copies the reference headers into {@link #pattern} and resets the comparison mask. The last 8-byte read may
+     * extend past the packet, at most into the {@link PacketBatch#TAILROOM}.
      */
     private void loadPattern(Memory memory, int at, int bytes) {
         words = Math.ceilDiv(bytes, Long.BYTES);
@@ -95,15 +99,16 @@ final class SegmentTrain {
         mask[words - 1] <<= (words * Long.BYTES - bytes) * Byte.SIZE;
     }
 
-    /** Excludes two bytes from the comparison, at an even offset from the IP header. */
+    /** Excludes a 16-bit field from the header comparison. The offset is relative to the IP header and must be even. */
     private void ignore(int offset) {
         int at = BEFORE_IP + offset;
         mask[at / Long.BYTES] &= ~(0xffff_0000_0000_0000L >>> at % Long.BYTES * Byte.SIZE);
     }
 
     /**
-     * Checks the IPv4 identifications and header checksums. All other header fields match the leader's, so a checksum
-     * is valid if its one's complement sum with the identification equals the leader's.
+     * Returns the index of the first datagram with an unexpected IPv4 identification or an invalid header checksum. The
+     * rest of each IPv4 header equals that of {@code leader}, so a checksum is valid if the one's complement sum of
+     * identification and checksum is the same as in {@code leader}.
      */
     private static int endOfIdentifications(PacketBatch batch, int leader, int leaderIp, int limit) {
         Memory memory = batch.memory();

@@ -121,8 +121,8 @@ public final class Segmenter {
     /**
      * Segments a GSO packet that passed {@link #check}.
      *
-     * @param before the length of the encapsulation headers that precede the packet and are copied before each segment,
-     *     0 to 46 bytes
+     * @param before the length of the encapsulation headers that precede the packet, 0 to 46 bytes; they are copied to
+     *     every segment
      */
     public static void cut(PacketBatch batch, int index, int before) {
         int headers = headers(batch, index);

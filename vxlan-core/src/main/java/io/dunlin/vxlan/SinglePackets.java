@@ -37,8 +37,8 @@ public final class SinglePackets {
     }
 
     /**
-     * Reverses {@link GroCoalescer}: rebuilds each segment's headers in their original place from those of the first
-     * segment, adjusting lengths, counters and checksums.
+     * Splits a GRO packet back into its segments and sends them individually. Each segment's headers are rebuilt in
+     * place from those of the first segment, with updated lengths, sequence numbers, IP identifications and checksums.
      */
     private static void sendParts(PacketBatch batch, int index, PacketDevice device) {
         Memory memory = batch.memory();

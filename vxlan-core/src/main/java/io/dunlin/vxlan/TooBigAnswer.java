@@ -54,9 +54,10 @@ public final class TooBigAnswer {
     }
 
     /**
-     * Replies to a remote endpoint's packet, using the packet's destination address as the source. The gateway address
-     * cannot be used: it is local to each node, and nodes drop underlay packets that claim it as their source. The
-     * destination address is accepted because the remote node routes it to this VTEP.
+     * Rewrites an oversized packet from a remote endpoint into an ICMP error whose source is the packet's destination
+     * address. The gateway address cannot be the source: it is local to each node, so nodes drop underlay packets that
+     * come from it. The destination address passes the remote node's source check, because that node routes it to this
+     * VTEP.
      *
      * @return the same result as {@link #answer}
      */

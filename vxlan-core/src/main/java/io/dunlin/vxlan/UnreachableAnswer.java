@@ -19,7 +19,7 @@ public final class UnreachableAnswer {
     private UnreachableAnswer() {}
 
     /**
-     * Rewrites a packet that passed {@link IpCheck} into the error.
+     * Rewrites a packet that passed {@link IpCheck} into an ICMP "port unreachable" error.
      *
      * @return true if the packet has become an ICMP error, to be sent back to its source; false, with the packet
      *     unchanged, if an error is forbidden (RFC 1122 section 3.2.2, RFC 4443 section 2.4)

@@ -20,7 +20,11 @@ public final class VxlanDecap {
     private final long[] sourceMac;
     private final long[] destinationMac;
 
-    /** @param capacity the capacity of the batches to be processed */
+    /**
+     * Creates a decapsulator.
+     *
+     * @param capacity the maximum number of packets per batch
+     */
     public VxlanDecap(int capacity) {
         network = new ForwardingTable.Network[capacity];
         etherType = new int[capacity];
@@ -29,8 +33,8 @@ public final class VxlanDecap {
     }
 
     /**
-     * Strips both headers from a packet, or drops it. An accepted packet then starts with an ARP message or an IP
-     * header.
+     * Strips the VXLAN and Ethernet headers from a packet, or drops the packet if it is invalid. An accepted packet
+     * then starts with an ARP message or an IP header.
      */
     public void decap(PacketBatch batch, int index, ForwardingTable table) {
         DropReason validate = validate(batch, index, table);
@@ -45,8 +49,8 @@ public final class VxlanDecap {
         if (!VxlanHeader.checkLength(batch.length(i))) {
             return DropReason.VXLAN_TRUNCATED;
         }
-        // Other flags and reserved fields are ignored on receipt (RFC 7348 section 5), except for the first bit. That
-        // bit is set in every SPI, and distinguishes ESP from VXLAN on the shared port.
+        // Other flags and reserved fields are ignored on receipt (RFC 7348 section 5), except for the most significant
+        // bit. ESP and VXLAN share one UDP port, and that bit, which is set in every ESP SPI, tells them apart.
         int flags = VxlanHeader.flags(memory, at);
         if ((flags & VxlanHeader.FLAG_VNI) == 0 || (flags & 0x80) != 0) {
             return DropReason.VXLAN_FLAGS;

@@ -15,10 +15,11 @@ public final class AeadEngines {
     }
 
     /**
-     * An engine that passed the self-test.
+     * An AES-GCM implementation that passed the self-test, and its measured speed.
      *
-     * @param nanosPerKilobyte the time to encrypt one kilobyte of a long message with AES-128, as the best of a few
-     *     runs in a cold JVM; good enough to choose an engine, but not a benchmark result
+     * @param nanosPerKilobyte the time in nanoseconds to encrypt one kilobyte of a long message with AES-128, taken as
+     *     the best of a few runs in a cold JVM; this is accurate enough to choose an engine, but is not a benchmark
+     *     result
      */
     public record Tested(AeadEngine engine, long nanosPerKilobyte) {}
 
@@ -26,8 +27,8 @@ public final class AeadEngines {
     private record Candidate(String name, Supplier<Probe> probe) {}
 
     /**
-     * The engines in order of speed on packets (docs/adr/0016). The JDK's is always available, so Bouncy Castle is used
-     * only if requested by name.
+     * The AES-GCM implementations, fastest first for packet-sized messages (docs/adr/0016). The JDK implementation is
+     * always available, so Bouncy Castle, which comes last, is used only if requested by name.
      */
     private static final List<Candidate> CANDIDATES = List.of(
             new Candidate("ipsec-mb", IpsecMb::probe),
@@ -44,8 +45,8 @@ public final class AeadEngines {
     }
 
     /**
-     * Returns the best available engine for packets: ipsec-mb, then OpenSSL, then the JDK's. Unlike {@link #find}, this
-     * method loads no further engines.
+     * Loads the fastest available AES-GCM implementation, trying ipsec-mb, OpenSSL and the JDK in that order. Unlike
+     * {@link #find}, this method stops at the first one that is available.
      *
      * @throws IllegalStateException if the engine fails the self-test
      */
@@ -99,13 +100,15 @@ public final class AeadEngines {
         return tested;
     }
 
+    /** Returns the engines that are unavailable on this machine, each with the reason. */
     public List<Probe.Missing> missing() {
         return missing;
     }
 
     /**
-     * Returns the fastest engine other than Bouncy Castle. The JDK's engine is equally slow while interpreted, but
-     * twenty times faster once compiled.
+     * Returns the engine with the best measured speed, excluding Bouncy Castle. Bouncy Castle is excluded because the
+     * measurement runs in a cold JVM: the JDK's engine is just as slow while interpreted, but twenty times faster after
+     * JIT compilation.
      */
     public AeadEngine fastest() {
         Tested best = tested.getFirst();

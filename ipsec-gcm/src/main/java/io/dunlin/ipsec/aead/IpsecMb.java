@@ -146,7 +146,8 @@ final class IpsecMb implements AeadEngine {
 
     /** The library's functions for this CPU. This class must be initialized only after the version has been checked. */
     private static final class Functions {
-        // struct IMB_MGR and struct gcm_context_data, the same in all known versions (intel-ipsec-mb.h)
+        // Field offsets in struct IMB_MGR and the size of struct gcm_context_data, which are the same in all supported
+        // versions (intel-ipsec-mb.h).
         private static final long GCM128_ENC = 256;
         private static final long GCM256_ENC = 272;
         private static final long GCM128_DEC = 280;
@@ -158,12 +159,15 @@ final class IpsecMb implements AeadEngine {
         static final long CONTEXT_SIZE = 88;
         static final long ALIGNMENT = 64;
 
-        /** {@code void (key data, context, out, in, length, nonce, aad, aad length, tag, tag length)} */
+        /**
+         * The native signature of the encrypt and decrypt functions: {@code void (key data, context, out, in, length,
+         * nonce, aad, aad length, tag, tag length)}.
+         */
         private static final FunctionDescriptor CRYPT = FunctionDescriptor.ofVoid(
                 JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG,
                 JAVA_LONG);
 
-        /** {@code void (key, key data)} */
+        /** The native signature of the key expansion functions: {@code void (key, key data)}. */
         private static final FunctionDescriptor PREPARE = FunctionDescriptor.ofVoid(JAVA_LONG, JAVA_LONG);
 
         private static final NativeLibrary LIBRARY = Objects.requireNonNull(load());
@@ -183,7 +187,8 @@ final class IpsecMb implements AeadEngine {
                 var manager = (MemorySegment) create.invokeExact(0L);
                 initialize.invokeExact(manager, MemorySegment.NULL);
                 int errno = (int) error.invokeExact(manager);
-                MANAGER = NativeLibrary.memory(manager.address(), MANAGER_SIZE); // small, and never freed
+                // the IMB_MGR structure is small and is intentionally never freed
+                MANAGER = NativeLibrary.memory(manager.address(), MANAGER_SIZE);
                 OVERLOOKS_VAES = VERSION.overlooksVaes((long) features.invokeExact());
                 INIT_ERROR = errno == 0 ? null : "initialization failed on this CPU: error " + errno;
             } catch (Throwable t) {

@@ -7,7 +7,7 @@ package io.dunlin.ipsec.aead;
  */
 record IpsecMbVersion(int number) {
 
-    // IMB_FEATURE_...
+    // The IMB_FEATURE_* CPU feature flags.
     private static final long AVX2 = 1L << 6;
     private static final long VAES = 1L << 12;
     private static final long VPCLMULQDQ = 1L << 13;
@@ -29,8 +29,9 @@ record IpsecMbVersion(int number) {
     }
 
     /**
-     * Returns whether the library fails to select its fastest AES-GCM code for this CPU. It selects one code path for
-     * all algorithms, and uses VAES only if GFNI is also present. AMD Zen 3 lacks GFNI, which AES-GCM does not need.
+     * Returns whether ipsec-mb fails to use VAES for AES-GCM although the CPU supports it. The library selects one code
+     * path for all algorithms, and enables VAES only if the CPU also has GFNI. AES-GCM does not need GFNI, and AMD Zen
+     * 3 lacks it.
      *
      * @param features the result of {@code imb_get_feature_flags}
      */

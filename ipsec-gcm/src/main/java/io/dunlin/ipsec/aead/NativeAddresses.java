@@ -22,7 +22,8 @@ final class NativeAddresses {
     }
 
     /**
-     * Returns the base address of the memory for an encryption whose offsets passed {@link EncryptionBounds#check}.
+     * Returns the native base address of the memory. The caller must already have validated its offsets with
+     * {@link EncryptionBounds#check}.
      *
      * @param isClosed whether the cipher has been closed and its key memory freed
      */

@@ -14,7 +14,10 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings("restricted")
 final class NativeLibrary {
     private static final Linker LINKER = Linker.nativeLinker();
-    /** Skips the thread state transition. Only for non-blocking calls that take at most a microsecond. */
+    /**
+     * The linker option that skips the JVM's thread state transition around a native call. Use it only for non-blocking
+     * functions that take at most a microsecond.
+     */
     private static final Linker.Option CRITICAL = Linker.Option.critical(false);
 
     private final SymbolLookup symbols;

@@ -133,18 +133,18 @@ final class Openssl implements AeadEngine {
         private static final MethodHandle NEW = LIBRARY.link("EVP_CIPHER_CTX_new", FunctionDescriptor.of(JAVA_LONG));
         private static final MethodHandle FREE =
                 LIBRARY.link("EVP_CIPHER_CTX_free", FunctionDescriptor.ofVoid(JAVA_LONG));
-        /** {@code int (context, cipher, engine, key, nonce, encrypts)} */
+        /** The handle for {@code int EVP_CipherInit_ex(ctx, cipher, engine, key, iv, enc)}. */
         private static final MethodHandle INIT = LIBRARY.linkCritical(
                 "EVP_CipherInit_ex",
                 FunctionDescriptor.of(JAVA_INT, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_INT));
-        /** {@code int (context, out, written, in, length)} */
+        /** The handle for {@code int EVP_CipherUpdate(ctx, out, outl, in, inl)}. */
         private static final MethodHandle UPDATE = LIBRARY.linkCritical(
                 "EVP_CipherUpdate",
                 FunctionDescriptor.of(JAVA_INT, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_INT));
-        /** {@code int (context, out, written)} */
+        /** The handle for {@code int EVP_CipherFinal_ex(ctx, out, outl)}. */
         private static final MethodHandle FINAL = LIBRARY.linkCritical(
                 "EVP_CipherFinal_ex", FunctionDescriptor.of(JAVA_INT, JAVA_LONG, JAVA_LONG, JAVA_LONG));
-        /** {@code int (context, command, length, bytes)} */
+        /** The handle for {@code int EVP_CIPHER_CTX_ctrl(ctx, cmd, length, data)}. */
         private static final MethodHandle CONTROL = LIBRARY.linkCritical(
                 "EVP_CIPHER_CTX_ctrl", FunctionDescriptor.of(JAVA_INT, JAVA_LONG, JAVA_INT, JAVA_INT, JAVA_LONG));
 
@@ -195,7 +195,11 @@ final class Openssl implements AeadEngine {
             }
         }
 
-        /** @param out the output address, or 0 if {@code in} is additional authenticated data */
+        /**
+         * Calls EVP_CipherUpdate and returns whether it succeeded.
+         *
+         * @param out the output address, or 0 if {@code in} is additional authenticated data
+         */
         static boolean update(long context, long out, long written, long in, int length) {
             try {
                 return (int) UPDATE.invokeExact(context, out, written, in, length) == 1;

@@ -14,8 +14,8 @@ import java.util.function.LongSupplier;
  */
 final class SelfTest {
     /**
-     * The message length for the measurement. It is large so that encryption outweighs the still interpreted call
-     * overhead; short messages made OpenSSL appear faster.
+     * The message length for the speed measurement, in bytes. It is large so that encryption time dominates the call
+     * overhead, which is high before JIT compilation. With short messages, OpenSSL wrongly appeared faster.
      */
     private static final int TEXT_LENGTH = 64 << 10;
 

@@ -6,11 +6,11 @@ import io.dunlin.ipsec.Spi;
 import java.util.Map;
 
 /**
- * An immutable snapshot of the security associations in use. The associations themselves keep updating their sequence
- * numbers.
+ * An immutable snapshot of the security associations in use. Only the set of associations is immutable; their sequence
+ * numbers keep advancing.
  *
- * <p>A worker must switch to a new table within {@link RotationConfig#grace}. After that, the keys of removed
- * associations are wiped, and creating a cipher for one of them throws an exception.
+ * <p>A worker thread must switch to a newly published table within {@link RotationConfig#grace}. After that, the keys
+ * of removed associations are wiped, and creating a cipher for one of them throws an exception.
  *
  * @param outbound the outbound association for each peer name; nothing may be sent to a peer without one
  * @param inbound the inbound associations by SPI

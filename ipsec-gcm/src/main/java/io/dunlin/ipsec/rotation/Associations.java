@@ -14,20 +14,24 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The security associations of one incarnation of this node: at most one per ring key, direction and peer incarnation.
- * An association is kept until its ring key is retired, even while the peer is gone, because recreating it would reset
- * its sequence numbers or replay window. A retired ring key never returns, so its associations cannot be recreated.
+ * The security associations that this node has created under its current boot ID: at most one per cluster key,
+ * direction and peer boot ID. An association is kept until its cluster key is retired, even if the peer has left,
+ * because recreating it would reset its sequence numbers or replay window. A retired key is never added again, so its
+ * associations cannot be recreated.
  *
- * <p>The receiver assigns SPIs sequentially, so they are unique among its associations.
+ * <p>This node assigns the SPIs of its inbound associations sequentially, so they are unique.
  */
 final class Associations {
-    /** The maximum number of peer incarnations per key. It bounds memory if a peer floods this node with boot IDs. */
+    /**
+     * The maximum number of security associations per cluster key and direction. It bounds memory use if a peer floods
+     * this node with new boot IDs.
+     */
     private static final int MAX_PER_KEY = 1 << 16;
     /** The high bit, which is set in every SPI that a node chooses. */
     private static final int OWN = 0x8000_0000;
     /**
-     * The replay window size (RFC 6479). It allows two workers to overtake each other by one batch each
-     * (docs/adr/0016).
+     * The replay window size in packets (RFC 6479). It is large enough to tolerate the reordering caused by two worker
+     * threads that each run one batch ahead of the other (docs/adr/0016).
      */
     private static final int REPLAY_WINDOW = 4032;
 
@@ -46,6 +50,8 @@ final class Associations {
     private record Retired(long nanos, List<SaKey> keys) {}
 
     /**
+     * Creates an empty set of security associations.
+     *
      * @param packets the maximum number of packets per association
      * @param firstSpi an arbitrary starting value for SPIs
      */
@@ -60,8 +66,8 @@ final class Associations {
     }
 
     /**
-     * Returns the outbound association for a key and the SPI that the peer offered. Returns null if the limit is
-     * reached, or if the association was created for another SPI.
+     * Returns the outbound security association for a cluster key and peer, creating it with the peer's offered SPI if
+     * necessary. Returns null if {@link #MAX_PER_KEY} is reached, or if the existing association has a different SPI.
      */
     @Nullable
     OutboundSa outbound(RingKey key, Incarnation peer, Spi spi) {
@@ -76,7 +82,10 @@ final class Associations {
         return sa != null && sa.spi().equals(spi) ? sa : null;
     }
 
-    /** Returns the inbound association for a key and a peer, or null if the limit is reached. */
+    /**
+     * Returns the inbound security association for a cluster key and peer, creating it if necessary. Returns null if
+     * {@link #MAX_PER_KEY} is reached.
+     */
     @Nullable
     InboundSa inbound(RingKey key, Incarnation peer) {
         PerKey perKey = byKey.computeIfAbsent(key.id(), _ -> new PerKey());
@@ -84,14 +93,15 @@ final class Associations {
         if (sa == null && perKey.inbound.size() < MAX_PER_KEY) {
             SaKey derived = key.derive(peer, self);
             perKey.keys.add(derived);
-            // One incarnation never needs 2^31 SPIs, so an SPI is not reissued while it is in use.
+            // A node never creates 2^31 inbound associations under one boot ID, so the counter cannot wrap around to an
+            // SPI that is still in use.
             sa = new InboundSa(new Spi(OWN | nextSpi++), derived, true, true, REPLAY_WINDOW);
             perKey.inbound.put(peer, sa);
         }
         return sa;
     }
 
-    /** Returns the inbound associations to offer to a peer. */
+    /** Returns the key IDs and SPIs of the inbound security associations to advertise to a peer. */
     List<Offer> offers(KeyRing ring, Incarnation peer) {
         var offers = new ArrayList<Offer>();
         for (RingKey key : ring.keys()) {
@@ -138,7 +148,10 @@ final class Associations {
         return outbound(key, incarnation, spi);
     }
 
-    /** Removes a key's associations. Their keys are wiped later, when no worker can still be using them. */
+    /**
+     * Removes the security associations derived from a cluster key. Their keys are wiped later, when no worker thread
+     * can still be using them.
+     */
     void retire(KeyId key, long nowNanos) {
         PerKey perKey = byKey.remove(key);
         if (perKey != null) {
@@ -146,7 +159,7 @@ final class Associations {
         }
     }
 
-    /** Removes all associations, because this node is starting a new incarnation. */
+    /** Removes all security associations and schedules their keys to be wiped. */
     void retireAll(long nowNanos) {
         List.copyOf(byKey.keySet()).forEach(key -> retire(key, nowNanos));
     }
@@ -159,8 +172,8 @@ final class Associations {
     }
 
     /**
-     * Retires all associations and returns the instance for this node's next incarnation, which takes over the pending
-     * wipes.
+     * Retires all security associations and returns an empty instance for this node's new boot ID. The new instance
+     * becomes responsible for wiping the retired keys.
      */
     Associations nextIncarnation(BootId boot, long nowNanos) {
         retireAll(nowNanos);

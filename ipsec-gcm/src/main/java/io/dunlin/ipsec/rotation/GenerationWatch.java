@@ -3,10 +3,10 @@ package io.dunlin.ipsec.rotation;
 import java.time.Duration;
 
 /**
- * Detects that this machine may have been restored from a snapshot, after which a node must not keep using its sequence
- * numbers. There are two indicators: a change of the hypervisor's generation ID (VMGENID), and a jump of the wall clock
- * relative to the monotonic clock. A clock correction also triggers detection, which is harmless because starting a new
- * incarnation is always safe.
+ * Detects that this machine may have been restored from a VM snapshot, after which the node must stop using its ESP
+ * keys to avoid reusing sequence numbers. There are two indicators: a change of the hypervisor's generation ID
+ * (VMGENID), and a jump of the wall clock relative to the monotonic clock. A clock correction causes a false positive,
+ * which is harmless because the node merely generates a new boot ID and derives new keys.
  *
  * <p>Not thread-safe.
  */
@@ -16,7 +16,12 @@ public final class GenerationWatch {
     private long aheadNanos;
     private long lastGeneration;
 
-    /** @param tolerance the maximum drift between the two clocks from one check to the next, typically a few seconds */
+    /**
+     * Creates a detector.
+     *
+     * @param tolerance the maximum drift between the wall clock and the monotonic clock from one check to the next,
+     *     typically a few seconds
+     */
     public GenerationWatch(Duration tolerance) {
         this.toleranceNanos = tolerance.toNanos();
     }

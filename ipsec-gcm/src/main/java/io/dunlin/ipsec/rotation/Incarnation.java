@@ -1,4 +1,4 @@
 package io.dunlin.ipsec.rotation;
 
-/** One run of a node, from one start to the next. */
+/** Identifies a running instance of a node by its name and boot ID. Every restart creates a new incarnation. */
 record Incarnation(String name, BootId boot) {}

@@ -12,7 +12,10 @@ import org.jspecify.annotations.Nullable;
  * <p>Immutable, except that retiring a key wipes it in every ring that holds it.
  */
 public final class KeyRing implements AutoCloseable {
-    /** A rotation needs three keys. The remaining capacity is for merging partitions. */
+    /**
+     * The maximum number of keys in the key ring. A key rotation needs three; the rest leave space for the keys that
+     * other nodes bring when a network partition heals.
+     */
     static final int MAX_KEYS = 8;
 
     public static final KeyRing EMPTY = new KeyRing(List.of(), null, 0);
@@ -25,10 +28,12 @@ public final class KeyRing implements AutoCloseable {
     private final long dueMillis;
 
     /**
+     * Creates a key ring.
+     *
      * @param keys the keys in ascending order
      * @param current the ID of the current key, or null if there are no keys
-     * @param dueMillis the wall-clock time of the next rotation, in milliseconds since the epoch. It is stored as state
-     *     so that the schedule survives restarts and leader changes
+     * @param dueMillis the wall-clock time of the next rotation, in milliseconds since the epoch. It is stored with the
+     *     keys so that the schedule survives restarts and leader changes
      */
     KeyRing(List<RingKey> keys, @Nullable KeyId current, long dueMillis) {
         this.keys = List.copyOf(keys);
@@ -64,6 +69,7 @@ public final class KeyRing implements AutoCloseable {
         return keys.isEmpty() ? null : keys.getLast().id();
     }
 
+    /** Returns the time of the next key rotation, in milliseconds since the epoch. */
     public long dueMillis() {
         return dueMillis;
     }
@@ -80,15 +86,18 @@ public final class KeyRing implements AutoCloseable {
     }
 
     /**
-     * Returns whether the given key is newer than all keys in the ring. Only such keys are added, so a retired key
-     * never returns.
+     * Returns whether the given key ID is newer than all keys in this key ring. Only newer keys can be added, which
+     * prevents a retired key from being added again.
      */
     boolean isBehind(@Nullable KeyId id) {
         KeyId newest = newest();
         return id != null && (newest == null || id.isAfter(newest));
     }
 
-    /** Returns a ring with a newer key added for receiving. The very first key becomes current immediately. */
+    /**
+     * Returns a copy of this key ring with a newer key added. The new key is used only for receiving until it is
+     * promoted, except that the first key of an empty ring becomes the current key immediately.
+     */
     KeyRing with(RingKey key, long due) {
         if (!isBehind(key.id()) || isFull()) {
             throw new IllegalArgumentException(key + " cannot be added to " + this);
@@ -98,7 +107,10 @@ public final class KeyRing implements AutoCloseable {
         return new KeyRing(more, current == null ? key.id() : current, due);
     }
 
-    /** Returns a ring in which a newer key is the current one. */
+    /**
+     * Returns a copy of this key ring in which the given key is the current sending key. That key must be newer than
+     * the previous current key.
+     */
     KeyRing promote(KeyId id) {
         if (key(id) == null || current != null && !id.isAfter(current)) {
             throw new IllegalArgumentException("key " + id + " cannot become the current key of " + this);
@@ -106,7 +118,10 @@ public final class KeyRing implements AutoCloseable {
         return new KeyRing(keys, id, dueMillis);
     }
 
-    /** Returns a ring without a superseded key, and wipes that key. */
+    /**
+     * Returns a copy of this key ring without the given key, and wipes that key. The key must be older than the current
+     * key.
+     */
     KeyRing retire(KeyId id) {
         RingKey key = key(id);
         if (key == null || current == null || !current.isAfter(id)) {
@@ -123,8 +138,8 @@ public final class KeyRing implements AutoCloseable {
     }
 
     /**
-     * Derives one key for another purpose from each ring key, newest first, so that the derived keys rotate with the
-     * ring. The caller must wipe them.
+     * Derives a purpose-specific subkey from each key in this key ring, and returns the subkeys, newest first. The
+     * subkeys therefore rotate together with the cluster key. The caller must wipe them.
      */
     public List<byte[]> derived(String purpose) {
         return keys.reversed().stream().map(key -> key.derive(purpose)).toList();

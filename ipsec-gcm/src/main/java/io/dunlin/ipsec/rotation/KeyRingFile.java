@@ -15,14 +15,19 @@ public final class KeyRingFile {
     private final Path directory;
     private final Disk disk;
 
-    /** @param file a path in an existing directory that only the node's user can write to */
+    /**
+     * Creates a key ring store without accessing the file.
+     *
+     * @param file a path in an existing directory that only the node's user can write to
+     */
     public KeyRingFile(Path file) {
         this(file, new RealDisk());
     }
 
     KeyRingFile(Path file, Disk disk) {
         this.file = file.toAbsolutePath();
-        this.directory = this.file.resolveSibling("."); // also works for a file in the root directory
+        // the parent directory, even if the file is in the root directory
+        this.directory = this.file.resolveSibling(".");
         this.temporary = this.file.resolveSibling(this.file.getFileName() + ".new");
         this.disk = disk;
     }

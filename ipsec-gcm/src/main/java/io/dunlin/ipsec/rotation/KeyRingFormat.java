@@ -56,7 +56,11 @@ final class KeyRingFormat {
         return out.put(hash(out.array(), length - HASH)).array();
     }
 
-    /** @throws KeyRingException if the bytes are not a complete key ring of a supported version */
+    /**
+     * Decodes the contents of a key ring file.
+     *
+     * @throws KeyRingException if the bytes are not a complete key ring of a supported version
+     */
     static KeyRing decode(byte[] data) throws KeyRingException {
         if (data.length < HEADER + HASH || data.length > MAX_LENGTH) {
             throw new KeyRingException(
@@ -71,14 +75,14 @@ final class KeyRingFormat {
         }
         int end = data.length - HASH;
         if (!Arrays.equals(hash(data, end), Arrays.copyOfRange(data, end, data.length))) {
-            throw new KeyRingException("truncated or damaged: its hash does not match");
+            throw new KeyRingException("truncated or corrupt: checksum mismatch");
         }
         var keys = new ArrayList<RingKey>();
         try {
             return read(ByteBuffer.wrap(data, MAGIC.length + 1, end - MAGIC.length - 1), keys);
         } catch (IllegalArgumentException | BufferUnderflowException e) {
             keys.forEach(RingKey::close);
-            throw new KeyRingException("malformed, although its hash matches: " + e);
+            throw new KeyRingException("malformed despite a valid checksum: " + e);
         }
     }
 
@@ -87,7 +91,7 @@ final class KeyRingFormat {
         int count = in.get();
         int current = in.get();
         if (count < 0 || count > KeyRing.MAX_KEYS || current < 0 || current >= Math.max(count, 1)) {
-            throw new IllegalArgumentException(count + " keys, of which " + current + " is current");
+            throw new IllegalArgumentException("invalid key count " + count + " or current key index " + current);
         }
         for (int i = 0; i < count; i++) {
             var id = new KeyId(in.getLong(), in.getLong());

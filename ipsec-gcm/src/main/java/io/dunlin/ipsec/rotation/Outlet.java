@@ -13,9 +13,9 @@ public interface Outlet {
      */
     void send(String to, byte[] message);
 
-    /** Persists the ring for the next start, replacing the previous one. */
+    /** Persists the key ring so that it survives a restart, replacing the previously stored key ring. */
     void store(KeyRing ring);
 
-    /** Makes the data path use this table from now on. */
+    /** Publishes a new table of security associations to the data path. */
     void publish(AssociationTable table);
 }

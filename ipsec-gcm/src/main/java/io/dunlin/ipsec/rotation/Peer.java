@@ -8,7 +8,10 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** The key rotation state for one other node: the status last received from it, and the status sent to it. */
+/**
+ * The key rotation protocol state for one remote node: the last status message received from that node, and the last
+ * one sent to it.
+ */
 final class Peer {
     private final String name;
 
@@ -20,8 +23,8 @@ final class Peer {
     private Incarnation incarnation;
 
     /**
-     * Another boot ID that has used the peer's name: either a new incarnation, or an old one whose messages were
-     * delayed.
+     * An unverified boot ID seen in a status message from this peer, or null. It means either that the peer has
+     * restarted, or that a delayed message from before a restart has arrived.
      */
     @Nullable
     private BootId claimant;
@@ -53,7 +56,7 @@ final class Peer {
     @Nullable
     private KeyId chosen;
 
-    // ---- the peer's entries in the association table
+    // ---- the peer's entries in the security association table
 
     @Nullable
     private Incarnation tableIncarnation;
@@ -61,7 +64,10 @@ final class Peer {
     @Nullable
     private OutboundSa outboundSa;
 
-    /** The state advertised to a peer, which is repeated in every status until it changes. */
+    /**
+     * The key rotation state that this node advertises to a peer. It is repeated in every status message until it
+     * changes.
+     */
     record Advertisement(
             @Nullable BootId to,
             boolean wantsRotation,
@@ -69,7 +75,11 @@ final class Peer {
             @Nullable KeyId sendsBy,
             List<Offer> offers) {}
 
-    /** @param number the value from which the sequence numbers of statuses sent to the peer continue */
+    /**
+     * Creates the state for a peer that has not sent any message yet.
+     *
+     * @param number the initial sequence number for status messages sent to the peer
+     */
     Peer(String name, long number) {
         this.name = name;
         this.number = number;
@@ -83,13 +93,13 @@ final class Peer {
         return name;
     }
 
-    /** Returns the peer's incarnation, or null until a status has been received. */
+    /** Returns the peer's name and current boot ID, or null if no status message has been received from it. */
     @Nullable
     Incarnation incarnation() {
         return incarnation;
     }
 
-    /** Returns whether the peer is alive and has sent a status. A rotation waits only for such peers. */
+    /** Returns whether the peer is alive and has sent a status message. A key rotation waits only for such peers. */
     boolean isParticipating() {
         return isAlive && incarnation != null;
     }
@@ -115,8 +125,8 @@ final class Peer {
     }
 
     /**
-     * Suspends traffic to the peer until it acknowledges a new status, confirming that its offers are still valid. Used
-     * after either side was unreachable or paused.
+     * Suspends encrypted traffic to the peer until it acknowledges a new status message, which confirms that the SPIs
+     * it advertised are still valid. Called after either node was unreachable or paused.
      */
     void requireConfirmation() {
         confirmedFrom = ++number;
@@ -127,11 +137,11 @@ final class Peer {
         return acknowledged >= confirmedFrom;
     }
 
-    // ------------------------------------------------------------------ received statuses
+    // ------------------------------------------------------------------ received status messages
 
     /**
-     * Applies a received status. Returns false if it is outdated, or comes from an unverified incarnation, which then
-     * becomes the {@link #claimant}.
+     * Applies a status message received from the peer. Returns false if the message is outdated or has an unverified
+     * boot ID. An unverified boot ID is recorded in {@link #claimant} so that it can be challenged.
      */
     boolean apply(Status status, BootId ownBoot) {
         if (incarnation == null || isProven(status, ownBoot)) {
@@ -147,7 +157,8 @@ final class Peer {
         newest = status.newest();
         wantsRotation = status.wantsRotation();
         if (ownBoot.equals(status.to())) {
-            // Cap at the last number sent, so that an invented number cannot acknowledge future statuses.
+            // Cap the acknowledgement at the last sequence number sent, so that a bogus value cannot acknowledge future
+            // messages.
             acknowledged = Math.max(acknowledged, Math.min(status.seen(), number));
             offers = status.offers();
             sendsBy = status.sendsBy();
@@ -169,7 +180,8 @@ final class Peer {
     }
 
     /**
-     * Returns whether the claimant acknowledged a status sent after its claim, which only a live incarnation can do.
+     * Returns whether a status message verifies the peer's new boot ID. It does so if it acknowledges a message that
+     * was sent after the boot ID was first seen, which rules out a delayed message from an earlier process.
      */
     private boolean isProven(Status status, BootId ownBoot) {
         return status.from().equals(claimant)
@@ -178,18 +190,21 @@ final class Peer {
                 && status.seen() <= number;
     }
 
-    /** Returns the unverified boot ID that claims to be this peer, or null if there is none. */
+    /** Returns the unverified boot ID most recently received from this peer, or null if there is none. */
     @Nullable
     BootId claimant() {
         return claimant;
     }
 
-    /** Returns the status that a claimant must acknowledge to prove that it is alive. */
+    /**
+     * Returns a challenge for an unverified boot ID: a status message that the peer must acknowledge to prove that the
+     * boot ID is current.
+     */
     Status challenge(BootId ownBoot, BootId claims) {
         return new Status(ownBoot, claims, number, claimantNumber, true, false, null, null, List.of());
     }
 
-    /** Discards the negotiated state, because one of the two nodes has a new incarnation. */
+    /** Discards the negotiated keys and SPIs, because this node or the peer has a new boot ID. */
     void resetNegotiation() {
         offers = List.of();
         sendsBy = null;
@@ -208,7 +223,10 @@ final class Peer {
         return null;
     }
 
-    /** Returns whether the peer may still send with a key that was offered to it. */
+    /**
+     * Returns whether the peer may still be encrypting with the given key, that is, it has not reported switching to a
+     * newer key.
+     */
     boolean maySendWith(KeyId key) {
         return sendsBy == null || !sendsBy.isAfter(key);
     }
@@ -217,12 +235,12 @@ final class Peer {
         return key.equals(sendsBy);
     }
 
-    // ------------------------------------------------------------------ sent statuses
+    // ------------------------------------------------------------------ sent status messages
 
     /**
-     * Selects the key for sending to the peer: the current key if the peer offers it, otherwise the newest that it
-     * offers. A key older than the last selection is never chosen, because the peer may have stopped accepting it.
-     * Returns null if no key qualifies.
+     * Selects the cluster key for sending to the peer: the current key if the peer accepts it, otherwise the newest key
+     * that the peer accepts. The selection never moves back to an older key, because the peer may have retired that
+     * key. Returns null if no key qualifies.
      */
     @Nullable
     KeyId choose(KeyRing ring) {
@@ -241,7 +259,7 @@ final class Peer {
     }
 
     /**
-     * Returns whether the peer acknowledges a status that this incarnation has not sent yet, which means that this
+     * Returns whether the peer acknowledges a sequence number that this node has not sent yet. That indicates that this
      * machine was restored from a snapshot.
      */
     boolean acknowledgesUnsentStatus(Status status, BootId ownBoot) {
@@ -251,20 +269,20 @@ final class Peer {
                 && status.seen() > number;
     }
 
-    /** Schedules a status that the peer must acknowledge, even though nothing has changed. */
+    /** Schedules a status message that the peer must acknowledge, even if the advertised state has not changed. */
     void requestAck() {
         number++;
         isUrgent = true;
     }
 
-    /** Schedules the reply that the peer requested. */
+    /** Schedules an immediate status message, because the peer requested a reply. */
     void scheduleReply() {
         isUrgent = true;
     }
 
     /**
-     * Records the peer's incarnation and outbound association, and returns whether either changed, so that the table
-     * must be rebuilt.
+     * Records the peer's boot ID and outbound security association. Returns true if either has changed, in which case
+     * the security association table must be rebuilt.
      */
     boolean updateTableEntry(@Nullable OutboundSa by) {
         boolean isNew = !Objects.equals(incarnation, tableIncarnation) || by != outboundSa;
@@ -284,7 +302,7 @@ final class Peer {
         return true;
     }
 
-    /** Returns whether a status must be sent or retransmitted. */
+    /** Returns whether a status message must be sent or retransmitted to the peer. */
     boolean isDue(long nowNanos, long retryNanos) {
         return isUrgent || acknowledged < number && nowNanos - sentNanos >= retryNanos;
     }

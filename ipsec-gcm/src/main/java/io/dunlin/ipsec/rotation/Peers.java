@@ -12,13 +12,13 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** All current and former peers, with queries over their combined state. */
+/** The key rotation state of all known peers, live or not, with queries across all of them. */
 final class Peers implements Iterable<Peer> {
     private final NavigableMap<String, Peer> byName = new TreeMap<>(); // sorted, so that iteration is deterministic
 
     /**
-     * The highest status number sent to any forgotten peer. New entries continue from it, because a returning peer
-     * remembers the old numbers.
+     * The highest status message sequence number sent to any removed peer. Newly added peers continue from this number,
+     * because a peer that rejoins still remembers the old sequence numbers and would ignore lower ones.
      */
     private long highestForgottenNumber;
 
@@ -54,24 +54,29 @@ final class Peers implements Iterable<Peer> {
         return byName.values().iterator();
     }
 
-    /** Returns the peers that a rotation waits for. */
+    /** Returns the peers that take part in key rotation: those that are alive and have sent a status message. */
     private Collection<Peer> participating() {
         return byName.values().stream().filter(Peer::isParticipating).toList();
     }
 
-    /** Returns whether every live peer has sent a status, so that {@link #areInSyncWith} covers all of them. */
+    /**
+     * Returns whether every live peer has sent a status message, so that {@link #areInSyncWith} covers all live peers.
+     */
     boolean haveAllReported() {
         return byName.values().stream().allMatch(peer -> !peer.isAlive() || peer.isParticipating());
     }
 
-    /** Returns whether all participating peers have a confirmed status and none has a newer key than the ring. */
+    /**
+     * Returns whether the state of every participating peer is confirmed to be up to date, and no such peer has a key
+     * newer than those in the given key ring.
+     */
     boolean areInSyncWith(KeyRing ring) {
         return participating().stream().allMatch(peer -> peer.isConfirmed() && !ring.isBehind(peer.newest()));
     }
 
     /**
-     * Returns whether any peer requests a rotation of this ring's newest key. Requests for older keys have already been
-     * satisfied.
+     * Returns whether any peer has requested that the newest key in the key ring be rotated. Requests that refer to an
+     * older key are ignored, because that key has already been replaced.
      */
     boolean wantRotation(KeyRing ring) {
         return participating().stream()
@@ -94,7 +99,7 @@ final class Peers implements Iterable<Peer> {
         return participating().stream().anyMatch(peer -> peer.maySendWith(key));
     }
 
-    /** Returns the peers that have a newer key than the ring. */
+    /** Returns the peers that have a key newer than all keys in the given key ring. */
     List<Peer> aheadOf(KeyRing ring) {
         return participating().stream()
                 .filter(peer -> ring.isBehind(peer.newest()))
@@ -102,8 +107,8 @@ final class Peers implements Iterable<Peer> {
     }
 
     /**
-     * Returns the peers that the current rotation is waiting for: those that do not offer the newest key yet or, once
-     * all do, those that still send with an older key.
+     * Returns the names of the peers that the current key rotation is waiting for. These are the peers that do not
+     * accept the newest key yet or, once all peers accept it, those that still encrypt with an older key.
      */
     List<String> behind(KeyRing ring) {
         KeyId newest = ring.newest();

@@ -10,8 +10,8 @@ import java.util.Arrays;
 import java.util.random.RandomGenerator;
 
 /**
- * A key in the ring. It never encrypts packets directly; the keys of security associations are derived from it. The key
- * is stored off-heap and wiped on close.
+ * A cluster key in the {@link KeyRing}. It never encrypts packets directly; the keys of security associations are
+ * derived from it. The key is stored off-heap and wiped on close.
  */
 public final class RingKey implements AutoCloseable {
     static final int AES_128_LENGTH = 16;
@@ -80,7 +80,9 @@ public final class RingKey implements AutoCloseable {
         }
     }
 
-    /** Derives a key for another purpose, which is the same for all holders of this key. The caller must wipe it. */
+    /**
+     * Derives a purpose-specific subkey. All nodes that have this key derive the same subkey. The caller must wipe it.
+     */
     byte[] derive(String purpose) {
         byte[] bytes = copy();
         try {

@@ -33,7 +33,8 @@ import java.util.random.RandomGenerator;
  * milliseconds since the epoch.
  */
 public final class Rotation implements AutoCloseable {
-    private static final int HARD_LIMIT = 2; // as a multiple of the packet count that triggers a rotation
+    // a security association stops sending at this multiple of the packet count that triggers a key rotation
+    private static final int HARD_LIMIT = 2;
 
     /**
      * The maximum number of messages per tick, not counting replies. It keeps socket buffers from overflowing when all
@@ -57,8 +58,8 @@ public final class Rotation implements AutoCloseable {
     private boolean isTableStale;
 
     /**
-     * Whether the state advertised to all peers must be recomputed. A status from one peer affects only what is
-     * advertised to that peer.
+     * Whether the advertised state must be recomputed for every peer. A received status message does not set this flag,
+     * because it affects only the state advertised to its sender.
      */
     private boolean areAdvertisementsStale;
 
@@ -78,9 +79,11 @@ public final class Rotation implements AutoCloseable {
     private long malformed;
 
     /**
+     * Creates the key rotation state machine for this node.
+     *
      * @param name the name of this node
-     * @param boot the boot ID of this incarnation
-     * @param ring the ring loaded from {@link KeyRingFile}, or the empty ring; this object takes ownership of it
+     * @param boot the current boot ID of this node
+     * @param ring the key ring loaded from {@link KeyRingFile}, or the empty ring; this object takes ownership of it
      * @param random the source of key material, which must be cryptographically secure in production
      */
     public Rotation(
@@ -119,16 +122,17 @@ public final class Rotation implements AutoCloseable {
     }
 
     /**
-     * Declares that the member list is believed to be complete. The cluster's first key can then be generated without
-     * waiting for the grace period: it replaces no key, so no slow member can be left with an older one.
+     * Declares that the member list is believed to be complete, so that the cluster's first key can be generated
+     * without waiting for the grace period. This is safe for the first key, because no member can still be using an
+     * older key.
      */
     public void knowsAllMembers() {
         areAllKnown = true;
     }
 
     /**
-     * Removes a member that has left permanently. A member that merely failed is kept, because packets may still reach
-     * it.
+     * Removes a member that has left the cluster permanently. A member that has only been declared failed is kept,
+     * because it may still be reachable on the data path.
      */
     public void forget(String peer) {
         peers.forget(peer);
@@ -137,15 +141,18 @@ public final class Rotation implements AutoCloseable {
         publish();
     }
 
-    /** Requests a key rotation as soon as possible, whichever node is the leader. */
+    /**
+     * Requests a key rotation as soon as possible. If this node is not the leader, the request is passed on to the
+     * leader.
+     */
     public void rotate() {
         isRotationRequested = true;
     }
 
     /**
-     * Starts a new incarnation because this node may have been restored from a snapshot. The node cannot know which
-     * sequence numbers it used after the snapshot, so all current associations are retired. Call this before encrypting
-     * any further packet.
+     * Switches to a new boot ID because this node may have been restored from a snapshot. The node cannot know which
+     * ESP sequence numbers it used after the snapshot was taken, so all current security associations are retired. Call
+     * this before encrypting any further packet.
      */
     public void beginAnew(BootId boot, long nowNanos) {
         associations = associations.nextIncarnation(boot, nowNanos);
@@ -195,7 +202,10 @@ public final class Rotation implements AutoCloseable {
         pendingPeers.clear();
     }
 
-    /** Performs periodic work. Call this a few times per second, and after a pause before sending any packet. */
+    /**
+     * Advances key rotation and retransmits unacknowledged messages. Call this a few times per second. After the
+     * process has been suspended, call it before sending any packet.
+     */
     public void tick(long nowNanos, long wallMillis) {
         detectPause(nowNanos);
         capDueTime(wallMillis);
@@ -210,7 +220,8 @@ public final class Rotation implements AutoCloseable {
         areAdvertisementsStale |= desired != wantsRotation;
         wantsRotation = desired;
         pollRandomPeer(nowNanos);
-        if (areAdvertisementsStale) { // refreshing a thousand peers on every tick would dominate a node's CPU time
+        // recomputing the advertised state for a thousand peers on every tick would dominate the node's CPU time
+        if (areAdvertisementsStale) {
             refreshAll();
         }
         publish();
@@ -228,16 +239,16 @@ public final class Rotation implements AutoCloseable {
     }
 
     /**
-     * Returns the peers that the current rotation is waiting for: those that do not offer the newest key yet or, once
-     * all do, those that still send with an older key.
+     * Returns the names of the peers that the current key rotation is waiting for. These are the peers that do not
+     * accept the newest key yet or, once all peers accept it, those that still encrypt with an older key.
      */
     public List<String> waitingFor() {
         return peers.behind(ring);
     }
 
     /**
-     * Returns whether a peer has acknowledged a status that this incarnation never sent, which means that this machine
-     * was restored from a snapshot. The caller must then call {@link #beginAnew} immediately.
+     * Returns whether this machine was evidently restored from a snapshot, because a peer acknowledged a status message
+     * that this node has not sent yet. The caller must then call {@link #beginAnew} immediately.
      */
     public boolean isSetBack() {
         return isSetBack;
@@ -258,7 +269,7 @@ public final class Rotation implements AutoCloseable {
         ring.close();
     }
 
-    // ------------------------------------------------------------------ the four steps
+    // ------------------------------------------------------------------ rotation steps
 
     private boolean isLeader() {
         return rule.leader(members).equals(name);
@@ -356,7 +367,10 @@ public final class Rotation implements AutoCloseable {
         tickedNanos = nowNanos;
     }
 
-    /** Caps the due time, so that a time set by a faulty clock cannot postpone rotation for years. */
+    /**
+     * Limits the time of the next key rotation to one interval from now, so that a time set by a faulty clock cannot
+     * postpone rotation for years.
+     */
     private void capDueTime(long wallMillis) {
         long latest = wallMillis + config.interval().toMillis();
         if (!ring.isEmpty() && ring.dueMillis() > latest) {
@@ -391,7 +405,8 @@ public final class Rotation implements AutoCloseable {
         if (!isTaken && claimant != null && claimant.equals(status.from())) {
             outlet.send(peer.name(), RotationCodec.encode(peer.challenge(own, claimant)));
         } else if (isTaken || status.answer()) {
-            if (status.answer()) { // reply even to an outdated status, so that a restored peer detects the rollback
+            // reply even to an outdated status message, so that a peer restored from a snapshot can detect the restore
+            if (status.answer()) {
                 peer.scheduleReply();
             }
             pendingPeers.add(peer);
@@ -439,7 +454,7 @@ public final class Rotation implements AutoCloseable {
         return advertisement;
     }
 
-    /** Sends a status to each live peer that has not acknowledged the latest one. Dead peers are skipped. */
+    /** Sends a status message to each live peer that has not acknowledged the latest one. */
     private void sendDueStatuses(long nowNanos) {
         long retry = config.retry().toNanos();
         int left = MAX_MESSAGES_PER_TICK;

@@ -58,11 +58,15 @@ public record RotationConfig(
         }
     }
 
+    /** Returns a copy with a different key rotation interval. */
     public RotationConfig every(Duration other) {
         return new RotationConfig(keyLength, other, packets, bytes, mtu, grace, retry, pause);
     }
 
-    /** Returns a copy with different timeouts, for unusually slow networks and for tests. */
+    /**
+     * Returns a copy with a different grace period, retransmission interval and pause threshold, for unusually slow
+     * networks and for tests.
+     */
     public RotationConfig waiting(Duration otherGrace, Duration otherRetry, Duration otherPause) {
         return new RotationConfig(keyLength, interval, packets, bytes, mtu, otherGrace, otherRetry, otherPause);
     }

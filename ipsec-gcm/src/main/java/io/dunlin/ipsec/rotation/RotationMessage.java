@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A key rotation message between two nodes. It must only be sent over an encrypted channel between authenticated
- * members, because a grant contains a key.
+ * members, because a {@link Grant} message contains a secret key.
  */
 sealed interface RotationMessage {
     /**

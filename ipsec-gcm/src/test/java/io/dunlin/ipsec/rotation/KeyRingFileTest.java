@@ -127,8 +127,7 @@ class KeyRingFileTest {
         assertThatThrownBy(() -> KeyRingFormat.decode(later)).hasMessage("version 2 is not supported: expected 1");
         byte[] torn = whole.clone();
         torn[60] ^= 1;
-        assertThatThrownBy(() -> KeyRingFormat.decode(torn))
-                .hasMessage("truncated or damaged: its hash does not match");
+        assertThatThrownBy(() -> KeyRingFormat.decode(torn)).hasMessage("truncated or corrupt: checksum mismatch");
         Path path = directory.resolve("ring");
         new KeyRingFile(path).write(ring(1));
         Files.write(path, new byte[KeyRingFormat.MAX_LENGTH + 1]);

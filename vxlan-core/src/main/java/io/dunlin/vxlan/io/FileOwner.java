@@ -49,7 +49,7 @@ public final class FileOwner {
         }
     }
 
-    /** Looks up a user by UID. The lookup treats the string as a number unless a user has it as a name. */
+    /** Looks up a user by numeric UID. The JDK first tries the string as a user name, and then parses it as a UID. */
     private static UserPrincipal user(String number) throws IOException {
         return FileSystems.getDefault().getUserPrincipalLookupService().lookupPrincipalByName(number);
     }

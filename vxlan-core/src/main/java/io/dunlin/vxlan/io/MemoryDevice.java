@@ -29,7 +29,7 @@ public final class MemoryDevice implements PacketDevice {
     private final PacketRing inbound;
     private final TrafficCount traffic = new TrafficCount();
     private final Object writing = new Object();
-    /** Serializes the workers that share the device. */
+    /** The lock that serializes {@link #send} calls from worker threads that share this device. */
     private final Object sending = new Object();
 
     private final Object reading = new Object();
@@ -45,6 +45,8 @@ public final class MemoryDevice implements PacketDevice {
     private volatile boolean closed;
 
     /**
+     * Creates a device with empty queues.
+     *
      * @param name a human-readable name
      * @param mtu the network's inner MTU, in bytes, as returned by {@link #mtu}; larger packets cause an ICMP error
      */
@@ -113,8 +115,9 @@ public final class MemoryDevice implements PacketDevice {
         waiting.lock();
         try {
             long left = timeout.toNanos();
-            // This volatile write precedes the queue check, and send() publishes before it reads the count, so at least
-            // one side sees the other.
+            // To avoid a lost wakeup, register as a waiter (a volatile write) before checking the queue. send() does
+            // the opposite: it enqueues before reading the waiter count. So either this thread sees the packet, or
+            // send() sees the waiter.
             addWaitingReaders(1);
             int bytes = read(into);
             while (bytes == 0 && left > 0) {
@@ -134,9 +137,9 @@ public final class MemoryDevice implements PacketDevice {
     }
 
     /**
-     * Delegates to another device, which processes packets directly in the worker's batch. That device gets all
-     * incoming packets, so {@link #read} returns none. Its outgoing packets are sent in addition to those passed to
-     * {@link #write}. Closing this device also closes the other.
+     * Installs a delegate device, which processes packets directly in the worker thread's batch. The delegate receives
+     * all incoming packets, so {@link #read} returns none. The delegate's outgoing packets are sent in addition to
+     * those passed to {@link #write}. Closing this device also closes the delegate.
      */
     public void handOver(PacketDevice other) {
         other.signalTo(() -> worker.raise());
@@ -147,8 +150,8 @@ public final class MemoryDevice implements PacketDevice {
     }
 
     /**
-     * Reverses {@link #handOver}, so that incoming packets can be {@linkplain #read read} here again. The caller must
-     * close the other device.
+     * Removes the delegate installed by {@link #handOver}, so that {@link #read} returns incoming packets again. The
+     * caller must close the delegate.
      */
     public void takeBack() {
         delegate = null;
@@ -216,8 +219,8 @@ public final class MemoryDevice implements PacketDevice {
     }
 
     /**
-     * Returns false unless a delegate accepts GSO packets: the application receives packets as on the wire, within the
-     * MTU and with complete checksums.
+     * Returns whether the delegate device accepts GSO packets, or false if there is no delegate. The application itself
+     * always receives packets as on the wire: within the MTU and with complete checksums.
      */
     @Override
     public boolean takesSuperPackets(int protocol) {

@@ -16,7 +16,12 @@ public final class MemoryUnderlay {
     private final BiPredicate<InetAddress, InetAddress> passes;
     private final Map<InetSocketAddress, MemoryUdpSocket> sockets = new ConcurrentHashMap<>();
 
-    /** @param passes tests whether packets from the first address currently reach the second */
+    /**
+     * Creates an underlay with no sockets.
+     *
+     * @param passes a predicate that tests whether packets from a source address can currently reach a destination
+     *     address
+     */
     public MemoryUnderlay(BiPredicate<InetAddress, InetAddress> passes) {
         this.passes = passes;
     }

@@ -32,7 +32,7 @@ public final class NioPoller implements Poller {
     @Override
     public void add(Pollable source, Duty duty) throws IOException {
         if (source.descriptor() != Pollable.NO_DESCRIPTOR) {
-            throw new IllegalArgumentException("a portable worker cannot wait for a file descriptor");
+            throw new IllegalArgumentException("the NIO poller does not support native file descriptors");
         }
         if (source instanceof NioUdpSocket socket) {
             socket.channel().register(selector, SelectionKey.OP_READ, socket);

@@ -33,9 +33,9 @@ public interface PacketDevice extends Pollable, AutoCloseable {
 
     /**
      * Delivers packets {@code from} (inclusive) to {@code to} (exclusive) to the workload, skipping dropped packets. A
-     * {@linkplain PacketBatch#isCut segmented} packet is delivered as its segments, and a
-     * {@linkplain PacketBatch#isPart coalesced segment} is delivered with the first packet of its chain. Packets that
-     * the device rejects are marked as dropped ({@code DEVICE_FULL}, {@code DEVICE_DOWN}, {@code DEVICE_REFUSED}).
+     * {@linkplain PacketBatch#isCut segmented} packet is delivered as individual segments, and a
+     * {@linkplain PacketBatch#isPart coalesced segment} is delivered as part of its GRO packet. Packets that the device
+     * rejects are marked as dropped ({@code DEVICE_FULL}, {@code DEVICE_DOWN}, {@code DEVICE_REFUSED}).
      */
     void send(PacketBatch batch, int from, int to);
 

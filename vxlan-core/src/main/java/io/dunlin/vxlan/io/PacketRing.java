@@ -41,7 +41,11 @@ final class PacketRing implements AutoCloseable {
     @SuppressWarnings("unused") // accessed through TAIL: total bytes produced
     private long tail;
 
-    /** @param bytes the capacity: a power of two, at least twice the maximum packet size */
+    /**
+     * Allocates an empty ring buffer.
+     *
+     * @param bytes the capacity in bytes: a power of two, at least twice the maximum packet size
+     */
     PacketRing(int bytes) {
         if (Integer.bitCount(bytes) != 1 || bytes < 2 * (MAX_PACKET + HEADER)) {
             throw new IllegalArgumentException("invalid ring size of " + bytes
@@ -65,7 +69,7 @@ final class PacketRing implements AutoCloseable {
         if (length < 0 || length > MAX_PACKET) {
             throw new IllegalArgumentException("packet of " + length + " bytes: expected at most " + MAX_PACKET);
         }
-        long at = (long) TAIL.get(this); // plain: only the producer writes it
+        long at = (long) TAIL.get(this); // a plain read is enough, because only the producer writes the tail
         int slot = (int) (at & bytes - 1);
         int record = record(length);
         int skipped = record <= bytes - slot ? 0 : bytes - slot;
@@ -91,7 +95,7 @@ final class PacketRing implements AutoCloseable {
 
     /** Returns the length of the next packet in bytes, or -1 if the ring is empty. Consumer only. */
     int nextLength() {
-        long at = (long) HEAD.get(this); // plain: only the consumer writes it
+        long at = (long) HEAD.get(this); // a plain read is enough, because only the consumer writes the head
         if (at == (long) TAIL.getAcquire(this)) {
             return -1;
         }
@@ -99,7 +103,7 @@ final class PacketRing implements AutoCloseable {
         long length = memory.get(ValueLayout.JAVA_LONG, slot);
         if (length == SKIP) {
             HEAD.setRelease(this, at + bytes - slot);
-            return nextLength(); // a record always follows a SKIP marker, because both are published together
+            return nextLength(); // a packet always follows a SKIP marker, because the producer publishes both together
         }
         return (int) length;
     }

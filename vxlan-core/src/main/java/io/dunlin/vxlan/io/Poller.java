@@ -7,12 +7,15 @@ import java.io.IOException;
  * to the worker thread or, before the worker starts, to the thread that creates it.
  */
 public interface Poller extends Signal, AutoCloseable {
-    /** Registers {@code source}. {@link #ready} returns {@code duty} whenever the source has packets to receive. */
+    /**
+     * Registers a packet source with its handler. {@link #ready} returns the handler, {@code duty}, whenever the source
+     * has packets to receive.
+     */
     void add(Pollable source, Duty duty) throws IOException;
 
     /**
-     * Deregisters {@code source}. Must be called before the source is closed. Its duty is not run again, even by a
-     * caller that is still iterating over the results of the last {@link #poll}.
+     * Deregisters a packet source. Must be called before the source is closed. The source's handler is not run again,
+     * even by a caller that is still iterating over the results of the last {@link #poll}.
      */
     void remove(Pollable source) throws IOException;
 
@@ -24,7 +27,7 @@ public interface Poller extends Signal, AutoCloseable {
      */
     int poll(long timeoutNanos) throws IOException;
 
-    /** Returns the duty of the {@code index}-th source that the last {@link #poll} found ready. */
+    /** Returns the handler of the {@code index}-th packet source that the last {@link #poll} found ready. */
     Duty ready(int index);
 
     @Override

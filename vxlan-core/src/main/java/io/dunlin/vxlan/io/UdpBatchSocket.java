@@ -17,8 +17,8 @@ public interface UdpBatchSocket extends Pollable, AutoCloseable {
 
     /**
      * Appends received datagrams to the batch until none are left or the batch is full. Each sender is recorded as the
-     * packet's {@linkplain PacketBatch#peerHigh peer}. A datagram larger than a slot is appended and marked as dropped
-     * ({@code DATAGRAM_TRUNCATED}).
+     * packet's {@linkplain PacketBatch#peerHigh peer}. A datagram that exceeds the batch's receive buffer size is
+     * appended and marked as dropped ({@code DATAGRAM_TRUNCATED}).
      *
      * @return the number of datagrams appended
      * @throws IOException if the socket has failed permanently

@@ -32,7 +32,7 @@ public final class Counters {
     }
 
     private static void add(long[] cells, int index, long amount) {
-        long before = cells[index]; // plain: only this thread writes it
+        long before = cells[index]; // a plain read is enough, because only this thread writes the counter
         CELL.setOpaque(cells, index, before + amount);
     }
 

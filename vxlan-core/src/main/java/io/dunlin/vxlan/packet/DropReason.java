@@ -8,7 +8,7 @@ package io.dunlin.vxlan.packet;
  */
 public enum DropReason {
     // ---- the underlay datagram and its VXLAN header
-    DATAGRAM_TRUNCATED("datagram larger than the receive slot"),
+    DATAGRAM_TRUNCATED("datagram larger than the receive buffer"),
     VXLAN_TRUNCATED("datagram shorter than a VXLAN header"),
     VXLAN_FLAGS("VXLAN header without the valid-VNI flag, or not VXLAN at all"),
     UNKNOWN_VNI("VNI does not belong to any network on this node"),
@@ -50,11 +50,11 @@ public enum DropReason {
     // ---- output
     DEVICE_FULL("the queue of the endpoint's device is full"),
     DEVICE_DOWN("the endpoint's device is down or has been deleted"),
-    DEVICE_REFUSED("the endpoint's device refused the packet"),
+    DEVICE_REFUSED("the endpoint's device rejected the packet"),
     UNDERLAY_FULL("the socket's send buffer or the interface's queue is full"),
     UNDERLAY_TOO_BIG("the underlay's path MTU is smaller than the packet"),
     UNDERLAY_UNREACHABLE("the underlay has no route to the VTEP"),
-    UNDERLAY_REFUSED("the socket refused the packet"),
+    UNDERLAY_REFUSED("the socket rejected the packet"),
 
     // ---- offloads
     OFFLOAD("the device's GSO or checksum offload metadata is inconsistent with the packet"),

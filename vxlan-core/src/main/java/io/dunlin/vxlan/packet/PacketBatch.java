@@ -31,24 +31,28 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PacketBatch implements AutoCloseable {
     /**
-     * The free bytes before a received packet. They fit the headers of an ICMPv6 error (48), Ethernet (14), VXLAN (8),
-     * and ESP with UDP (24). The value is a multiple of 64 so that packets start on a cache line.
+     * The number of free bytes before a received packet. This is enough for the headers of an ICMPv6 error (48),
+     * Ethernet (14), VXLAN (8), and ESP with UDP (24). The value is a multiple of 64 so that packets start on a cache
+     * line.
      */
     public static final int HEADROOM = 128;
 
     /**
-     * The free bytes after a maximum-size packet: the ESP padding (3), trailer (2) and integrity check value (16),
-     * rounded up.
+     * The number of free bytes after a maximum-size packet, reserved for the ESP padding (3), trailer (2) and integrity
+     * check value (16), and rounded up.
      */
     public static final int TAILROOM = 64;
 
-    /** The maximum number of packets per slot and of segments per GSO packet. It equals Linux's UDP_MAX_SEGMENTS. */
+    /**
+     * The maximum number of datagrams per receive buffer, and of segments per GSO packet. It equals Linux's
+     * UDP_MAX_SEGMENTS.
+     */
     public static final int MAX_SEGMENTS = 128;
 
     /**
-     * The space for a segment's head, in bytes. A head consists of the encapsulation headers (46 with ESP) and the
-     * segment's IP and transport headers. The space exceeds the longest IPv4 and TCP headers (60 + 60), and allows for
-     * some IPv6 extension headers.
+     * The buffer size for the headers of one GSO segment, in bytes. The buffer holds the encapsulation headers (46
+     * bytes with ESP) and the segment's IP and transport headers. It fits the longest IPv4 and TCP headers (60 bytes
+     * each), or IPv6 with some extension headers.
      */
     public static final int HEAD_ROOM = 192;
 
@@ -66,7 +70,7 @@ public final class PacketBatch implements AutoCloseable {
 
     private static final int MAX_BYTE_LIMIT = 64 << 20;
 
-    /** The maximum number of bytes that encryption adds before and after a segment's head and payload. */
+    /** The maximum number of bytes that encryption adds to a GSO segment. */
     private static final int MAX_ENCRYPTION_OVERHEAD = 64;
 
     private static final int NONE = -1;
@@ -74,7 +78,7 @@ public final class PacketBatch implements AutoCloseable {
     private static final byte ECN = 3;
     private static final byte OPENED = 4;
 
-    /** Replaces the memory of a closed batch. */
+    /** An empty buffer that replaces the packet memory when the batch is closed. */
     private static final Memory NO_MEMORY = Memory.of(new byte[0]);
 
     private Memory memory;
@@ -102,7 +106,8 @@ public final class PacketBatch implements AutoCloseable {
     private final long[] peerLow;
     private final int[] peerPort;
     /**
-     * Each packet's ECN bits and {@link #OPENED} flag, packed into one byte because they are compared for every packet.
+     * Each packet's ECN bits and its "was decrypted" flag ({@link #OPENED}). They are packed into one byte so that the
+     * fast path can compare both at once.
      */
     private final byte[] arrival;
 
@@ -116,7 +121,10 @@ public final class PacketBatch implements AutoCloseable {
     private final int[] headLength;
     private final int[] body;
     private final int[] cutPayload;
-    /** The offset of each packet's first contiguous datagram, or {@link #NONE}. */
+    /**
+     * For each encrypted GSO packet, the offset of its first datagram in the encryption output area; otherwise
+     * {@link #NONE}.
+     */
     private final int[] contiguousStart;
 
     private final int[] fullDatagram;
@@ -125,7 +133,7 @@ public final class PacketBatch implements AutoCloseable {
     private final int[] first;
 
     /**
-     * Creates a batch with capacity for one packet per slot, or the segments of a GSO packet. See
+     * Creates a batch whose capacity is one packet per receive buffer plus the segments of one GSO packet. See
      * {@link #PacketBatch(int, int, int)}.
      */
     public PacketBatch(int slots, int room) {
@@ -133,10 +141,12 @@ public final class PacketBatch implements AutoCloseable {
     }
 
     /**
-     * @param slots the number of receive slots, 1 to 1024
-     * @param room the maximum size of one receive, 576 to 65,535 bytes
+     * Creates a batch that is full after receiving 64 KiB.
+     *
+     * @param slots the number of receive buffers, 1 to 1024
+     * @param room the size of each receive buffer, 576 to 65,535 bytes
      * @param capacity the total number of packets and GSO segments, from slots + {@link #MAX_SEGMENTS} to 16,384. The
-     *     batch is full once the remaining capacity might not suffice for another slot.
+     *     batch is full once the remaining capacity might be too small for the packets of one more receive buffer.
      */
     public PacketBatch(int slots, int room, int capacity) {
         this(slots, room, capacity, DEFAULT_BYTE_LIMIT);
@@ -145,8 +155,8 @@ public final class PacketBatch implements AutoCloseable {
     /**
      * Creates a batch like {@link #PacketBatch(int, int, int)}, with a byte limit other than 64 KiB.
      *
-     * @param enoughBytes the number of received bytes at which the batch is {@linkplain #isFull full} even if slots
-     *     remain, from 1 byte to 64 MiB
+     * @param enoughBytes the number of received bytes at which the batch is {@linkplain #isFull full} even if it has
+     *     unused receive buffers, from 1 byte to 64 MiB
      */
     public PacketBatch(int slots, int room, int capacity, int enoughBytes) {
         if (enoughBytes < 1 || enoughBytes > MAX_BYTE_LIMIT) {
@@ -196,14 +206,16 @@ public final class PacketBatch implements AutoCloseable {
         this.first = new int[capacity];
     }
 
-    /** Returns the offset of the area for contiguous datagrams, which follows the slots and the segment heads. */
+    /**
+     * Returns the offset of the encryption output area, which follows the receive buffers and the GSO segment headers.
+     */
     private int contiguousAreaStart() {
         return slots * slotSize + capacity * HEAD_ROOM;
     }
 
     /**
-     * Returns the size of the area for contiguous datagrams: the batch's maximum payload plus the maximum overhead of
-     * every segment.
+     * Returns the size of the encryption output area: the batch's maximum payload plus the maximum overhead of every
+     * segment.
      */
     private int contiguousAreaSize() {
         return enoughBytes + room + capacity * (HEAD_ROOM + MAX_ENCRYPTION_OVERHEAD);
@@ -214,12 +226,12 @@ public final class PacketBatch implements AutoCloseable {
         return memory;
     }
 
-    /** Returns the number of receive slots. */
+    /** Returns the number of receive buffers (slots) in this batch. */
     public int slots() {
         return slots;
     }
 
-    /** Returns the number of slots in use. */
+    /** Returns the number of receive buffers in use. */
     public int slotsUsed() {
         return slotsUsed;
     }
@@ -229,7 +241,7 @@ public final class PacketBatch implements AutoCloseable {
         return capacity;
     }
 
-    /** Returns the maximum number of bytes that can be received into one slot. */
+    /** Returns the size of each receive buffer, in bytes. */
     public int room() {
         return room;
     }
@@ -244,20 +256,25 @@ public final class PacketBatch implements AutoCloseable {
         return bytes;
     }
 
-    /** Returns whether the batch is full: all slots are in use, or it has reached its byte or segment limit. */
+    /**
+     * Returns whether the batch is full: all receive buffers are in use, or it has reached its byte or segment limit.
+     */
     public boolean isFull() {
         return slotsUsed == slots || bytes >= enoughBytes || segments > capacity - MAX_SEGMENTS;
     }
 
     /**
-     * Returns how many more receives fit, even if each yields {@link #MAX_SEGMENTS} packets. The result is at least 1
-     * unless the batch is full.
+     * Returns the number of receive operations that the batch still has capacity for, assuming that each yields
+     * {@link #MAX_SEGMENTS} packets. The result is at least 1 unless the batch is full.
      */
     public int receivesLeft() {
         return Math.min(slots - slotsUsed, (capacity - segments) / MAX_SEGMENTS);
     }
 
-    /** Returns the number of bytes remaining until the batch is full. The last receive may exceed it. */
+    /**
+     * Returns the number of bytes remaining until the batch reaches its byte limit. The limit is soft: the last receive
+     * operation may exceed it.
+     */
     public int bytesLeft() {
         return Math.max(0, enoughBytes - bytes);
     }
@@ -272,12 +289,12 @@ public final class PacketBatch implements AutoCloseable {
         bytes = 0;
     }
 
-    /** Returns the offset in {@link #memory()} for the next receive. {@link #room()} bytes are available there. */
+    /** Returns the offset in {@link #memory()} of the next free receive buffer, which has {@link #room()} bytes. */
     public int nextStart() {
         return slotStart(slotsUsed);
     }
 
-    /** Returns the offset for a receive into the given slot, for callers that receive into several slots at once. */
+    /** Returns the offset of the given receive buffer, for callers that fill several buffers with one system call. */
     public int slotStart(int slot) {
         return Objects.checkIndex(slot, slots) * slotSize + HEADROOM;
     }
@@ -386,9 +403,9 @@ public final class PacketBatch implements AutoCloseable {
     }
 
     /**
-     * Ensures that {@code bytes} can be prepended. If another packet directly precedes this one, this packet and its
-     * {@link #transport} offset are moved to a higher offset. The packet must have been shortened by enough to make
-     * that possible.
+     * Ensures that {@code bytes} bytes can be prepended to the packet. If there is not enough headroom, the packet data
+     * is moved toward the end of its buffer and the {@link #transport} offset is adjusted. The caller must first
+     * truncate the packet so that it still fits after the move.
      */
     public void ensureHeadroom(int index, int bytes) {
         int missing = floor[index] + bytes - start[index];
@@ -437,6 +454,7 @@ public final class PacketBatch implements AutoCloseable {
         return flow[index];
     }
 
+    /** Sets the packet's {@linkplain #flow flow hash}. */
     public void setFlow(int index, int hash) {
         flow[index] = hash;
     }
@@ -454,6 +472,7 @@ public final class PacketBatch implements AutoCloseable {
         return protocol[index] & 0xff;
     }
 
+    /** Sets the packet's IP protocol number and the offset of its transport header. */
     public void setTransport(int index, int protocol, int at) {
         this.protocol[index] = (byte) protocol;
         transport[index] = at;
@@ -502,6 +521,7 @@ public final class PacketBatch implements AutoCloseable {
         return (arrival[index] & OPENED) != 0;
     }
 
+    /** Marks the packet as authenticated and decrypted. */
     public void setOpened(int index) {
         arrival[index] |= OPENED;
     }
@@ -522,6 +542,7 @@ public final class PacketBatch implements AutoCloseable {
         return segmentSize[index];
     }
 
+    /** Returns whether the packet is a GSO or GRO packet. */
     public boolean isSuperPacket(int index) {
         return segmentSize[index] != 0;
     }
@@ -572,18 +593,18 @@ public final class PacketBatch implements AutoCloseable {
     }
 
     /**
-     * Splits a GSO packet into {@link #segments}. Each consists of an uninitialized {@link #head} and a {@link #body},
-     * which is its part of the payload.
+     * Splits a GSO packet into {@link #segments}. Each segment consists of an uninitialized header buffer
+     * ({@link #head}) and a slice of the original payload ({@link #body}).
      *
      * @param headers the length of the packet's headers, in bytes
-     * @param headBytes the length of each head, up to {@link #HEAD_ROOM}
+     * @param headBytes the length of each segment's headers, up to {@link #HEAD_ROOM}
      * @throws IllegalArgumentException if there would be more than {@link #MAX_SEGMENTS} segments
      */
     public void cut(int index, int headers, int headBytes) {
         int count = segmentsOf(length[index] - headers, segmentSize[index]);
         if (count > MAX_SEGMENTS || headBytes > HEAD_ROOM || headsUsed + count > capacity) {
             throw new IllegalArgumentException(
-                    "cannot split into " + count + " segments with heads of " + headBytes + " bytes");
+                    "cannot split into " + count + " segments with headers of " + headBytes + " bytes");
         }
         heads[index] = slots * slotSize + headsUsed * HEAD_ROOM;
         headsUsed += count;
@@ -594,8 +615,9 @@ public final class PacketBatch implements AutoCloseable {
     }
 
     /**
-     * Reserves contiguous {@link #datagram}s that are sent instead of a segmented packet's heads and bodies. All but
-     * the last have the same length. Their contents are uninitialized, and the heads and bodies are not modified.
+     * Reserves contiguous output space for the encrypted {@linkplain #datagram datagrams} of a segmented packet. These
+     * datagrams are then sent instead of the plaintext segments, which are not modified. The reserved space is
+     * uninitialized.
      *
      * @param full the length of each datagram except the last, in bytes
      * @param last the length of the last datagram, in bytes
@@ -616,17 +638,17 @@ public final class PacketBatch implements AutoCloseable {
     }
 
     /**
-     * Makes segment {@code k} of a segmented packet contiguous by copying its head in front of its payload. This
+     * Makes segment {@code k} of a segmented packet contiguous by copying its headers in front of its payload. This
      * overwrites the payload of earlier segments, so segments must be processed from first to last.
      *
-     * @param before the number of bytes to reserve before the head
+     * @param before the number of bytes to reserve before the headers
      * @return the offset of the first reserved byte
      * @throws IllegalArgumentException if there is not enough headroom
      */
     public int gather(int index, int k, int before) {
         int at = body(index, k) - headLength[index];
         if (at - before < floor[index]) {
-            throw new IllegalArgumentException("no headroom for " + before + " bytes before a head");
+            throw new IllegalArgumentException("no headroom for " + before + " bytes before the segment's headers");
         }
         memory.copy(head(index, k), at, headLength[index]);
         return at - before;
@@ -637,6 +659,7 @@ public final class PacketBatch implements AutoCloseable {
         return (payload + size - 1) / size;
     }
 
+    /** Returns whether the GSO packet has been split into segments by {@link #cut}. */
     public boolean isCut(int index) {
         return heads[index] != NONE;
     }
@@ -646,12 +669,12 @@ public final class PacketBatch implements AutoCloseable {
         return isCut(index) ? segmentCount[index] : 1;
     }
 
-    /** Returns the offset of segment {@code k}'s head in {@link #memory()}. */
+    /** Returns the offset of segment {@code k}'s headers in {@link #memory()}. */
     public int head(int index, int k) {
         return heads[index] + k * HEAD_ROOM;
     }
 
-    /** Returns the length of each segment's head, in bytes. */
+    /** Returns the length of each segment's headers, in bytes. */
     public int headLength(int index) {
         return headLength[index];
     }
@@ -700,10 +723,10 @@ public final class PacketBatch implements AutoCloseable {
     }
 
     /**
-     * Appends {@code part}, already stripped to its payload, to the coalesced packet that starts with packet
-     * {@code index}. The part is then no longer sent separately.
+     * Appends the segment {@code part}, already stripped to its payload, to the GRO packet that starts with packet
+     * {@code index}. The segment is then no longer sent separately.
      *
-     * @param last the current last part of the chain, which is {@code index} if nothing has been appended yet
+     * @param last the GRO packet's current last segment, which is {@code index} if nothing has been appended yet
      */
     public void join(int index, int last, int part) {
         next[last] = part;
@@ -711,9 +734,9 @@ public final class PacketBatch implements AutoCloseable {
     }
 
     /**
-     * Detaches the first part of a coalesced packet and makes it an ordinary packet. The next part becomes the first.
+     * Detaches the first segment of a GRO packet and makes it an ordinary packet.
      *
-     * @return the next part, or {@link #NO_PACKET} if there is none
+     * @return the index of the next segment, or {@link #NO_PACKET} if there is none
      */
     public int detach(int index) {
         int part = next[index];
@@ -723,7 +746,7 @@ public final class PacketBatch implements AutoCloseable {
         return part;
     }
 
-    /** Returns the next part of a coalesced packet, or {@link #NO_PACKET} after the last. */
+    /** Returns the index of the next segment of a GRO packet, or {@link #NO_PACKET} after the last segment. */
     public int next(int index) {
         return next[index];
     }
@@ -734,8 +757,8 @@ public final class PacketBatch implements AutoCloseable {
     }
 
     /**
-     * Marks the packet and all parts coalesced into it as dropped, so that later stages skip them. An earlier drop
-     * reason is kept.
+     * Marks the packet and all segments coalesced into it as dropped, so that they are not processed further. If a
+     * packet was already dropped, its original drop reason is kept.
      */
     public void drop(int index, DropReason reason) {
         for (int part = index; part != NO_PACKET; part = next[part]) {
@@ -746,7 +769,7 @@ public final class PacketBatch implements AutoCloseable {
     }
 
     /**
-     * Clears the drop mark of the packet and all parts coalesced into it, so that sending can be retried another way.
+     * Clears the dropped state of the packet and all segments coalesced into it, so that the packet can be sent again.
      */
     public void revive(int index) {
         for (int part = index; part != NO_PACKET; part = next[part]) {

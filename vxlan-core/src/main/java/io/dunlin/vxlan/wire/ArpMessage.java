@@ -33,8 +33,8 @@ public final class ArpMessage {
     private ArpMessage() {}
 
     /**
-     * Returns whether {@code available} bytes can hold a message. The accessors rely on this as their only bounds
-     * check.
+     * Returns whether {@code available} bytes are enough for an ARP message. Call this first: the accessors do not
+     * check the packet length.
      */
     public static boolean checkLength(int available) {
         return available >= LENGTH;

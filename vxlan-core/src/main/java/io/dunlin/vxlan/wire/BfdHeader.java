@@ -23,7 +23,10 @@ package io.dunlin.vxlan.wire;
  * }</pre>
  */
 public final class BfdHeader {
-    /** The UDP port to which Seamless BFD requests are sent and from which replies come (RFC 7881). */
+    /**
+     * The well-known UDP port of Seamless BFD: the destination port of requests and the source port of replies (RFC
+     * 7881).
+     */
     public static final int SEAMLESS_PORT = 7784;
 
     public static final int VERSION_DIAGNOSTIC = 0;
@@ -50,7 +53,8 @@ public final class BfdHeader {
     private BfdHeader() {}
 
     /**
-     * Returns whether {@code available} bytes can hold a packet. The accessors rely on this as their only bounds check.
+     * Returns whether {@code available} bytes are enough for a BFD packet. Call this first: the accessors do not check
+     * the packet length.
      */
     public static boolean checkLength(int available) {
         return available >= LENGTH;

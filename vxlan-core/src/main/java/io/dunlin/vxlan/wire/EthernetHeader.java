@@ -34,7 +34,8 @@ public final class EthernetHeader {
     private EthernetHeader() {}
 
     /**
-     * Returns whether {@code available} bytes can hold a header. The accessors rely on this as their only bounds check.
+     * Returns whether {@code available} bytes are enough for an Ethernet header. Call this first: the accessors do not
+     * check the packet length.
      */
     public static boolean checkLength(int available) {
         return available >= LENGTH;

@@ -28,7 +28,7 @@ public final class Fragmenter {
         this.identification = new AtomicInteger(identification);
     }
 
-    /** Passes the packet to {@code network}, as fragments if it exceeds the MTU. */
+    /** Passes the packet to the {@code network} consumer, fragmenting it first if it exceeds the MTU. */
     public void cut(IpPacket packet, Consumer<ByteBuffer> network) {
         ByteBuffer whole = packet.bytes();
         if (whole.remaining() <= mtu) {
@@ -44,9 +44,12 @@ public final class Fragmenter {
     }
 
     /**
-     * Sends a payload that does not fit into one packet as fragments. Unlike an {@link IpPacket}, it can have the full 65,535 bytes that IPv6 allows.
+     * Fragments an IP payload that does not fit in one packet, and passes the fragments to the {@code network}
+     * consumer. Unlike the payload of an {@link IpPacket}, this payload may have the full 65,535 bytes that IPv6
+     * allows.
      *
-     * @param payload the transport header with its final checksum, and the data; the position is not changed
+     * @param payload the transport header with its final checksum, followed by the data; the buffer's position is not
+     *     changed
      */
     public void cut(IpAddress from, IpAddress to, int protocol, ByteBuffer payload, Consumer<ByteBuffer> network) {
         int headerLength = IpHeader.length(from) + (from.isIpv4() ? 0 : Ipv6Extension.LENGTH);

@@ -53,7 +53,8 @@ public final class IcmpHeader {
     private IcmpHeader() {}
 
     /**
-     * Returns whether {@code available} bytes can hold a header. The accessors rely on this as their only bounds check.
+     * Returns whether {@code available} bytes are enough for an ICMP header. Call this first: the accessors do not
+     * check the packet length.
      */
     public static boolean checkLength(int available) {
         return available >= LENGTH;
@@ -89,9 +90,9 @@ public final class IcmpHeader {
         int after = type << 8 | (before & 0xff);
         memory.u16(at, after);
         int checksum = InternetChecksum.update(memory.u16(at + CHECKSUM), before, after);
-        // An echo reply whose identifier, sequence number and payload are 0 is the only all-zero message. Its checksum
-        // must be 0xffff, but the incremental update yields 0, as it also does for a payload that sums to 0xffff.
-        // 0xffff is valid in both cases.
+        // An echo reply with identifier 0, sequence number 0 and an all-zero payload needs the checksum 0xffff, but the
+        // incremental update yields 0. The update also yields 0 if the payload sums to 0xffff. Since 0xffff is a valid
+        // checksum in both cases, the payload need not be inspected.
         if (checksum == 0 && after == 0 && memory.i32(at + REST) == 0) {
             checksum = 0xffff;
         }
@@ -116,10 +117,12 @@ public final class IcmpHeader {
         setChecksum(memory, at, InternetChecksum.finish(pseudo + InternetChecksum.sum(memory, at, bytes)));
     }
 
+    /** Returns whether the checksum of an ICMPv4 message is valid. */
     public static boolean isChecksumRightIpv4(Memory memory, int at, int bytes) {
         return InternetChecksum.isRight(InternetChecksum.sum(memory, at, bytes));
     }
 
+    /** Returns whether the checksum of an ICMPv6 message, which covers the IPv6 pseudo-header, is valid. */
     public static boolean isChecksumRightIpv6(Memory memory, int ip, int at, int bytes) {
         long pseudo = InternetChecksum.pseudoHeaderIpv6(memory, ip, IpProtocol.ICMPV6, bytes);
         return InternetChecksum.isRight(pseudo + InternetChecksum.sum(memory, at, bytes));

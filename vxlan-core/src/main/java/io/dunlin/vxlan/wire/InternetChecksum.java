@@ -16,7 +16,7 @@ public final class InternetChecksum {
     private static final boolean LITTLE_ENDIAN = ByteOrder.nativeOrder() == ByteOrder.LITTLE_ENDIAN;
     private static final long LOW_HALF = 0xffff_ffffL;
 
-    /** The minimum length in bytes at which the loop outweighs its setup cost. */
+    /** The minimum input length, in bytes, at which the vectorized checksum loop is worth its setup cost. */
     private static final int LOOP_THRESHOLD = 128;
 
     private InternetChecksum() {}
@@ -102,8 +102,8 @@ public final class InternetChecksum {
     }
 
     /**
-     * Returns the term that removes a 16-bit field from a partial sum that includes it. The field must not be the only
-     * data in that sum.
+     * Returns the value to add to a partial sum in order to subtract a 16-bit field from it, in one's complement
+     * arithmetic. The sum must also cover other data.
      */
     public static long without(int value) {
         return word(~value);
@@ -137,9 +137,9 @@ public final class InternetChecksum {
      */
     public static void complete(Memory memory, int from, int at, int end) {
         int checksum = finish(sum(memory, from, end - from));
-        // In UDP, 0 means "no checksum" and is sent as 0xffff (RFC 768). In TCP it stays 0, because receivers treat
-        // 0xffff as a faulty update (RFC 1624). This is branch-free because only one packet in 65,536 would take the
-        // branch and deoptimize the code.
+        // UDP sends a computed checksum of 0 as 0xffff, because 0 means "no checksum" (RFC 768). TCP must keep 0,
+        // because receivers treat 0xffff as the result of a faulty incremental update (RFC 1624). The code is
+        // branch-free because a branch taken by only one packet in 65,536 would cause a JIT deoptimization.
         int isUdp = (at - from ^ UdpHeader.CHECKSUM) - 1 >> 31;
         int isZero = checksum - 1 >> 31;
         memory.u16(at, checksum | isUdp & isZero & 0xffff);

@@ -44,8 +44,8 @@ public final class Ipv4Header {
     private Ipv4Header() {}
 
     /**
-     * Returns whether {@code available} bytes can hold a header without options. The accessors rely on this as their
-     * only bounds check.
+     * Returns whether {@code available} bytes are enough for an IPv4 header without options. Call this first: the
+     * accessors do not check the packet length.
      */
     public static boolean checkLength(int available) {
         return available >= LENGTH;
@@ -69,7 +69,7 @@ public final class Ipv4Header {
         return memory.u16(at + FRAGMENT);
     }
 
-    /** Returns whether the packet is a fragment, whether first, last or in between. */
+    /** Returns whether the packet is a fragment: the MF flag is set or the fragment offset is nonzero. */
     public static boolean isFragment(Memory memory, int at) {
         return (fragment(memory, at) & (MORE_FRAGMENTS | OFFSET_MASK)) != 0;
     }
@@ -98,9 +98,10 @@ public final class Ipv4Header {
         return memory.u8(at + offset);
     }
 
+    /** Returns whether the header checksum is valid. */
     public static boolean isChecksumRight(Memory memory, int at, int headerLength) {
-        // Almost all headers have no options, and a constant length lets the JIT remove the branches: 2 ns of the 18 ns
-        // in IpCheckBenchmark.
+        // Almost all headers have no options. Passing a constant length for that case lets the JIT remove branches,
+        // which saves 2 of the 18 ns measured by IpCheckBenchmark.
         long sum = headerLength == LENGTH
                 ? InternetChecksum.sum(memory, at, LENGTH)
                 : InternetChecksum.sum(memory, at, headerLength);

@@ -20,8 +20,8 @@ public final class Ipv6Extension {
     private Ipv6Extension() {}
 
     /**
-     * Returns whether {@code available} bytes can hold a minimum-size header. The accessors rely on this as their only
-     * bounds check.
+     * Returns whether {@code available} bytes are enough for a minimum-size extension header. Call this first: the
+     * accessors do not check the packet length.
      */
     public static boolean checkLength(int available) {
         return available >= LENGTH;
@@ -47,7 +47,7 @@ public final class Ipv6Extension {
         return memory.u8(at + ROUTING_TYPE);
     }
 
-    /** Returns the offset from a fragment header, in bytes. */
+    /** Returns the fragment offset field of a fragment header, converted to bytes. */
     public static int fragmentOffset(Memory memory, int at) {
         return memory.u16(at + FRAGMENT_OFFSET) & ~7;
     }

@@ -28,7 +28,8 @@ public final class Ipv6Header {
     private Ipv6Header() {}
 
     /**
-     * Returns whether {@code available} bytes can hold a header. The accessors rely on this as their only bounds check.
+     * Returns whether {@code available} bytes are enough for an IPv6 header. Call this first: the accessors do not
+     * check the packet length.
      */
     public static boolean checkLength(int available) {
         return available >= LENGTH;

@@ -42,6 +42,7 @@ public record MacAddress(long bits) {
         return new MacAddress(HexFormat.fromHexDigitsToLong(text.replace(":", "")));
     }
 
+    /** Returns whether the address is a multicast or broadcast address. */
     public static boolean isGroup(long bits) {
         return (bits & GROUP) != 0;
     }

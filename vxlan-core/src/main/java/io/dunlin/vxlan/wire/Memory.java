@@ -21,8 +21,8 @@ public final class Memory {
     private static final boolean IS_NETWORK_ORDER = ByteOrder.nativeOrder() == ByteOrder.BIG_ENDIAN;
 
     private final MemorySegment segment;
-    // A single buffer in host order, with explicit byte swaps: a second buffer would double the state to load for
-    // accesses.
+    // Use one buffer in host byte order and swap bytes explicitly. A second, big-endian buffer would double the number
+    // of buffer fields that accesses have to load.
     private final ByteBuffer buffer;
 
     private Memory(MemorySegment segment, ByteBuffer buffer) {
@@ -36,7 +36,7 @@ public final class Memory {
      * this object reachable for the duration of the call.
      */
     public static Memory allocate(int bytes) {
-        // alignedSlice trims both ends
+        // Over-allocate by two cache lines, because alignedSlice trims both ends.
         ByteBuffer buffer = ByteBuffer.allocateDirect(bytes + 2 * CACHE_LINE)
                 .alignedSlice(CACHE_LINE)
                 .slice(0, bytes);
@@ -74,43 +74,53 @@ public final class Memory {
         return buffer.capacity();
     }
 
+    /** Reads an unsigned byte. */
     public int u8(int at) {
         return buffer.get(at) & 0xff;
     }
 
+    /** Writes the low 8 bits of a value. */
     public void u8(int at, int value) {
         buffer.put(at, (byte) value);
     }
 
+    /** Reads an unsigned 16-bit value in network byte order. */
     public int u16(int at) {
         return IS_NETWORK_ORDER ? buffer.getShort(at) & 0xffff : Short.reverseBytes(buffer.getShort(at)) & 0xffff;
     }
 
+    /** Writes a 16-bit value in network byte order. */
     public void u16(int at, int value) {
         buffer.putShort(at, IS_NETWORK_ORDER ? (short) value : Short.reverseBytes((short) value));
     }
 
+    /** Reads a 32-bit value in network byte order. */
     public int i32(int at) {
         return IS_NETWORK_ORDER ? buffer.getInt(at) : Integer.reverseBytes(buffer.getInt(at));
     }
 
+    /** Writes a 32-bit value in network byte order. */
     public void i32(int at, int value) {
         buffer.putInt(at, IS_NETWORK_ORDER ? value : Integer.reverseBytes(value));
     }
 
+    /** Reads an unsigned 48-bit value, such as a MAC address, in network byte order. */
     public long u48(int at) {
         return (long) u16(at) << 32 | Integer.toUnsignedLong(i32(at + 2));
     }
 
+    /** Writes a 48-bit value in network byte order. */
     public void u48(int at, long value) {
         u16(at, (int) (value >>> 32));
         i32(at + 2, (int) value);
     }
 
+    /** Reads a 64-bit value in network byte order. */
     public long i64(int at) {
         return IS_NETWORK_ORDER ? buffer.getLong(at) : Long.reverseBytes(buffer.getLong(at));
     }
 
+    /** Writes a 64-bit value in network byte order. */
     public void i64(int at, long value) {
         buffer.putLong(at, IS_NETWORK_ORDER ? value : Long.reverseBytes(value));
     }
@@ -144,7 +154,8 @@ public final class Memory {
      * Returns whether two ranges of {@code bytes} bytes are equal. Intended for headers of at most a few dozen bytes.
      */
     public boolean areEqual(int one, int other, int bytes) {
-        // No early return: the JIT would speculate that a word which has never differed never will.
+        // The loop has no early return. With one, the JIT would assume that it is never taken, and the first mismatch
+        // would cause a deoptimization.
         long differences = 0;
         int i = 0;
         for (; i < bytes - 7; i += 8) {

@@ -30,8 +30,8 @@ public final class NeighbourMessage {
     private NeighbourMessage() {}
 
     /**
-     * Returns whether {@code available} bytes can hold a message without options. The accessors rely on this as their
-     * only bounds check.
+     * Returns whether {@code available} bytes are enough for a neighbor discovery message without options. Call this
+     * first: the accessors do not check the packet length.
      */
     public static boolean checkLength(int available) {
         return available >= LENGTH;

@@ -53,7 +53,8 @@ public final class SctpPacket {
     /** The padding parameter, which receivers ignore (RFC 4820). */
     private static final int PADDING = 0x8005;
 
-    // The address reconfiguration chunk types (RFC 5061), and the universally supported type that replaces them
+    // The address reconfiguration chunk types (RFC 5061). In a Supported Extensions parameter they are overwritten with
+    // DATA, which every SCTP stack supports.
     private static final byte ASCONF = (byte) 0xc1;
     private static final byte ASCONF_ACK = (byte) 0x80;
     private static final byte DATA = 0;
@@ -61,8 +62,8 @@ public final class SctpPacket {
     private SctpPacket() {}
 
     /**
-     * Returns whether the bytes are an SCTP packet with a valid checksum. The other methods rely on this as their only
-     * bounds check.
+     * Returns whether the buffer contains an SCTP packet with a valid checksum. Call this first: the other methods do
+     * not check the packet length.
      *
      * @param packet a buffer in network byte order whose remaining bytes are the packet, as for all methods of this
      *     class; its position is not changed
@@ -96,8 +97,8 @@ public final class SctpPacket {
     }
 
     /**
-     * Returns whether a packet starting with this chunk type is no evidence of an association, because an endpoint
-     * sends it in reply to any sender.
+     * Returns whether an SCTP endpoint may send this chunk type in reply to a peer with which it has no association.
+     * Such a chunk therefore does not prove that an association exists.
      */
     public static boolean isOfNone(int chunkType) {
         return chunkType == INIT_ACK || chunkType == ABORT || chunkType == ERROR || chunkType == SHUTDOWN_COMPLETE;
@@ -134,7 +135,8 @@ public final class SctpPacket {
     }
 
     /**
-     * Overwrites address parameters with padding, so that no other data has to move. Returns whether anything changed.
+     * Overwrites the address parameters of an INIT or INIT ACK chunk with padding, which keeps the chunk length
+     * unchanged. Returns whether the packet was modified.
      */
     private static boolean hideAddresses(ByteBuffer packet, int chunk) {
         boolean isChanged = false;

@@ -45,8 +45,8 @@ public final class TcpHeader {
     public static final int FLAG_CWR = 0x80;
 
     /**
-     * The flags that only the last segment may carry, as a mask for the 64 bits at {@link #ACKNOWLEDGMENT} (which end
-     * with the data offset, flags and window).
+     * A mask for the FIN and PSH flags, which only the last segment of a GSO packet may carry. It applies to the 64-bit
+     * word that starts at the {@link #ACKNOWLEDGMENT} field.
      */
     private static final long LAST_ONLY = (FLAG_FIN | FLAG_PSH) << 16;
 
@@ -60,8 +60,8 @@ public final class TcpHeader {
     private TcpHeader() {}
 
     /**
-     * Returns whether {@code available} bytes can hold a header without options. The accessors rely on this as their
-     * only bounds check.
+     * Returns whether {@code available} bytes are enough for a TCP header without options. Call this first: the
+     * accessors do not check the packet length.
      */
     public static boolean checkLength(int available) {
         return available >= LENGTH;
@@ -173,8 +173,8 @@ public final class TcpHeader {
         int before = memory.u16(at + offset);
         memory.u16(at + offset, value);
         int checksum = memory.u16(at + CHECKSUM);
-        // Checksum words start at even offsets. At an odd offset the two bytes belong to different words, so they count
-        // as swapped.
+        // The checksum sums 16-bit words at even offsets. A value at an odd offset straddles two words, so its bytes
+        // must be swapped for the incremental update.
         boolean odd = (offset & 1) != 0;
         memory.u16(
                 at + CHECKSUM,

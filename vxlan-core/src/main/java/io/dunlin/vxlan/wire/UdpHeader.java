@@ -23,7 +23,8 @@ public final class UdpHeader {
     private UdpHeader() {}
 
     /**
-     * Returns whether {@code available} bytes can hold a header. The accessors rely on this as their only bounds check.
+     * Returns whether {@code available} bytes are enough for a UDP header. Call this first: the accessors do not check
+     * the packet length.
      */
     public static boolean checkLength(int available) {
         return available >= LENGTH;

@@ -27,7 +27,8 @@ public final class VxlanHeader {
     private VxlanHeader() {}
 
     /**
-     * Returns whether {@code available} bytes can hold a header. The accessors rely on this as their only bounds check.
+     * Returns whether {@code available} bytes are enough for a VXLAN header. Call this first: the accessors do not
+     * check the packet length.
      */
     public static boolean checkLength(int available) {
         return available >= LENGTH;

@@ -220,7 +220,7 @@ class NioUdpSocketTest {
             };
             assertThatThrownBy(() -> poller.add(source, _ -> 0))
                     .isInstanceOf(IllegalArgumentException.class)
-                    .hasMessage("a portable worker cannot wait for a file descriptor");
+                    .hasMessage("the NIO poller does not support native file descriptors");
         }
     }
 }

@@ -314,10 +314,10 @@ class SuperPacketBatchTest {
             batch.setSegmentSize(0, 10);
             assertThatIllegalArgumentException()
                     .isThrownBy(() -> batch.cut(0, 0, 40))
-                    .withMessage("cannot split into 129 segments with heads of 40 bytes");
+                    .withMessage("cannot split into 129 segments with headers of 40 bytes");
             assertThatIllegalArgumentException()
                     .isThrownBy(() -> batch.cut(0, 1, 193))
-                    .withMessage("cannot split into 128 segments with heads of 193 bytes");
+                    .withMessage("cannot split into 128 segments with headers of 193 bytes");
             assertThat(batch.isCut(0)).isFalse();
             batch.cut(0, 1, 192);
             assertThat(batch.head(0, 127) + 192L)

@@ -37,12 +37,12 @@ final class BigTcp {
 
     private int count;
 
-    /** A bit set of the GRO packets that were already sent as part of an earlier packet and must be skipped. */
+    /** A bit set of the GRO packets that were already sent as part of a merged BIG TCP packet and must be skipped. */
     private final long[] sent = new long[PacketBatch.MAX_CAPACITY / Long.SIZE];
 
     /**
-     * Gathers the GRO packet at {@code first} and the following ones of its flow. They may overtake packets of other
-     * flows, but never of their own.
+     * Merges the GRO packet at index {@code first} with later GRO packets of the same flow into one BIG TCP packet.
+     * This may reorder packets across flows, but never within a flow.
      *
      * @param to the index after the last packet for this device
      * @param pieces receives the iovecs to write, starting with the virtio-net header
@@ -74,7 +74,10 @@ final class BigTcp {
         }
     }
 
-    /** Returns whether a packet was sent as part of an earlier one, and clears that mark. Call once per packet. */
+    /**
+     * Returns whether a packet was already sent as part of a merged BIG TCP packet, and clears its sent flag. Call once
+     * per packet.
+     */
     boolean hasSent(int index) {
         long bit = sent[index / Long.SIZE] & 1L << index;
         sent[index / Long.SIZE] ^= bit;
@@ -126,7 +129,11 @@ final class BigTcp {
         return Ipv4Header.totalLength(batch.memory(), batch.start(i)) - headers;
     }
 
-    /** @param before the expected sequence number distance between the two packets, in bytes */
+    /**
+     * Returns whether GRO packet {@code i} is next in TCP sequence and can be merged with packet {@code first}.
+     *
+     * @param before the number of payload bytes merged so far
+     */
     private static boolean follows(PacketBatch batch, int first, int i, int headers, int before) {
         Memory memory = batch.memory();
         return !batch.isDropped(i)

@@ -28,9 +28,9 @@ final class CallState {
     }
 
     /**
-     * Returns {@code result}, which must be at least -1, or the negated errno if it is -1. The code is branch-free
-     * because the outcome depends on the kernel: if the JIT speculated on one outcome, the other would deoptimize the
-     * data path.
+     * Returns the result of a native call, or the negated errno if the result is -1. The result must not be less than
+     * -1. The code is branch-free: with a branch, the JIT would optimize for the common outcome, and the first other
+     * outcome would deoptimize the data path.
      */
     int orError(int result) {
         int failed = result >> (Integer.SIZE - 1);

@@ -35,20 +35,22 @@ final class DatagramSender {
 
     private int socket;
 
-    // The pending messages. The last one may still be extended.
+    // The messages queued for the next sendmmsg call. More datagrams may still be appended to the last message.
     private int count;
     private final int[] firstPiece = new int[MessageArray.CAPACITY + 1];
     private final int[] datagrams = new int[MessageArray.CAPACITY];
     /** The index of the packet to which each iovec belongs. */
     private final int[] packetOf = new int[PIECES];
 
-    // The state of the last message.
+    // The state of the sendmmsg message that is currently being filled.
     private boolean mayGrow;
     private int size;
     private int bytes;
     private int ecn;
 
     /**
+     * Creates a sender for sockets of one address family.
+     *
      * @param family the address family of the sockets
      * @param port the default destination port
      * @param segmenting whether to use UDP_SEGMENT
@@ -94,7 +96,8 @@ final class DatagramSender {
         int segments = batch.segments(index);
         if (mayGrow
                 && (datagrams[count - 1] + segments > maxDatagrams || bytes + batch.totalLength(index) > MAX_BYTES)) {
-            // start a new message: a packet split across two messages would become two GRO packets at the receiver
+            // Start a new UDP_SEGMENT message. If the segments of one GSO packet were split across two messages, the
+            // receiver would get two GRO packets instead of one.
             mayGrow = false;
         }
         if (batch.isSideBySide(index)) {
@@ -123,8 +126,9 @@ final class DatagramSender {
     }
 
     /**
-     * Reserves space for segment {@code k} and for as many following segments as fit in the same message. All segments
-     * but the last have the same length, so they need no individual checks.
+     * Reserves space in the current UDP_SEGMENT message for segment {@code k} and as many following segments as fit.
+     * All segments of a GSO packet except the last have the same length, so the number that fit is computed in one
+     * step.
      *
      * @return the number of segments reserved
      */
@@ -155,7 +159,10 @@ final class DatagramSender {
         }
     }
 
-    /** Starts a new message or extends the last one, so that a datagram's iovecs can be added. */
+    /**
+     * Reserves space for one datagram, in the current UDP_SEGMENT message if it fits and otherwise in a new message.
+     * The caller then adds the datagram's iovecs.
+     */
     private void addDatagram(PacketBatch batch, int index, int length) {
         if (!mayGrow || !fitsLast(batch, index, length)) {
             endLast();
@@ -202,9 +209,9 @@ final class DatagramSender {
     }
 
     /**
-     * Sends the pending messages. The kernel stops at the first message it rejects, and reports the error only when
-     * called again from that message. A full buffer is retried once per flush, since the device may have drained it in
-     * the meantime. After that, packets are dropped as by a congested router.
+     * Sends the pending messages. sendmmsg stops at the first message that fails, and reports the error only when it is
+     * called again starting at that message. If the socket buffer is full, the call is retried once per flush, because
+     * the device may have drained the buffer in the meantime. Packets that still do not fit are dropped.
      */
     void flush(PacketBatch batch) {
         endLast();
@@ -224,7 +231,7 @@ final class DatagramSender {
         reset();
     }
 
-    /** @return the number of messages sent, or the negated errno */
+    /** Calls sendmmsg, retrying on EINTR, and returns the number of messages sent or the negated errno. */
     private int send(int message, int messageCount) {
         int sent;
         do {

@@ -25,7 +25,11 @@ final class EpollCalls {
         return CREATE.call(state, EPOLL_CLOEXEC, 0, 0);
     }
 
-    /** @param event address of a {@code struct epoll_event} */
+    /**
+     * Calls epoll_ctl(2).
+     *
+     * @param event the address of a {@code struct epoll_event}
+     */
     static int control(CallState state, int epoll, int operation, int descriptor, long event) {
         return CTL.call(state, epoll, operation, descriptor, event, 0);
     }

@@ -43,7 +43,10 @@ public final class EpollPoller implements Poller {
     private static final int WAITING = 1;
     private static final int RAISED = 2;
 
-    /** The {@code data} value of the eventfd's events. For all other events, {@code data} is the source's slot. */
+    /**
+     * The {@code epoll_event.data} value that identifies the wakeup eventfd. For all other descriptors, {@code data} is
+     * an index into {@link #sources}.
+     */
     private static final long WAKE_UP = -1;
 
     private static final ValueLayout.OfLong EVENT_DATA = ValueLayout.JAVA_LONG_UNALIGNED;
@@ -72,7 +75,7 @@ public final class EpollPoller implements Poller {
     @SuppressWarnings("UnusedVariable") // accessed through PHASE
     private volatile int phase = RUNNING;
 
-    /** The sources by slot. The slot of a removed source is null. */
+    /** The registered packet sources. Removing a source sets its element to null. */
     private @Nullable Pollable[] sources = new Pollable[8];
 
     private Duty[] duties = new Duty[8];
@@ -160,7 +163,7 @@ public final class EpollPoller implements Poller {
         }
     }
 
-    /** Returns the source's slot, or -1 if it is not registered. */
+    /** Returns the index of the packet source in {@link #sources}, or -1 if it is not registered. */
     @SuppressWarnings("ReferenceEquality") // sources are compared by identity: two equal records are two sources
     private int slotOf(Pollable source) {
         for (int slot = 0; slot < slots; slot++) {
@@ -180,7 +183,8 @@ public final class EpollPoller implements Poller {
         boolean waiting = milliseconds != 0 && PHASE.compareAndSet(this, RUNNING, WAITING);
         int count = EpollCalls.await(state, epoll, events.address(), MAX_EVENTS, waiting ? milliseconds : 0);
         if (milliseconds != 0 && takeRaise()) {
-            pollMemorySources(); // no duplicates: the poll only waits if the first check found nothing
+            // this cannot report a source twice, because the poll only blocks if the first check found no ready source
+            pollMemorySources();
         }
         if (count < 0) {
             throw new LinuxException("epoll_wait", "poller", -count);
@@ -197,8 +201,8 @@ public final class EpollPoller implements Poller {
     }
 
     /**
-     * Resets the phase to RUNNING and returns whether a raise was pending. Data published before that raise is visible
-     * afterwards.
+     * Resets the poller to RUNNING and returns whether a wakeup was pending. Data published before the corresponding
+     * {@link #raise} call is visible afterwards.
      */
     private boolean takeRaise() {
         return (int) PHASE.getAndSet(this, RUNNING) == RAISED;

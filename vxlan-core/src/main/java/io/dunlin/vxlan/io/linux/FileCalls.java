@@ -55,7 +55,11 @@ final class FileCalls {
         WRITE.callUnchecked(descriptor, address, bytes, 0, 0);
     }
 
-    /** @param pieces the address of {@code count} iovec structures, as stored by {@link IovecArray} */
+    /**
+     * Calls writev(2).
+     *
+     * @param pieces the address of {@code count} iovec structures, as stored by {@link IovecArray}
+     */
     static int writev(CallState state, int descriptor, long pieces, int count) {
         return WRITEV.callOnHotPath(state, descriptor, pieces, count, 0, 0);
     }

@@ -80,7 +80,11 @@ final class Link {
         socket.exchange("set MTU " + mtu, "of " + name);
     }
 
-    /** @param packets the number of packets queued for the device's reader before further packets are dropped */
+    /**
+     * Sets the length of the interface's transmit queue (txqueuelen).
+     *
+     * @param packets the number of packets that can be queued before further packets are dropped
+     */
     void setTxQueueLength(int packets) throws LinuxException {
         change().attribute(IFLA_TXQLEN, packets);
         socket.exchange("set txqueuelen " + packets, "of " + name);
@@ -181,7 +185,11 @@ final class Link {
         }
     }
 
-    /** @param gateway the next hop, in a subnet of this interface, or null if the destination is on-link */
+    /**
+     * Adds a route through this interface to the main routing table.
+     *
+     * @param gateway the next hop, in a subnet of this interface, or null if the destination is on-link
+     */
     void addRoute(IpAddress destination, int prefixLength, @Nullable IpAddress gateway) throws LinuxException {
         int scope = gateway == null && destination.isIpv4() ? RT_SCOPE_LINK : RT_SCOPE_UNIVERSE;
         var request = socket.request()

@@ -17,6 +17,8 @@ public final class LinuxException extends IOException {
     private final int errno;
 
     /**
+     * Creates an exception for a failed call.
+     *
      * @param call the name of the system call, {@code ioctl} or netlink request
      * @param object the target of the call: a path, a device or an address
      */
@@ -24,7 +26,11 @@ public final class LinuxException extends IOException {
         this(call, object, errno, null);
     }
 
-    /** @param detail the kernel's own error message, or null */
+    /**
+     * Creates an exception that includes the kernel's explanation.
+     *
+     * @param detail the kernel's error message, or null
+     */
     LinuxException(String call, String object, int errno, @Nullable String detail) {
         super(message(call, object, errno, detail));
         this.call = call;
@@ -33,8 +39,9 @@ public final class LinuxException extends IOException {
     }
 
     /**
-     * @param result the result of a call: non-negative on success, or the negated errno
-     * @return the result
+     * Checks the result of a system call and returns it.
+     *
+     * @param result a non-negative value on success, or the negated errno
      * @throws LinuxException if the result is negative
      */
     static int check(int result, String call, String object) throws LinuxException {

@@ -128,7 +128,8 @@ public final class LinuxUdpSocket implements UdpBatchSocket {
         }
         var sockets = new ArrayList<LinuxUdpSocket>(workers);
         var state = new CallState();
-        var receiving = new ArrayDeque<Integer>(); // opened first, so that no sending socket takes their port
+        // Bind the receiving sockets first, so that no sending socket picks the data-path port as its source port.
+        var receiving = new ArrayDeque<Integer>();
         try {
             receiving.add(UdpDescriptors.openReceiving(state, address, port, false));
             InetSocketAddress local = UdpDescriptors.localAddress(state, receiving.getFirst(), address);
@@ -145,7 +146,7 @@ public final class LinuxUdpSocket implements UdpBatchSocket {
                     boolean useGro = offloads && UdpDescriptors.enableGro(state, receiving.getFirst());
                     sockets.add(new LinuxUdpSocket(
                             receiving.getFirst(), sending, local, Sockaddr.family(address), useGro, useGso));
-                    receiving.removeFirst(); // the socket owns it from here on
+                    receiving.removeFirst(); // the new LinuxUdpSocket is now responsible for closing the descriptor
                 }
             } finally {
                 sending.release();
@@ -214,7 +215,8 @@ public final class LinuxUdpSocket implements UdpBatchSocket {
         int before = batch.count();
         while (!batch.isFull()) {
             int message =
-                    // keeps the mapping from messages to slots stable across calls
+                    // use the same mmsghdr for a given receive buffer in every call, so that it need not be set up
+                    // again
                     batch.slotsUsed() % MessageArray.CAPACITY;
             int requested =
                     Math.min(Math.min(batch.receivesLeft(), messagesToRequest(batch)), MessageArray.CAPACITY - message);
@@ -225,7 +227,10 @@ public final class LinuxUdpSocket implements UdpBatchSocket {
         return batch.count() - before;
     }
 
-    /** Returns the number of messages to request: fewer if the kernel has been coalescing many datagrams into each. */
+    /**
+     * Returns the number of messages to request from recvmmsg. The number is lower if the previous messages were large
+     * because of UDP_GRO, so that the batch stays near its byte limit.
+     */
     private int messagesToRequest(PacketBatch batch) {
         return Math.clamp(PacketBatch.segmentsOf(batch.bytesLeft(), lastLargest), 1, MessageArray.CAPACITY);
     }

@@ -46,8 +46,8 @@ final class MessageArray {
     private final int port;
 
     /**
-     * The number of leading messages that are prepared for receiving. The next two fields identify the buffers they
-     * point to.
+     * The number of mmsghdr structures, counted from the start of the array, that are already set up for recvmmsg. The
+     * next two fields record the address and size of the receive buffers that they point to.
      */
     private int ready;
 
@@ -58,6 +58,8 @@ final class MessageArray {
     final IovecArray pieces;
 
     /**
+     * Allocates and initializes the mmsghdr array.
+     *
      * @param family the address family of all socket addresses
      * @param port the default port, which {@link #setPeer} can override
      * @param pieces the number of iovecs to allocate
@@ -80,7 +82,7 @@ final class MessageArray {
         return memory.address() + (long) index * HEADER_SIZE;
     }
 
-    /** Assigns a range of {@link #pieces} to message {@code index}. */
+    /** Assigns {@code count} iovecs, starting at index {@code from}, to message {@code index}. */
     void setPieces(int index, int from, int count) {
         memory.hostI64(index * HEADER_SIZE + IOVEC, pieces.address(from));
         memory.hostI64(index * HEADER_SIZE + IOVEC_COUNT, count);
@@ -126,9 +128,10 @@ final class MessageArray {
     }
 
     /**
-     * Prepares the first {@code messages} headers to receive into consecutive slots of {@code batch}, starting at
-     * {@code slot}. Headers that are already prepared, which is the usual case, are skipped. Redoing them on every call
-     * would be wasted work, and costs one second of JIT time in a node's first five seconds.
+     * Points the first {@code messages} mmsghdr structures at consecutive receive buffers of {@code batch}, starting
+     * with buffer {@code slot}. Structures that are already set up, which is the usual case, are skipped. Setting them
+     * up on every call would be wasted work, and would cost one second of JIT compilation during a node's first five
+     * seconds.
      */
     void setReceiving(PacketBatch batch, int slot, int messages) {
         long address = batch.memory().address() + batch.slotStart(slot);

@@ -17,7 +17,7 @@ import java.nio.ByteOrder;
 final class NetlinkRequest {
     static final int HEADER_SIZE = 16;
 
-    // Types
+    // Message types
     static final short RTM_NEWLINK = 16;
     static final short RTM_GETLINK = 18;
     static final short RTM_NEWADDR = 20;
@@ -27,7 +27,7 @@ final class NetlinkRequest {
     static final short RTM_DELRULE = 33;
     static final short RTM_NEWQDISC = 36;
 
-    // Flags
+    // Message flags
     static final short NLM_F_REQUEST = 0x1;
     static final short NLM_F_ACK = 0x4;
     static final short NLM_F_EXCL = 0x200;
@@ -38,7 +38,11 @@ final class NetlinkRequest {
 
     private final ByteBuffer buffer;
 
-    /** @param buffer the buffer to write to; overflowing it is a caller bug and throws BufferOverflowException */
+    /**
+     * Creates a request builder.
+     *
+     * @param buffer the buffer to write to; overflowing it is a caller bug and throws BufferOverflowException
+     */
     NetlinkRequest(ByteBuffer buffer) {
         this.buffer = buffer;
     }

@@ -148,7 +148,7 @@ public final class NetworkNamespace {
         }
     }
 
-    /** Converts a checked exception to the one that {@code call} throws. Unchecked exceptions are rethrown directly. */
+    /** Wraps a checked exception in an IOException, unless it already is one. Unchecked exceptions are rethrown. */
     private IOException asIOException(Throwable thrown) {
         return switch (thrown) {
             case IOException e -> e;

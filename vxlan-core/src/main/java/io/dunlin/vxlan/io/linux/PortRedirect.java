@@ -33,8 +33,8 @@ public final class PortRedirect implements AutoCloseable {
     private static final String CHAIN = "output";
 
     /**
-     * The chain priority, ahead of -100 where iptables and nftables do destination NAT. The first chain that translates
-     * a connection wins.
+     * The nftables chain priority. It precedes the standard destination NAT priority of -100, because only the first
+     * NAT rule that matches a connection takes effect.
      */
     private static final int PRIORITY = -110;
 
@@ -207,7 +207,10 @@ public final class PortRedirect implements AutoCloseable {
         request.attribute(NFTA_DATA_VALUE, value).endNested(data);
     }
 
-    /** An expression of a rule that is being written, with the positions of its two enclosing attributes. */
+    /**
+     * An nftables rule expression under construction, with the buffer positions of its two unfinished nested netlink
+     * attributes.
+     */
     private record Expression(NetlinkRequest request, int element, int data) {
         static Expression begin(NetlinkRequest request, String name) {
             int element = request.beginNested(NLA_F_NESTED | NFTA_LIST_ELEM);

@@ -3,21 +3,22 @@ package io.dunlin.vxlan.io.linux;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Selects the source port, and thus the sending socket, of each flow. Flows are normally spread over all ports, which
- * lets routers and receivers balance load. Traffic that consists mostly of small packets from many flows is an
- * exception. Datagrams from one port can be sent as one message, but each port needs its own system call: such a packet
- * costs 2.5 µs with 64 ports and 0.5 µs with four. That traffic therefore shares a few ports, or a single one. A flow
- * changes its port only when sharing starts or stops (docs/adr/0026).
+ * Selects the outer UDP source port, and thus the sending socket, of each flow. Flows are normally spread over all
+ * source ports, which lets routers and receivers balance load. This is expensive for small packets from many flows,
+ * because each source port needs its own system call: a small packet costs 2.5 µs with 64 ports and 0.5 µs with four.
+ * For such traffic, the flows therefore share a few source ports, or a single one. A flow changes its port only when
+ * port sharing starts or stops (docs/adr/0026).
  *
- * <p>All workers of a node share one instance (see {@link SendingSockets}). Each worker has a {@link Tally} that votes
- * for or against sharing.
+ * <p>All worker threads of a node use one instance (see {@link SendingSockets}). Each worker measures its own traffic
+ * with a {@link Tally}, and periodically votes for or against port sharing.
  */
 final class PortSpread {
-    /** The number of batches that a worker sends between votes. */
+    /** The number of batches after which a worker thread reevaluates whether flows should share a few source ports. */
     private static final int BATCHES_PER_VOTE = 256;
 
     /**
-     * The net number of votes needed to start or stop sharing ports. Reaching it takes about 0.1 seconds at full load.
+     * The net number of worker votes needed to switch between using all source ports and sharing a few. Collecting them
+     * takes about 0.1 seconds at full load.
      */
     private static final int MAJORITY = 16;
 
@@ -25,8 +26,8 @@ final class PortSpread {
     private static final int BYTES_PER_CALL = 4096;
 
     /**
-     * Sharing starts when it saves one call per two batches, and stops below one per eight. The hysteresis keeps flows
-     * from changing ports repeatedly.
+     * Flows start sharing source ports when that saves one system call per two batches, and stop when it saves less
+     * than one per eight batches. The hysteresis keeps flows from changing ports repeatedly.
      */
     private static final int START_SHARING_RATIO = 2;
 
@@ -40,14 +41,16 @@ final class PortSpread {
     private volatile int used;
 
     /**
+     * Creates a port selector that initially uses all source ports.
+     *
      * @param ports the number of source ports, a power of two
-     * @param workers the number of workers on this node; peers probably have as many, and each source port maps to one
-     *     of them
+     * @param workers the number of worker threads on this node, which is also assumed for peers; a peer maps each
+     *     source port to one of its workers
      */
     PortSpread(int ports, int workers) {
         this.ports = ports;
-        // A single worker needs only one port. Several workers need more ports than workers, because the peer assigns
-        // ports to them by hash.
+        // With one worker thread, one shared source port is enough. Otherwise use more ports than workers, because the
+        // peer hashes the source port to select its receiving worker.
         int shared = workers == 1 ? 1 : Math.max(SHARED_PORTS, Integer.highestOneBit(2 * workers));
         this.sharedPorts = Math.min(ports, shared);
         this.used = ports;
@@ -64,8 +67,8 @@ final class PortSpread {
     }
 
     /**
-     * Returns a bit for the socket that the flow would use if all sockets were in use. Two sockets may share a bit,
-     * which is precise enough for a {@link Tally}.
+     * Returns a one-bit mask that identifies the flow's sending socket when port sharing is off. Two sockets may map to
+     * the same bit, which is precise enough for the estimate in {@link Tally}.
      */
     long bitOf(int flow) {
         return 1L << socketOf(flow, ports);
@@ -92,9 +95,10 @@ final class PortSpread {
     }
 
     /**
-     * Compares the system calls that port sharing saves one worker with that worker's total load. Bulk traffic counts
-     * in both directions, so the ACKs of many bulk streams do not trigger sharing; their source ports select the peer's
-     * workers that send those streams. Confined to the worker thread.
+     * Per-worker statistics that decide whether flows should share source ports. They compare the system calls that
+     * sharing would save with the worker's total load. The load includes both sent and received bytes, so that the
+     * small ACKs of many bulk streams do not trigger sharing. Those ACKs need distinct source ports, which spread the
+     * streams over the peer's workers. Confined to the worker thread.
      */
     final class Tally {
         private int batches;
@@ -111,7 +115,8 @@ final class PortSpread {
         /**
          * Records a sent batch.
          *
-         * @param small the {@linkplain #bitOf socket bits} of its non-GSO packets
+         * @param small a {@linkplain #bitOf bit set} of the sending sockets that the batch's non-GSO packets use when
+         *     port sharing is off
          */
         void sent(long small, int count) {
             savedCalls += Long.bitCount(small) - Long.bitCount(shared(small));
@@ -124,7 +129,7 @@ final class PortSpread {
             }
         }
 
-        /** Folds a bit set of all sockets onto the sockets that are used while sharing. */
+        /** Converts a bit set of sending sockets to the smaller set that the same flows use when port sharing is on. */
         private long shared(long sockets) {
             long folded = sockets;
             for (int half = Long.SIZE / 2; half >= sharedPorts; half /= 2) {

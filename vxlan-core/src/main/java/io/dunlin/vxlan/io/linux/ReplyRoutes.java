@@ -51,13 +51,16 @@ public record ReplyRoutes(NetworkNamespace namespace, String device, List<IpAddr
 
     private static final int PRIORITY_RANGE = 1 << 15;
 
-    /** The ports below Linux's ephemeral range ({@code ip_local_port_range}), encoded as two 16-bit numbers. */
+    /**
+     * The range of server ports, 1 to 32767, encoded as two 16-bit numbers. It ends below Linux's default ephemeral
+     * port range ({@code ip_local_port_range}).
+     */
     private static final int SERVER_PORTS =
             ByteOrder.nativeOrder() == ByteOrder.LITTLE_ENDIAN ? 32_767 << 16 | 1 : 1 << 16 | 32_767;
 
     /**
-     * The base to which the interface index is added to get a table ID. It is above the IDs that administrators
-     * typically use.
+     * The first routing table ID. An interface's table ID is this value plus the interface index, which is above the
+     * IDs that administrators typically use.
      */
     private static final int FIRST_TABLE = 1_789_000_000;
 

@@ -98,10 +98,10 @@ public final class SctpSocket implements Pollable, AutoCloseable {
     }
 
     /**
-     * Checks that the kernel's SCTP stack is not loaded, so that clients of the port can be served. The kernel may load
-     * it at any time, so repeat the check.
+     * Checks that the kernel's SCTP module is not loaded, because the kernel would abort the associations on this port.
+     * The module can be loaded at any time, so callers should repeat the check.
      *
-     * @throws IOException if the kernel's SCTP stack is loaded
+     * @throws IOException if the kernel's SCTP module is loaded
      */
     public static void requireKernelWithout(int port) throws IOException {
         if (Files.exists(KERNEL_SCTP)) {

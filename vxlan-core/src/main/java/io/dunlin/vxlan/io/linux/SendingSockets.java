@@ -5,13 +5,13 @@ import io.dunlin.vxlan.wire.IpAddress;
 import java.util.Arrays;
 
 /**
- * The sending sockets shared by all workers of a node, each bound to its own port. Thread-safe; Linux does not take the
- * socket lock when sending UDP.
+ * The sending sockets shared by all worker threads of a node, each bound to its own source port. Thread-safe; Linux
+ * does not take the socket lock when sending UDP.
  *
- * <p>A flow's source port must not depend on its worker. The port selects the worker on the peer, and a TUN device
- * steers a flow's replies to the queue to which its last packet was written ({@code tun_flow_update} in
- * drivers/net/tun.c). With per-worker ports, two nodes could move a flow between workers indefinitely and reorder its
- * packets.
+ * <p>The sockets are shared because a flow's source port must not depend on its worker. The source port selects the
+ * receiving worker on the peer, and a TUN device steers a flow's replies to the queue that last wrote a packet of that
+ * flow ({@code tun_flow_update} in drivers/net/tun.c). With per-worker ports, two nodes could keep moving a flow
+ * between workers and reorder its packets.
  */
 final class SendingSockets {
 

@@ -130,7 +130,11 @@ final class SocketCalls {
         }
     }
 
-    /** @param program the address of a sock_fprog structure */
+    /**
+     * Attaches a classic BPF filter to the socket (SO_ATTACH_FILTER).
+     *
+     * @param program the address of a sock_fprog structure
+     */
     static int attachFilter(CallState state, int socket, long program, int bytes) {
         return SETSOCKOPT.call(state, socket, SOL_SOCKET, SO_ATTACH_FILTER, program, bytes);
     }
@@ -143,7 +147,11 @@ final class SocketCalls {
         return RECV.call(state, socket, address, bytes, flags, 0);
     }
 
-    /** @param messages the address of {@code count} mmsghdr structures, as stored by {@link MessageArray} */
+    /**
+     * Calls sendmmsg(2).
+     *
+     * @param messages the address of {@code count} mmsghdr structures, as stored by {@link MessageArray}
+     */
     static int sendmmsg(CallState state, int socket, long messages, int count, int flags) {
         return SENDMMSG.callOnHotPath(state, socket, messages, count, flags, 0);
     }

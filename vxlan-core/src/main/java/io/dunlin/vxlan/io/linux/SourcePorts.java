@@ -21,7 +21,8 @@ final class SourcePorts {
     private int tried;
 
     /**
-     * Returns the next port to try, or 0 (any port) after so many attempts that it is faster to let the kernel choose.
+     * Returns the next source port to try. After {@link #MAX_ATTEMPTS} attempts, returns 0 so that the kernel chooses
+     * an ephemeral port.
      */
     int next() {
         return tried == MAX_ATTEMPTS ? 0 : FIRST + tried++ * STEP % COUNT;

@@ -16,15 +16,21 @@ import java.nio.charset.StandardCharsets;
  * (docs/adr/0007), but other programs may not.
  */
 public final class TransmitChecksums {
-    /** linux/sockios.h. */
+    /** The ethtool ioctl request number, from linux/sockios.h. */
     private static final long SIOCETHTOOL = 0x8946;
 
-    /** linux/ethtool.h: struct ethtool_value {u32 cmd; u32 data}. */
+    /**
+     * The ethtool command that sets transmit checksum offload. Its argument is a {@code struct ethtool_value}, which
+     * consists of a 32-bit command and a 32-bit value (linux/ethtool.h).
+     */
     private static final int ETHTOOL_STXCSUM = 0x17;
 
     private static final long ETHTOOL_VALUE_BYTES = 8;
 
-    /** linux/if.h: struct ifreq {char ifr_name[16]; union, here a pointer}. */
+    /**
+     * The size of a {@code struct ifreq}: a 16-byte interface name followed by a union, which holds a pointer for
+     * ethtool requests (linux/if.h).
+     */
     private static final long IFREQ_BYTES = 40;
 
     private static final int IFREQ_NAME = 16;

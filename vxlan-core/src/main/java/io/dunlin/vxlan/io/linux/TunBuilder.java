@@ -18,7 +18,7 @@ public final class TunBuilder {
     private static final int MAX_NAME = 15;
     /** The minimum IPv4 MTU (RFC 791), which is also the kernel's lower limit. */
     private static final int MIN_MTU = 68;
-    /** The kernel disables IPv6 on an interface with a lower MTU (RFC 8200 section 5). */
+    /** The minimum IPv6 MTU (RFC 8200 section 5). The kernel disables IPv6 on an interface with a lower MTU. */
     private static final int MIN_IPV6_MTU = 1280;
 
     private static final int MAX_MTU = 65_535;
@@ -33,7 +33,10 @@ public final class TunBuilder {
      */
     private static final int KERNEL_HEADROOM = 321;
 
-    /** The device's temporary name until it is moved. The kernel replaces %d with the first free number. */
+    /**
+     * The device's temporary name until it is moved to its network namespace. The kernel replaces %d with the first
+     * free number.
+     */
     private static final String TEMPORARY_NAME = "dunlin%d";
 
     private record Address(IpAddress address, int prefixLength) {}
@@ -206,7 +209,9 @@ public final class TunBuilder {
             step.apply(device);
             return device;
         } catch (Throwable t) {
-            device.close(); // the kernel deletes the device with its last descriptor, in whichever namespace it is
+            // the kernel deletes a TUN device when its last descriptor is closed, even if it was moved to another
+            // namespace
+            device.close();
             throw t;
         }
     }
@@ -244,8 +249,8 @@ public final class TunBuilder {
     }
 
     /**
-     * Makes the kernel keep IPv6 addresses while a workload has the device down, as it does for IPv4. Skipped if
-     * /proc/sys is read-only, as in some containers.
+     * Sets keep_addr_on_down, so that IPv6 addresses survive when a workload brings the interface down, as IPv4
+     * addresses do. Skipped if /proc/sys is read-only, as in some containers.
      */
     private void keepIpv6Addresses() {
         try {

@@ -40,12 +40,18 @@ public final class TunDevice implements PacketDevice {
     // linux/if_tun.h
     private static final long TUNSETIFF = 0x400454ca; // _IOW('T', 202, int), the same number on x86-64 and aarch64
     private static final short IFF_TUN = 0x0001;
-    /** Allows several descriptors. Each receives the flows for which it has written packets. */
+    /**
+     * The flag that creates a multi-queue TUN device, with one descriptor per queue. The kernel steers a flow to the
+     * queue that last wrote a packet of that flow.
+     */
     private static final short IFF_MULTI_QUEUE = 0x0100;
 
     private static final short IFF_NO_PI = 0x1000;
     private static final short IFF_VNET_HDR = 0x4000;
-    /** Fails if the name exists. Without this flag, TUNSETIFF silently attaches to a persistent device of that name. */
+    /**
+     * The flag that makes TUNSETIFF fail if the device name exists. Without it, TUNSETIFF silently attaches to a
+     * persistent device of that name.
+     */
     private static final short IFF_TUN_EXCL = (short) 0x8000;
 
     private static final long TUNGETFEATURES = 0x800454cfL; // _IOR('T', 207, unsigned int)
@@ -100,7 +106,10 @@ public final class TunDevice implements PacketDevice {
 
     private int descriptor;
 
-    /** All queues of the device if this is its first queue; otherwise only this queue. */
+    /**
+     * The queues of a multi-queue device. Only the instance for the first queue lists all of them; every other instance
+     * lists only itself.
+     */
     private TunDevice[] queues = {this};
 
     private TunDevice(
@@ -261,7 +270,8 @@ public final class TunDevice implements PacketDevice {
 
     @Override
     public PacketDevice queue(int number) {
-        // Branch-free, because warm-up uses single-queue devices and the JIT would speculate on that.
+        // Avoid a branch here: JIT warm-up uses only single-queue devices, so the first multi-queue device would cause
+        // a deoptimization.
         return queues[Math.min(number, queues.length - 1)];
     }
 
@@ -317,7 +327,8 @@ public final class TunDevice implements PacketDevice {
             int bytes = FileCalls.readUnchecked(descriptor, address, before + batch.room());
             if (bytes < 0) {
                 if (count > 0) {
-                    break; // usually the queue is just empty; the next call reports a real error
+                    // usually the queue is just empty; if this is a real error, the next receive() call reports it
+                    break;
                 }
                 bytes = FileCalls.read(state, descriptor, address, before + batch.room());
             }

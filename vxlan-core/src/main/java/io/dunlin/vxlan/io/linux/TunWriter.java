@@ -14,8 +14,8 @@ import io.dunlin.vxlan.wire.UdpHeader;
  */
 final class TunWriter {
     /**
-     * The number of BIG TCP attempts to skip after the kernel rejects one, because each attempt makes it search for
-     * high-order pages.
+     * The number of BIG TCP writes to skip after one has failed. Each attempt makes the kernel search for high-order
+     * pages, which is expensive.
      */
     private static final int BIG_TCP_BACKOFF = 64;
 
@@ -32,6 +32,8 @@ final class TunWriter {
     private int backoff;
 
     /**
+     * Creates a writer for one TUN queue.
+     *
      * @param headers whether each packet is preceded by a {@link VirtioNetHeader}
      * @param takesBig whether the kernel accepts {@link BigTcp} packets
      */
@@ -55,8 +57,8 @@ final class TunWriter {
     }
 
     /**
-     * Returns whether the packet was sent as part of a BIG TCP packet. The kernel rejects those if it cannot allocate
-     * high-order pages.
+     * Tries to send the packet as part of a BIG TCP packet, and returns whether it has been sent. The kernel rejects a
+     * BIG TCP packet if it cannot allocate high-order pages.
      */
     private boolean sendBig(PacketBatch batch, int i, int to) {
         if (big.hasSent(i)) {

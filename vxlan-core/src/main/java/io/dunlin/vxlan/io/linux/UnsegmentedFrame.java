@@ -7,9 +7,10 @@ import io.dunlin.vxlan.wire.Memory;
 import io.dunlin.vxlan.wire.VxlanHeader;
 
 /**
- * Distinguishes coalesced datagrams from a single frame that was never segmented. Linux reports a UDP_GRO segment size
- * for both: its VXLAN device sends a UDP GSO packet over a veth unsegmented, and the size then refers to the inner
- * datagrams ({@code udp_cmsg_recv} in include/linux/udp.h checks only SKB_GSO_UDP_L4).
+ * Distinguishes GRO-coalesced datagrams from a single large VXLAN frame that was never segmented. Linux reports a
+ * UDP_GRO segment size in both cases. The second case occurs when a Linux VXLAN device sends a UDP GSO packet over a
+ * veth; the reported size then refers to the inner datagrams ({@code udp_cmsg_recv} in include/linux/udp.h checks only
+ * SKB_GSO_UDP_L4).
  */
 final class UnsegmentedFrame {
     private static final int BEFORE_IP = VxlanHeader.LENGTH + EthernetHeader.LENGTH;
