@@ -64,7 +64,7 @@ public final class MemorySwarm implements AutoCloseable {
     private final List<TaskRunner> runners = new ArrayList<>(); // guarded by this
     private int addresses;
 
-    /** A node, with the handles needed to disconnect it. */
+    /** A swarm node, with the cluster membership and the IP address that are needed to partition it. */
     private record Member(SwarmNode node, MemoryClusterMember part, InetAddress address) {}
 
     private MemorySwarm(IpamConfig pools) {
@@ -164,7 +164,7 @@ public final class MemorySwarm implements AutoCloseable {
     @Override
     public synchronized void close() throws IOException {
         var failures = new ConcurrentLinkedQueue<IOException>();
-        // in parallel, because each node drains its tasks' connections
+        // Close the nodes in parallel, because each node waits for its tasks' connections to drain.
         try (var all = Executors.newVirtualThreadPerTaskExecutor()) {
             for (Member member : members.values()) {
                 all.execute(() -> {

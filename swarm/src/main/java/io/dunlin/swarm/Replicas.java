@@ -113,8 +113,8 @@ public final class Replicas {
     }
 
     /**
-     * Spreads the tasks evenly over the values of a node attribute, such as {@code node.labels.zone}, and then over the
-     * nodes with each value.
+     * Adds a placement preference that spreads the tasks evenly across the values of a node attribute, such as
+     * {@code node.labels.zone}, and then across the nodes that share a value.
      */
     public Replicas spread(String key) {
         var all = new ArrayList<>(spread);

@@ -15,7 +15,8 @@ public interface RunningTask {
     CompletableFuture<Integer> ended();
 
     /**
-     * Returns whether the task is ready to accept connections. It receives none until then.
+     * Returns whether the task is ready to accept connections. No connections are forwarded to the task until it is
+     * ready.
      *
      * @param ports the TCP ports on which the task must be listening
      */
@@ -23,14 +24,14 @@ public interface RunningTask {
         return true;
     }
 
-    /** Returns whether the task has no open connections, so that stopping it would not break any. */
+    /** Returns whether the task has no open connections, so that it can be stopped without interrupting a client. */
     default boolean isIdle() {
         return true;
     }
 
     /**
-     * Reattaches the task after the node has left and rejoined its network. A task that is reattached automatically
-     * need not implement this.
+     * Reattaches the task to its network after the node has left and rejoined that network. Tasks that are reattached
+     * automatically do not need to override this method.
      */
     default void returnTo(OverlayNetwork network) throws IOException {}
 

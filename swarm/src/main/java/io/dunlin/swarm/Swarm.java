@@ -68,7 +68,10 @@ public interface Swarm {
 
     // ------------------------------------------------------------------ networks
 
-    /** Returns all networks on a manager, or the networks that this node has joined on a worker. */
+    /**
+     * Returns the swarm's networks. A manager returns all networks; a worker returns only the networks that it has
+     * joined.
+     */
     List<SwarmNetwork> networks() throws IOException;
 
     /** Creates a network and returns it, including the settings that the managers chose. */
@@ -84,7 +87,10 @@ public interface Swarm {
 
     // ------------------------------------------------------------------ services
 
-    /** Returns all services on a manager, or the services in the networks that this node has joined on a worker. */
+    /**
+     * Returns the swarm's services. A manager returns all services; a worker returns only the services in the networks
+     * that it has joined.
+     */
     List<SwarmService> services() throws IOException;
 
     /**
@@ -98,7 +104,7 @@ public interface Swarm {
      * Creates a service that is available on all nodes in its network.
      *
      * @param network the service's network, or null to use the only network other than the ingress network
-     * @param service the specification; virtual IPs are allocated from the network unless it specifies them
+     * @param service the service specification; if it has no virtual IPs, they are allocated from the network
      */
     SwarmService createService(@Nullable String network, ServiceSpec service) throws IOException;
 
@@ -106,7 +112,8 @@ public interface Swarm {
      * Creates a service with published ports.
      *
      * @param network the service's network, or null to use the only network other than the ingress network
-     * @param published the ports to publish; a port without a number is assigned the first free one from 30000
+     * @param published the ports to publish; if a published port number is omitted, the first free port starting at
+     *     30000 is assigned
      */
     default SwarmService createService(@Nullable String network, ServiceSpec service, List<PublishedPort> published)
             throws IOException {
@@ -117,7 +124,8 @@ public interface Swarm {
      * Replaces the published ports of a service.
      *
      * @param network the service's network, or null to find the service by name only
-     * @param published the ports to publish; a port without a number is assigned the first free one from 30000
+     * @param published the ports to publish; if a published port number is omitted, the first free port starting at
+     *     30000 is assigned
      */
     default SwarmService publish(@Nullable String network, String service, List<PublishedPort> published)
             throws IOException {
@@ -128,7 +136,8 @@ public interface Swarm {
      * Creates a service whose tasks the swarm schedules and runs.
      *
      * @param network the service's network, or null to use the only network other than the ingress network
-     * @param published the ports to publish; a port without a number is assigned the first free one from 30000
+     * @param published the ports to publish; if a published port number is omitted, the first free port starting at
+     *     30000 is assigned
      */
     default SwarmService createService(
             @Nullable String network,

@@ -32,7 +32,7 @@ public final class SwarmConfig {
     private final List<TaskRunner> runners;
     private final boolean publishesPorts;
 
-    /** The node options that are not derived from the other settings. */
+    /** The tuning options of the overlay node, such as the drain timeout and the buffer limit. */
     private final NodeOptions tuning;
 
     private SwarmConfig(
@@ -58,8 +58,8 @@ public final class SwarmConfig {
      * Returns a configuration with default settings.
      *
      * @param node the overlay node's configuration, which must have a data-path address
-     * @param directory a directory used only for the node's swarm state. If it is missing, it is created with access
-     *     for its owner only, because it holds keys
+     * @param directory a dedicated directory for the node's swarm state. If it is missing, it is created with
+     *     owner-only permissions, because it contains private keys
      */
     public static SwarmConfig of(NodeConfig node, Path directory) {
         if (node.dataPath() == null) {
@@ -110,19 +110,22 @@ public final class SwarmConfig {
     }
 
     /**
-     * Makes the node part of the routing mesh: it listens on every port that the swarm's services publish, and forwards the connections to their backends on
-     * any node, as {@code overlay-node} does. This needs no privilege for ports from 1024. By default, an embedded node opens no published port.
+     * Adds the node to the routing mesh: the node listens on every published port of the swarm's services and forwards
+     * connections to their backends on any node, as {@code overlay-node} does. Ports 1024 and above require no
+     * privileges. By default, an embedded node opens no published ports.
      *
-     * <p>The node then joins the networks of those services by itself, so get them from {@link SwarmNode#network} rather than from the overlay node. A port that
-     * cannot be opened is retried, and is listed in the node's {@linkplain io.dunlin.node.OverlayNode#health health} until then.
+     * <p>The node then joins the networks of those services automatically, so obtain those networks from
+     * {@link SwarmNode#network} rather than from the overlay node. If a port cannot be opened, the node keeps retrying
+     * and lists the port in its {@linkplain io.dunlin.node.OverlayNode#health health report}.
      */
     public SwarmConfig publishPorts() {
         return new SwarmConfig(node, directory, advertise, listen, news, runners, tuning, true);
     }
 
     /**
-     * Makes the node run tasks of the runner's kind, which {@link Swarm#createService} creates. By default, the node runs no tasks. The runners for programs
-     * and container images are in the module {@code io.dunlin.runners}: see its class {@code TaskRunners}.
+     * Registers a task runner, which lets the node run tasks of that runner's kind for services created with
+     * {@link Swarm#createService}. By default, the node runs no tasks. The runners for host programs and container
+     * images are provided by the class {@code TaskRunners} in the module {@code io.dunlin.runners}.
      */
     public SwarmConfig runs(TaskRunner runner) {
         var all = new ArrayList<>(runners);
@@ -130,13 +133,19 @@ public final class SwarmConfig {
         return new SwarmConfig(node, directory, advertise, listen, news, all, tuning, publishesPorts);
     }
 
-    /** Sets how long closing waits for the data of closed sockets, as {@link NodeOptions#drainTimeout(Duration)} does. */
+    /**
+     * Sets how long closing the node waits for closed sockets to deliver their remaining data. See
+     * {@link NodeOptions#drainTimeout(Duration)}.
+     */
     public SwarmConfig drainTimeout(Duration timeout) {
         return new SwarmConfig(
                 node, directory, advertise, listen, news, runners, tuning.drainTimeout(timeout), publishesPorts);
     }
 
-    /** Limits the heap that the node's TCP connections hold together, as {@link NodeOptions#bufferLimit} does. */
+    /**
+     * Limits the total heap memory used by the buffers of the node's TCP connections. See
+     * {@link NodeOptions#bufferLimit}.
+     */
     public SwarmConfig bufferLimit(long bytes) {
         return new SwarmConfig(
                 node, directory, advertise, listen, news, runners, tuning.bufferLimit(bytes), publishesPorts);
@@ -150,10 +159,12 @@ public final class SwarmConfig {
         return new SwarmAgent.Settings(runners, publishesPorts, news);
     }
 
+    /** Returns the configuration of the underlying overlay node. */
     public NodeConfig node() {
         return node;
     }
 
+    /** Returns the directory in which the node stores its swarm state. */
     public Path directory() {
         return directory;
     }

@@ -43,7 +43,7 @@ public final class SwarmNetworkSpec {
 
     /**
      * Returns the specification of an attachable network with the VNI, subnets and other settings of a
-     * {@link NetworkSpec}. That must not set an MTU: use {@link #underlayMtu} instead.
+     * {@link NetworkSpec}. The {@code NetworkSpec} must not set an MTU: use {@link #underlayMtu} instead.
      */
     public static SwarmNetworkSpec of(NetworkSpec network) {
         if (network.mtu() != 0) {
@@ -87,7 +87,7 @@ public final class SwarmNetworkSpec {
         return new SwarmNetworkSpec(network, ranges, false, true, underlayMtu, labels);
     }
 
-    /** Sizes packets for this underlay MTU on all nodes, instead of for each node's own underlay MTU. */
+    /** Sets the underlay MTU that all nodes use for this network, overriding each node's own underlay MTU. */
     public SwarmNetworkSpec underlayMtu(int bytes) {
         return new SwarmNetworkSpec(network, ranges, isAttachable, isIngress, bytes, labels);
     }
@@ -103,6 +103,7 @@ public final class SwarmNetworkSpec {
         return network;
     }
 
+    /** Returns the IP ranges from which addresses are allocated automatically. */
     public List<Cidr> ranges() {
         return ranges;
     }
@@ -115,6 +116,7 @@ public final class SwarmNetworkSpec {
         return isIngress;
     }
 
+    /** Returns the underlay MTU in bytes, or 0 if each node uses its own. */
     public int underlayMtu() {
         return underlayMtu;
     }

@@ -136,7 +136,7 @@ public final class SwarmNode implements AutoCloseable {
         }
     }
 
-    /** A step between opening the membership and starting the node. */
+    /** A setup step that runs after the swarm membership is opened and before the overlay node is started. */
     private interface Preparation {
         void run(SwarmMembership membership) throws IOException;
     }
@@ -145,7 +145,7 @@ public final class SwarmNode implements AutoCloseable {
         return start(config, membership, _ -> {});
     }
 
-    /** Starts a node on the membership. If that fails, closes everything, including the membership. */
+    /** Starts a swarm node with the given membership. On failure, closes all resources, including the membership. */
     private static SwarmNode start(SwarmConfig config, SwarmMembership membership, Preparation preparation)
             throws IOException {
         var started = new ArrayDeque<Closeable>(List.of(membership));
@@ -241,8 +241,8 @@ public final class SwarmNode implements AutoCloseable {
     }
 
     /**
-     * Writes a backup of the running swarm's entire state to a new file. Requires a manager. Only the file's owner can
-     * read it, because anyone who has it can add nodes.
+     * Writes a backup of the running swarm's entire state to a new file. Requires a manager. The file is readable only
+     * by its owner, because anyone who has the backup can add nodes to the swarm.
      *
      * @throws java.nio.file.FileAlreadyExistsException if the file exists
      */

@@ -50,9 +50,9 @@ public interface SwarmService {
     }
 
     /**
-     * Returns why the service's stored settings cannot be read, or an empty string if they can. An unreadable service
-     * can be listed and removed, but not updated or scheduled, and the other methods return neutral values for the
-     * unreadable parts.
+     * Returns why the service's stored settings cannot be parsed, or an empty string if they can. Such a service can be
+     * listed and removed, but not updated or scheduled, and the other methods return default values for the unreadable
+     * settings.
      */
     default String error() {
         return "";

@@ -1,11 +1,12 @@
 package io.dunlin.swarm;
 
 /**
- * A portion of a task's output.
+ * A chunk of a task's log output.
  *
  * @param text complete lines, possibly followed by a partial line
- * @param position the position after the text, from which a later request can continue
+ * @param position an opaque cursor that points to the end of this chunk; pass it to a later request to continue reading
  */
 public record TaskOutput(String text, String position) {
+    /** The empty output. */
     public static final TaskOutput NOTHING = new TaskOutput("", "");
 }

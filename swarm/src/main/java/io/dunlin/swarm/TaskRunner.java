@@ -14,7 +14,7 @@ public interface TaskRunner {
 
     /**
      * Returns why the runner cannot start tasks yet, or empty if it is ready. The node polls this method every few
-     * seconds, and is assigned no new tasks of this kind until the runner has been ready once.
+     * seconds, and is not assigned new tasks of this kind until the runner first reports that it is ready.
      */
     default Optional<String> waitsFor() {
         return Optional.empty();

@@ -53,10 +53,10 @@ public record TaskSecret(String source, String target, int uid, int gid, int mod
     }
 
     /**
-     * Parses a secret name, or {@code source=NAME,target=FILE,uid=0,gid=0,mode=0400}, in which only the source is
-     * required.
+     * Parses a secret reference: either a secret name, or {@code source=NAME,target=FILE,uid=0,gid=0,mode=0400}, in
+     * which only the source is required.
      *
-     * @throws IllegalArgumentException if the text is invalid
+     * @throws IllegalArgumentException if the string is invalid
      */
     public static TaskSecret parse(String text) {
         if (!text.contains("=")) {
@@ -98,7 +98,7 @@ public record TaskSecret(String source, String target, int uid, int gid, int mod
         return target.startsWith("/") ? target : DIRECTORY + "/" + target;
     }
 
-    /** Returns this reference in the format that {@link #parse} accepts. */
+    /** Returns the string representation of this secret reference, which can be passed to {@link #parse}. */
     @Override
     public String toString() {
         return "source=" + source + ",target=" + target + ",uid=" + uid + ",gid=" + gid + ",mode=0"

@@ -50,7 +50,7 @@ public final class TaskSpec {
     /** The maximum stop grace period: long enough for any use, and short enough not to overflow in nanoseconds. */
     private static final Duration MAX_GRACE = Duration.ofDays(365);
 
-    /** The settings by name, in their serialized form. */
+    /** The serialized settings, keyed by setting name. */
     private final SortedMap<String, List<String>> values;
 
     /** The condition under which a task that has exited is restarted. */
@@ -74,7 +74,7 @@ public final class TaskSpec {
         }
 
         /**
-         * Parses a name that {@link #text} returns.
+         * Parses a restart condition: {@code any}, {@code on-failure} or {@code none}.
          *
          * @throws IllegalArgumentException if the name is unknown
          */
@@ -167,7 +167,8 @@ public final class TaskSpec {
     /** Sets an environment variable. */
     public TaskSpec environment(String name, String value) {
         if (name.isEmpty() || name.contains("=")) {
-            // What follows an equals sign is probably the value, which may be a password.
+            // Omit everything after the equals sign from the message: it is probably the value, which may be a
+            // password.
             throw new IllegalArgumentException(
                     "variable \"" + name.split("=", -1)[0] + "\": its name must not be empty or contain \"=\"");
         }
@@ -272,12 +273,12 @@ public final class TaskSpec {
     }
 
     /**
-     * Sets how the task is stopped.
+     * Sets the stop signal and the stop grace period.
      *
      * @param signal the stop signal, such as TERM, or null for the default: the image's stop signal, or TERM for a
      *     program
-     * @param grace the time after the signal until the task is killed, up to 365 days. Connections are drained for up
-     *     to the same time before the signal is sent
+     * @param grace how long to wait after the signal before the task is killed, up to 365 days. It also limits how long
+     *     connections are drained before the signal is sent
      */
     public TaskSpec stop(@Nullable String signal, Duration grace) {
         if (signal != null && !SIGNALS.contains(signal.replaceFirst("^SIG", ""))) {
@@ -292,6 +293,7 @@ public final class TaskSpec {
         return signal == null ? other : other.with(SIGNAL, signal.replaceFirst("^SIG", ""));
     }
 
+    /** Sets the restart condition. The default is {@link Restart#ANY}. */
     public TaskSpec restart(Restart when) {
         return with(RESTART, when.text());
     }
@@ -349,7 +351,8 @@ public final class TaskSpec {
     }
 
     public Duration stopGrace() {
-        // Earlier releases stored any duration, and a task whose grace period overflows could never be stopped.
+        // Clamp the value: earlier releases stored any duration, and a task whose grace period overflows could never be
+        // stopped.
         return one(GRACE)
                 .map(millis -> Duration.ofMillis(Math.clamp(Long.parseLong(millis), 0, MAX_GRACE.toMillis())))
                 .orElse(DEFAULT_GRACE);
@@ -359,14 +362,14 @@ public final class TaskSpec {
         return one(RESTART).map(Restart::parse).orElse(Restart.ANY);
     }
 
-    /** Returns all settings by name, in the form that {@link #of(Map)} accepts. */
+    /** Returns all settings as a map keyed by setting name, which can be passed to {@link #of(Map)}. */
     public Map<String, List<String>> toMap() {
         return values;
     }
 
     /**
-     * Creates a specification from the result of {@link #toMap}. Settings that this version does not know are
-     * preserved.
+     * Creates a specification from the result of {@link #toMap}. Unknown settings, such as those of a later version,
+     * are preserved.
      */
     public static TaskSpec of(Map<String, List<String>> values) {
         var all = new TreeMap<String, List<String>>();

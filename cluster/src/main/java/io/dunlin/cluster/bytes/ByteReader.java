@@ -106,7 +106,8 @@ public final class ByteReader {
 
     public <T> List<T> all(Function<ByteReader, T> read) {
         int count = int32();
-        require(count); // Each element takes at least one byte, so a list cannot be larger than the input.
+        // Each element takes at least one byte, so the element count cannot exceed the number of remaining bytes.
+        require(count);
         var all = new ArrayList<T>();
         for (int i = 0; i < count; i++) {
             all.add(read.apply(this));

@@ -49,7 +49,7 @@ public final class Certificates {
         return certificate.getSubjectX500Principal().toString();
     }
 
-    /** Returns the digest of a certificate's public key, in the form of a node id. */
+    /** Returns the digest of a certificate's public key, formatted as a node ID. */
     public static String keyDigest(X509Certificate certificate) {
         try {
             return RootCa.node(certificate.getPublicKey());
@@ -59,8 +59,8 @@ public final class Certificates {
     }
 
     /**
-     * Returns whether {@code endorsement} is a certificate from this root CA with the same subject and key as the
-     * presented one.
+     * Returns whether {@code endorsement} is a certificate that the given root CA issued for the same subject and
+     * public key as the presented certificate.
      */
     public static boolean endorses(byte[] endorsement, X509Certificate presented, X509Certificate root) {
         try {

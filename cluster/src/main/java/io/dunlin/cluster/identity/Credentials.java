@@ -45,12 +45,15 @@ public final class Credentials {
         return new Credentials(key, other, roots);
     }
 
-    /** Returns the node's key pair. It is kept across renewals, because managers recognize the node by it. */
+    /**
+     * Returns the node's key pair. The key pair is kept across certificate renewals, because managers identify the node
+     * by its public key.
+     */
     public KeyPair keys() {
         return new KeyPair(certificate.getPublicKey(), key);
     }
 
-    /** Returns the digest of the public key, in the form of a node id. */
+    /** Returns the digest of the public key, formatted as a node ID. */
     public String keyDigest() {
         return Certificates.keyDigest(certificate);
     }
@@ -120,7 +123,10 @@ public final class Credentials {
         return !Certificates.isSignedBy(certificate, roots.getLast());
     }
 
-    /** Returns whether the certificate is due for renewal, which it is after half of its validity period. */
+    /**
+     * Returns whether the certificate is due for renewal, that is, whether more than half of its validity period has
+     * elapsed.
+     */
     public boolean isRenewalDue(Instant now) {
         Instant from = certificate.getNotBefore().toInstant().plus(RootCa.BACKDATED);
         Instant until = certificate.getNotAfter().toInstant();

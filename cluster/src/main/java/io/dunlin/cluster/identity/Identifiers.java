@@ -4,7 +4,7 @@ import java.math.BigInteger;
 import java.util.random.RandomGenerator;
 
 /**
- * Generates the ids of swarms, nodes, networks and services in Docker's format: 128 random bits as 25 base-36 digits.
+ * Generates the IDs of swarms, nodes, networks and services in Docker's format: 128 random bits as 25 base-36 digits.
  */
 public final class Identifiers {
     private static final int BYTES = 16;
@@ -12,7 +12,7 @@ public final class Identifiers {
 
     private Identifiers() {}
 
-    /** Returns a new random id. */
+    /** Returns a new random ID. */
     public static String next(RandomGenerator random) {
         byte[] bytes = new byte[BYTES];
         random.nextBytes(bytes);

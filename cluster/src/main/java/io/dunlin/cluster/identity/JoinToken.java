@@ -25,9 +25,9 @@ public final class JoinToken {
     }
 
     /**
-     * Parses a token, ignoring surrounding white space.
+     * Parses a join token, ignoring surrounding white space.
      *
-     * @throws IllegalArgumentException if the text is not a token. The message does not repeat the text
+     * @throws IllegalArgumentException if the string is not a join token. The message does not include the input
      */
     public static JoinToken parse(String text) {
         Matcher matcher = PATTERN.matcher(text.strip());
@@ -63,7 +63,7 @@ public final class JoinToken {
         return rootDigest.hashCode();
     }
 
-    /** Describes the token without its secret. */
+    /** Returns a string representation that omits the token's secret. */
     @Override
     public String toString() {
         return "join token for the root CA " + rootDigest;

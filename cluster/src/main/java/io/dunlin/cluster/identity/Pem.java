@@ -25,7 +25,7 @@ final class Pem {
     private Pem() {}
 
     /**
-     * The objects in a PEM text.
+     * The private keys and certificates parsed from a PEM string.
      *
      * @param keys the elliptic-curve private keys
      */
@@ -54,9 +54,9 @@ final class Pem {
     }
 
     /**
-     * Parses a PEM text.
+     * Parses a PEM string.
      *
-     * @throws IOException if an object is neither a key nor a certificate. The message quotes nothing from the text
+     * @throws IOException if a PEM block is neither a key nor a certificate. The message does not include the input
      */
     static Content read(String text) throws IOException {
         var keys = new ArrayList<PrivateKey>();

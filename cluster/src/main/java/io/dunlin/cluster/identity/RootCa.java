@@ -49,7 +49,7 @@ public final class RootCa {
     private static final int SERIAL_BITS = 127; // RFC 5280 section 4.1.2.2: positive, and at most 20 bytes
     private static final int SECRET_BYTES = 16;
 
-    /** The derivation label of the key that encrypts the successor's private key. */
+    /** The key derivation label for the key that encrypts the next root CA's private key during a CA rotation. */
     private static final String NEXT_KEY_LABEL = "key of the next root";
 
     /** The number of gossip keys in use: nodes keep using the previous key until they receive the new one. */
@@ -98,8 +98,8 @@ public final class RootCa {
     }
 
     /**
-     * Encodes the root CA including its private key and its successor, for a manager's files, a backup or another
-     * manager.
+     * Encodes the root CA in PEM format, including its private key and, during a CA rotation, the next root CA. The
+     * result is stored on disk, written to a backup or sent to another manager.
      */
     public String toPem() throws GeneralSecurityException {
         return certificatePem
@@ -116,7 +116,7 @@ public final class RootCa {
         return certificate;
     }
 
-    /** Returns whether the PEM text equals this root CA's {@link #certificatePem}. */
+    /** Returns whether the PEM string equals this root CA's {@link #certificatePem}. */
     public boolean hasCertificate(String pem) {
         return certificatePem.equals(pem);
     }
@@ -141,8 +141,8 @@ public final class RootCa {
     }
 
     /**
-     * Encrypts the next root CA's key as versions before format level 6 do. Anyone with this root CA's key can decrypt
-     * it.
+     * Encrypts the next root CA's private key in the legacy format used before state format level 6. Anyone who has
+     * this root CA's private key can decrypt the result.
      */
     public String seal(RootCa next, SecureRandom random) throws GeneralSecurityException {
         return new Seal(deriveKey(NEXT_KEY_LABEL)).encrypt("", next.key.getEncoded(), random);
@@ -183,8 +183,8 @@ public final class RootCa {
     }
 
     /**
-     * Returns the id of the node that joins with this signing request. The id is the digest of the public key, so a
-     * retried join yields the same node.
+     * Returns the ID of the node that joins with this certificate signing request. The ID is the digest of the public
+     * key, so a retried join yields the same node ID.
      */
     public static String node(byte[] request) throws IOException, GeneralSecurityException {
         return node(keyOf(request));
@@ -247,8 +247,8 @@ public final class RootCa {
     }
 
     /**
-     * Derives the join token of a role. All managers hold the same key, so each derives the same token and none stores
-     * it.
+     * Derives the join token for a role. All managers hold the same root CA key, so they all derive the same token and
+     * it does not need to be stored.
      *
      * @param rotations the number of times that this role's token has been rotated
      */
@@ -257,8 +257,8 @@ public final class RootCa {
     }
 
     /**
-     * Derives the join token that is valid while this root CA replaces another, whose certificate the managers still
-     * present.
+     * Derives the interim join token, which is valid during a CA rotation while the managers still present the
+     * certificate of the old root CA.
      */
     public JoinToken interimToken(RootCa replaced, Role role, int rotations) throws GeneralSecurityException {
         return token(replaced.certificate, "interim join token " + Subject.organizationalUnit(role) + " " + rotations);
@@ -284,7 +284,7 @@ public final class RootCa {
         return keys;
     }
 
-    /** Returns the cipher that encrypts the key of the swarm's secrets. */
+    /** Returns the cipher that wraps the data encryption key for the swarm's secrets. */
     public Seal secretsSeal() throws GeneralSecurityException {
         return new Seal(deriveKey("key of secrets"));
     }

@@ -10,7 +10,8 @@ import org.bouncycastle.asn1.x500.style.BCStyle;
 import org.bouncycastle.asn1.x500.style.IETFUtils;
 
 /**
- * The subject of a node certificate, laid out as in Docker: CN is the node id, OU its role and O the swarm id.
+ * The subject of a node certificate, laid out as in Docker: CN is the node ID, OU is the node's role and O is the swarm
+ * ID.
  *
  * @param role the node's role when the certificate was issued; the cluster state is authoritative for its current role
  */

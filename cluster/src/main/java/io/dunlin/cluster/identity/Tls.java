@@ -38,7 +38,7 @@ public final class Tls {
         return parameters;
     }
 
-    /** Creates the context of a swarm member. */
+    /** Creates the TLS context for a swarm member. */
     public static SSLContext of(Credentials own, Clock clock) throws GeneralSecurityException, IOException {
         var store = KeyStore.getInstance("PKCS12");
         store.load(null, null);
@@ -54,7 +54,7 @@ public final class Tls {
                 keys.getKeyManagers(), new SwarmTrust(presented -> requireManager(presented[0], own.roots(), clock)));
     }
 
-    /** Creates the context of a joining node, which has only a token. */
+    /** Creates the TLS context for a joining node, which has a join token but no certificate. */
     public static SSLContext of(JoinToken token, Clock clock) throws GeneralSecurityException {
         return context(new KeyManager[0], new SwarmTrust(presented -> {
             List<X509Certificate> roots = Arrays.asList(presented).subList(1, presented.length);
@@ -89,7 +89,9 @@ public final class Tls {
         void accept(X509Certificate[] chain) throws IOException, GeneralSecurityException;
     }
 
-    /** Trusts only the swarm's root CAs. Host names are not verified, because nodes are identified by their ids. */
+    /**
+     * Trusts only the swarm's root CAs. Host names are not verified, because nodes are identified by their node IDs.
+     */
     private static final class SwarmTrust extends X509ExtendedTrustManager {
         private final Check server;
 

@@ -10,12 +10,12 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The addresses of the managers, as far as a node knows them. They are not part of the replicated state, because a
- * manager whose address changes must be found before anything can be committed with it. Each manager announces its own
- * address, and its latest announcement wins. Thread-safe.
+ * The manager addresses known to a node. They are not part of the replicated state, because a manager whose address has
+ * changed must be reachable before it can take part in committing a change. Each manager announces its own address, and
+ * its latest announcement wins. Thread-safe.
  */
 public final class AddressBook {
-    /** The maximum number of entries, which no swarm reaches even with its former managers. */
+    /** The maximum number of manager addresses. No real swarm reaches this limit, even counting former managers. */
     private static final int MAX_ENTRIES = 100;
 
     private final Map<String, Entry> entries = new TreeMap<>(); // guarded by this
@@ -46,8 +46,8 @@ public final class AddressBook {
     }
 
     /**
-     * Records the address at which this node has found another manager. The entry keeps its timestamp, so it does not
-     * propagate to other nodes, and that manager's next announcement replaces it.
+     * Records the address at which this node has reached another manager. The timestamp is left unchanged, so the
+     * correction does not propagate to other nodes, and that manager's next announcement replaces it.
      */
     synchronized void correct(String node, String host, int port) {
         Entry before = entries.get(node);
@@ -65,7 +65,7 @@ public final class AddressBook {
         });
     }
 
-    /** Removes the entries of nodes that are no longer managers. */
+    /** Removes the addresses of nodes that are no longer managers. */
     synchronized void forget(Collection<String> nodes) {
         entries.keySet().removeAll(nodes);
     }
@@ -80,7 +80,7 @@ public final class AddressBook {
         return entries.values().stream().map(Entry::address).toList();
     }
 
-    /** Returns the ids of the nodes that have an entry. */
+    /** Returns the IDs of the managers whose addresses are known. */
     synchronized List<String> nodes() {
         return List.copyOf(entries.keySet());
     }

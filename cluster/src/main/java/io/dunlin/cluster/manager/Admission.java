@@ -6,7 +6,7 @@ import io.dunlin.cluster.raft.RaftIdentity;
 import java.util.List;
 import java.util.Optional;
 
-/** The response to a join or to a certificate renewal. */
+/** A manager's response to a join request or a certificate renewal request. */
 final class Admission {
     final byte[] certificate;
     final List<String> roots;
@@ -16,7 +16,7 @@ final class Admission {
 
     final Optional<ManagerData> managerData;
 
-    /** The additional data that a manager receives. */
+    /** The additional data that is sent only to a node with the manager role. */
     static final class ManagerData {
         /** The root CA including its private key, in PEM format, which the manager stores. */
         final String root;

@@ -18,11 +18,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Sends queries from a manager to the agents of nodes. Managers never connect to a node: each node long-polls some
- * manager for its assignments, and receives the query with the response. The node then sends its answer to the manager
- * that asked. Thread-safe.
+ * Sends queries from a manager to node agents. Managers never connect to a node: each node long-polls one of the
+ * managers for its assignments, and the query is piggybacked on the poll response. The node then sends its reply to the
+ * manager that issued the query. Thread-safe.
  *
- * @param pending the unanswered queries, by query number
+ * @param pending the outstanding queries, keyed by query ID
  */
 record AgentQueries(
         Consensus consensus,
@@ -38,7 +38,7 @@ record AgentQueries(
      */
     private static final Duration RESEND_INTERVAL = Duration.ofMillis(500);
 
-    /** A query that awaits a node's answer. */
+    /** A query that is waiting for a node's reply. */
     record PendingQuery(String node, CompletableFuture<byte[]> answer) {}
 
     AgentQueries(Consensus consensus, Watches watches, AddressBook book, RpcClient rpc, Host host) {
@@ -46,9 +46,9 @@ record AgentQueries(
     }
 
     /**
-     * Sends a query to a node and waits for the answer.
+     * Sends a query to a node and waits for the reply.
      *
-     * @throws IOException if the node does not answer in time
+     * @throws IOException if the node does not reply in time
      */
     byte[] query(String self, String node, byte[] request, Duration timeout) throws IOException {
         long number = host.random().nextLong();
@@ -62,7 +62,7 @@ record AgentQueries(
                 try {
                     return answer.get(RESEND_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
                 } catch (TimeoutException e) {
-                    // The node may have been switching from one manager to another.
+                    // Resend the query: the node may have been switching from one manager to another.
                 }
             }
             throw new IOException("node " + node + " did not respond in time");
@@ -89,7 +89,7 @@ record AgentQueries(
                     try {
                         rpc.call(manager, request, RPC_TIMEOUT).requireEnd();
                     } catch (IOException e) {
-                        // If this manager is unreachable, the node polls another one.
+                        // Ignored: if this manager is unreachable, the node will poll a different manager.
                     }
                 });
             }
@@ -102,9 +102,7 @@ record AgentQueries(
         var _ = consensus.readNow(_ -> watches.deliver(node, query));
     }
 
-    /**
-     * Completes a pending query with a node's answer. Returns false if this manager has no such query for that node.
-     */
+    /** Completes a pending query with a node's reply. Returns false if this manager has no such query for that node. */
     boolean complete(String node, ByteReader in) {
         PendingQuery open = pending.get(in.int64());
         return open != null && open.node().equals(node) && open.answer().complete(in.byteArray());

@@ -22,11 +22,12 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Derives {@link NetworkAllocations} from the cluster state, at most once per network and change, however many nodes
- * watch the network. Not thread-safe: confined to the thread that owns the state.
+ * Caches the {@link NetworkAllocations} derived from the cluster state, so that they are computed at most once per
+ * network and state change, no matter how many nodes watch the network. Not thread-safe: confined to the thread that
+ * owns the cluster state.
  */
 final class AllocationCache {
-    /** The first format level whose managers publish allocations. */
+    /** The minimum state format level at which managers publish address allocations to the nodes. */
     static final int LEVEL = 6;
 
     private final Map<String, Cached> byNetwork = new HashMap<>();
@@ -34,22 +35,31 @@ final class AllocationCache {
     private @Nullable ClusterState seen;
     private long seenChanges;
 
-    /** Counts the states seen, so that each network is validated once for each. */
+    /**
+     * Incremented whenever the cluster state changes, so that each network's cached allocations are revalidated once
+     * per change.
+     */
     private long epoch;
 
     private boolean isPublished;
 
-    /** Service names by network id and node id; computed on first use in each epoch. */
+    /**
+     * The names of the services that have tasks, keyed by network ID and then node ID. Computed lazily after each state
+     * change.
+     */
     private @Nullable Map<String, Map<String, Set<String>>> tasks;
 
-    /** Everything that a network's allocations depend on. Comparing it is much cheaper than hashing the shards. */
+    /**
+     * The inputs from which a network's allocations are computed. Comparing the inputs is much cheaper than rehashing
+     * the shards.
+     */
     private record Source(List<ClusterState.Attached> endpoints, Map<String, Set<String>> servicesByNode) {}
 
     private record Cached(long epoch, Source source, NetworkAllocations allocations) {}
 
     /**
-     * Returns the allocations of the networks in a view. Returns nothing while a manager of an earlier version is in
-     * the swarm: a node that follows that manager would miss updates, and refuse valid endpoints.
+     * Returns the address allocations of the networks in a node's view. Returns empty while the swarm has a manager of
+     * an earlier version, because a node that polls that manager would miss updates and reject valid endpoints.
      */
     Optional<List<NetworkAllocations>> of(ClusterState state, NodeView view) {
         advanceTo(state);
@@ -105,8 +115,8 @@ final class AllocationCache {
     }
 
     /**
-     * Returns the service names by network id and node id. Tasks that are shutting down count too, because their
-     * connections are still draining.
+     * Returns the names of the services that have tasks, keyed by network ID and then node ID. Tasks that are shutting
+     * down are included, because their connections are still draining.
      */
     private Map<String, Map<String, Set<String>>> tasks(ClusterState state) {
         if (tasks == null) {

@@ -56,25 +56,31 @@ public final class Assignments {
         return view;
     }
 
-    /** Returns the gossip encryption keys, newest first. Each removal of a node rotates the key. */
+    /** Returns the gossip encryption keys, newest first. The key is rotated whenever a node is removed. */
     public List<byte[]> gossipKeys() {
         return gossipKeys.stream().map(byte[]::clone).toList();
     }
 
-    /** Returns the allocations of each network in the view; empty while the swarm has a manager of version 0.2.0. */
+    /**
+     * Returns the address allocations of each network in the node's view, or empty while the swarm has a manager of
+     * version 0.2.0.
+     */
     public Optional<List<NetworkAllocations>> allocations() {
         return allocations;
     }
 
-    /** Identifies the content, so that a manager can tell whether the node is up to date, and what it lacks. */
+    /**
+     * Returns a content digest, from which a manager can tell whether the node is up to date and which parts it is
+     * missing.
+     */
     byte[] digest() {
         return digest(view, allocations);
     }
 
     /**
-     * Returns the view's digest, followed by the digests of the shards. A manager of version 0.2.0 never finds this
-     * longer form equal to its own, and responds at once without allocations. So a node cannot keep allocations that no
-     * manager updates.
+     * Returns the digest of the node's view, followed by the digests of the allocation shards. To a manager of version
+     * 0.2.0 this longer digest never matches, so that manager responds immediately without allocations. This prevents a
+     * node from keeping stale allocations that no manager updates.
      */
     static byte[] digest(NodeView view, Optional<List<NetworkAllocations>> allocations) {
         var out = new ByteWriter().bytes(view.digest());
@@ -87,13 +93,13 @@ public final class Assignments {
         return all.stream().flatMap(network -> network.shards().stream()).toList();
     }
 
-    /** Returns the complete encoding, which a node stores. */
+    /** Returns the full encoding, which a node stores on disk. */
     byte[] toBytes() {
         return toBytes(new byte[0]);
     }
 
     /**
-     * Encodes an update for a node.
+     * Encodes a delta update for a node.
      *
      * @param known the {@link #digest()} of the node's current assignments; empty if it has none
      * @throws MalformedBytes if {@code known} is not a digest
@@ -123,10 +129,10 @@ public final class Assignments {
     }
 
     /**
-     * Applies an update.
+     * Decodes a delta update and returns the resulting assignments.
      *
-     * @param before the assignments whose digest the update was computed against
-     * @throws MalformedBytes if the update does not apply to them, or was written by a later version
+     * @param before the previous assignments, against which the delta was computed
+     * @throws MalformedBytes if the delta does not apply to {@code before}, or was written by a later version
      */
     static Assignments read(byte[] update, Optional<Assignments> before) {
         var in = new ByteReader(update);

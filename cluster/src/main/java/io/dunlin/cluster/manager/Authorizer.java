@@ -19,11 +19,12 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks, for each RPC on one connection, that the caller has the role which the RPC declares. A connection outlives
- * demotions, removals and root CA rotations, so only the certificate's signature check is cached.
+ * Authorizes each RPC on one connection by checking that the caller has the role that the RPC requires. A connection
+ * can outlive demotions, removals and root CA rotations, so only the certificate's signature check is cached.
  *
- * <p>A {@link Refused} is final for the caller. Any other {@link IOException} closes the connection, and the caller
- * retries or tries another manager: that is the response wherever this manager's state may be stale. Not thread-safe.
+ * <p>A {@link Refused} exception is a permanent error for the caller. Any other {@link IOException} closes the
+ * connection, so that the caller retries or fails over to another manager; it is thrown whenever this manager's state
+ * may be stale. Not thread-safe.
  */
 final class Authorizer {
     private final ClusterStore store;
@@ -48,7 +49,7 @@ final class Authorizer {
         this.clock = clock;
     }
 
-    /** Throws unless the caller may make this call now. */
+    /** Throws an exception unless the caller is currently authorized to make this RPC. */
     void authorize(RpcMethod call, Optional<X509Certificate> presented, byte[] request) throws IOException {
         switch (call.access()) {
             case ANYONE -> {}
@@ -59,7 +60,10 @@ final class Authorizer {
         }
     }
 
-    /** Returns the subject of a valid certificate. A valid certificate does not by itself authorize anything. */
+    /**
+     * Validates the caller's certificate and returns its subject. This authenticates the caller but does not authorize
+     * anything.
+     */
     Subject subject(Optional<X509Certificate> presented) throws IOException {
         return caller(presented).subject();
     }
@@ -99,7 +103,7 @@ final class Authorizer {
         requireOwnKey(caller);
     }
 
-    /** Refuses a certificate that names one node and was issued for the key of another. */
+    /** Rejects a certificate whose public key does not belong to the node named in its subject. */
     void requireOwnKey(Optional<X509Certificate> presented) throws IOException {
         requireOwnKey(caller(presented));
     }
@@ -129,8 +133,9 @@ final class Authorizer {
     }
 
     /**
-     * Returns whether the caller's key is acceptable without consulting the state. A manager that restarts during a
-     * rotation knows of the rotation from its disk before it has replayed its log.
+     * Returns whether the caller's public key can be accepted without reading the cluster state. A manager that
+     * restarts during a CA rotation learns of the rotation from its stored root CA, before it has replayed its Raft
+     * log.
      */
     private boolean hasOwnKey(Verified caller) {
         NodeKeys keys = roots.nodeKeys();
@@ -139,8 +144,8 @@ final class Authorizer {
     }
 
     /**
-     * Requires the manager role in both the certificate and the state: a certificate outlives a demotion, and this
-     * manager's state may not reflect a demotion yet.
+     * Requires the manager role in both the certificate and the cluster state. Both are needed because a certificate
+     * stays valid after a demotion, and this manager's replica may not reflect the demotion yet.
      */
     void requireManager(Optional<X509Certificate> presented) throws IOException {
         Verified caller = caller(presented);
@@ -160,12 +165,12 @@ final class Authorizer {
     }
 
     /**
-     * Accepts a manager's certificate from:
+     * Requires a manager certificate that belongs to one of the following:
      * <ol>
-     *   <li>a Raft member, even a demoted or removed one, because its vote may be needed to remove it;
-     *   <li>a manager in the cluster state, which Raft is about to add;
-     *   <li>a holder of the newest root CA key, if this manager follows no other leader. This manager may be new, or
-     *       may have missed the promotion of the current leader.
+     *   <li>a Raft member, even a demoted or removed one, because its vote may be needed to commit its own removal;
+     *   <li>a manager in the cluster state that is about to be added to the Raft group;
+     *   <li>a node that has the newest root CA key, if this manager follows no other leader. This manager may be new,
+     *       or may have missed the promotion of the current leader.
      * </ol>
      */
     private void requireRaftPeer(Verified caller, X509Certificate presented, RpcMethod call, byte[] request)
@@ -190,8 +195,8 @@ final class Authorizer {
     }
 
     /**
-     * Returns whether the caller holds the newest root CA key. During a rotation managers present certificates from the
-     * old root CA, and attach one from the new root CA to their messages.
+     * Returns whether the caller has the newest root CA key. During a CA rotation, managers present TLS certificates
+     * from the old root CA, and attach a certificate from the new root CA to their Raft messages.
      */
     private boolean holdsNewestRoot(X509Certificate presented, RpcMethod call, byte[] request) throws IOException {
         Optional<RootCa> next = roots.active().successor();

@@ -60,11 +60,14 @@ public final class Backup {
             return ClusterState.read(state);
         } catch (MalformedBytes e) {
             throw new IOException(
-                    "the state in the backup is damaged, or was written by a later version: " + e.getMessage(), e);
+                    "the state in the backup is corrupt, or was written by a later version: " + e.getMessage(), e);
         }
     }
 
-    /** Encodes the backup. The result contains a private key, so only its owner may read the file. */
+    /**
+     * Encodes the backup. The result contains the root CA's private key, so it must be stored with owner-only
+     * permissions.
+     */
     public byte[] toBytes() {
         ByteWriter out = new ByteWriter()
                 .bytes(MAGIC)
@@ -78,16 +81,16 @@ public final class Backup {
     /**
      * Parses the output of {@link #toBytes}.
      *
-     * @throws IOException if the bytes are not a backup, are damaged, or were written by a later version
+     * @throws IOException if the bytes are not a backup, are corrupt, or were written by a later version
      */
     public static Backup read(byte[] bytes) throws IOException {
         return read(new ByteArrayInputStream(bytes), bytes.length);
     }
 
     /**
-     * Reads a backup file. Any other file is rejected after its first bytes, however large it is.
+     * Reads a backup file. A file that is not a backup is rejected by its header, without reading the rest.
      *
-     * @throws IOException if the file is not a backup, is damaged, or was written by a later version
+     * @throws IOException if the file is not a backup, is corrupt, or was written by a later version
      */
     public static Backup read(Path file) throws IOException {
         BasicFileAttributes attributes = Files.readAttributes(file, BasicFileAttributes.class);
@@ -108,7 +111,7 @@ public final class Backup {
             }
             int version = in.readInt();
             if (version != VERSION && version != VERSION_WITHOUT_CHECKSUM) {
-                throw new IOException("unsupported or damaged backup version " + version + ": expected "
+                throw new IOException("unsupported or corrupt backup version " + version + ": expected "
                         + VERSION_WITHOUT_CHECKSUM + " to " + VERSION);
             }
             int checksumBytes = version == VERSION ? digest.getDigestLength() : 0;
@@ -150,7 +153,7 @@ public final class Backup {
     }
 
     private static IOException damaged(String finding) {
-        return new IOException("not a swarm backup, or a damaged one: " + finding);
+        return new IOException("not a swarm backup, or a corrupt one: " + finding);
     }
 
     private static MessageDigest sha256() {

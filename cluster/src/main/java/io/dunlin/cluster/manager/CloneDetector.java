@@ -4,19 +4,20 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Detects a node that runs twice, for example because its disk was cloned. Two clones poll alternately, whereas after a
- * restart the earlier process never polls again. Not thread-safe: confined to the manager's thread.
+ * Detects two running processes with the same node identity, for example because a disk was cloned. Polls from two
+ * clones alternate, whereas after a restart the old process never polls again. Not thread-safe: confined to the
+ * manager's thread.
  */
 final class CloneDetector {
     /**
-     * The number of alternations that prove a clone. A request of an earlier process may arrive late once, but clones
-     * keep alternating.
+     * The number of times that polls must alternate between two processes before a clone is reported. After a restart,
+     * one request from the old process may arrive late, but only clones keep alternating.
      */
     private static final int MAX_ALTERNATIONS = 3;
 
     private final Map<String, Pair> byNode = new HashMap<>();
 
-    /** The two most recent incarnations of a node. */
+    /** The incarnation numbers of the two processes that most recently polled under one node ID. */
     private static final class Pair {
         private final long first;
         private final long second;
@@ -31,9 +32,9 @@ final class CloneDetector {
     }
 
     /**
-     * Records a poll.
+     * Records a node's poll for assignments, and checks whether it comes from a clone.
      *
-     * @param incarnation the incarnation, a number that each process chooses at random
+     * @param incarnation a random number that identifies the polling process
      * @return whether the caller is a clone of an earlier process that is still running
      */
     boolean isClone(String node, long incarnation) {

@@ -20,15 +20,15 @@ import java.util.function.UnaryOperator;
 
 /** A node's connection to its swarm: it receives assignments from the managers and sends them requests. Thread-safe. */
 public interface ClusterMember {
-    /** Returns this node's id. */
+    /** Returns this node's ID. */
     String node();
 
     /** Returns this node's latest assignments; empty until the first ones arrive. */
     Optional<Assignments> assignments();
 
     /**
-     * Adds a listener. It receives the current assignments at once, and then every change, on a thread that it must not
-     * block waiting for this node.
+     * Adds a listener, which is called immediately with the current assignments and then on every change. The listener
+     * must not block waiting for this node.
      */
     void addListener(Consumer<Assignments> listener);
 
@@ -36,9 +36,9 @@ public interface ClusterMember {
     void removeListener(Consumer<Assignments> listener);
 
     /**
-     * Waits for assignments that satisfy a condition.
+     * Waits until this node's assignments satisfy a condition, and returns them.
      *
-     * @param condition the condition
+     * @param condition the predicate that the assignments must satisfy
      * @throws IOException if the timeout expires
      */
     default Assignments await(Predicate<Assignments> condition, Duration timeout) throws IOException {
@@ -86,7 +86,7 @@ public interface ClusterMember {
     Optional<? extends ClusterStore> manager();
 
     /**
-     * Returns this node's manager, after it has caught up with its stored log.
+     * Returns this node's manager, after waiting for it to apply its stored Raft log.
      *
      * @throws Refused if this node is not a manager
      */
@@ -120,7 +120,7 @@ public interface ClusterMember {
     NetworkEntry network(String name) throws IOException;
 
     /**
-     * Fetches the content of a secret from any manager. This needs no quorum.
+     * Fetches the content of a secret from any manager. No quorum is required.
      *
      * @throws Refused unless a task that uses the secret is assigned to this node
      */

@@ -16,8 +16,8 @@ public interface ClusterStore {
     <T> T read(Function<ClusterState, T> query) throws IOException;
 
     /**
-     * Waits until this manager has applied every log entry that it had stored before it started. Without a quorum to
-     * confirm which entries are committed, it returns after a short timeout.
+     * Waits until this manager has applied every Raft log entry that was on disk at startup. If there is no quorum to
+     * confirm which entries are committed, this method returns after a short timeout.
      */
     void catchUp() throws IOException;
 
@@ -31,11 +31,11 @@ public interface ClusterStore {
      */
     Outcome change(Command command) throws IOException;
 
-    /** Returns the id of the Raft leader's node, as far as this manager knows. */
+    /** Returns the node ID of the current Raft leader, or empty if this manager knows of none. */
     Optional<String> leader();
 
     /**
-     * Returns whether a failure, such as a full disk, keeps this manager from voting and committing. Its state can
+     * Returns whether a failure, such as a full disk, prevents this manager from voting and committing. Its replica can
      * still be read, but may be stale.
      */
     default boolean isStopped() {
@@ -43,22 +43,23 @@ public interface ClusterStore {
     }
 
     /**
-     * Probes nodes that gossip reports down: every manager makes them poll again. Blocks for up to half a second.
+     * Checks the liveness of nodes that gossip reports down. Every manager completes the pending long-poll requests of
+     * these nodes and checks whether they poll again. Blocks for up to half a second.
      *
-     * @return the ids of the nodes that are in contact with some manager
+     * @return the IDs of the nodes that are in contact with at least one manager
      */
     Set<String> probe(Set<String> nodes) throws IOException;
 
     /**
-     * Sends a query to a node's agent. The query and the answer are opaque to the managers; see
+     * Sends a query to a node's agent and returns the reply. Both are opaque to the managers; see
      * {@link ClusterMember#setQueryHandler}.
      *
-     * @param node the node's id
-     * @throws IOException if the node does not answer in time
+     * @param node the node's ID
+     * @throws IOException if the node does not reply in time
      */
     byte[] queryNode(String node, byte[] query, Duration timeout) throws IOException;
 
-    /** Returns the node ids of the managers that this manager cannot reach. */
+    /** Returns the node IDs of the managers that this manager cannot reach. */
     Collection<String> unreachableManagers();
 
     /** Encrypts the content of a secret for a {@link io.dunlin.cluster.state.SecretEntry} of this name. */

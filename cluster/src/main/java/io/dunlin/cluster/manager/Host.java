@@ -24,12 +24,12 @@ public record Host(Clock clock, LongSupplier nanoClock, Sleeper pause, SecureRan
         void sleep(Duration time) throws InterruptedException;
     }
 
-    /** Returns a host that uses the JVM's monotonic clock and real sleeps. */
+    /** Returns an instance that uses {@link System#nanoTime} and {@link Thread#sleep(Duration)}. */
     public static Host of(Clock clock, SecureRandom random) {
         return new Host(clock, System::nanoTime, Thread::sleep, random);
     }
 
-    /** Returns the deadline that lies the given duration from now, for {@link #isExpired}. */
+    /** Returns a monotonic deadline that expires after the given duration; test it with {@link #isExpired}. */
     long deadline(Duration time) {
         return nanoClock.getAsLong() + time.toNanos();
     }
@@ -49,8 +49,8 @@ public record Host(Clock clock, LongSupplier nanoClock, Sleeper pause, SecureRan
     }
 
     /**
-     * Returns a monotonic {@link Clock}. If Raft used the wall clock, a jump would make managers believe that their
-     * leader had failed.
+     * Returns a monotonic {@link Clock} for Raft. With the wall clock, a time jump would make managers believe that
+     * their leader had failed.
      *
      * @param speed the number of seconds that the returned clock advances per real second
      */

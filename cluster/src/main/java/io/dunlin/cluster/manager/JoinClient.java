@@ -72,7 +72,7 @@ public final class JoinClient {
                 admission.managerData);
     }
 
-    /** A node that the swarm has admitted. */
+    /** The result of a successful join or certificate renewal: the node's credentials and the managers' addresses. */
     public static final class Member {
         private final Credentials credentials;
         private final byte[] managers;

@@ -6,16 +6,16 @@ import io.dunlin.cluster.state.NodeKeys;
 import java.io.IOException;
 
 /**
- * Records in the state's {@link NodeKeys} the keys that cannot be derived from a node's id. It does so as early as
- * possible, because a node that is offline during the first root CA rotation can be recognized only by its recorded
- * key.
+ * Records node public keys in the cluster state's {@link NodeKeys} when the key cannot be verified from the node ID.
+ * Keys are recorded as early as possible, because a node that is offline during the first root CA rotation can later be
+ * authenticated only by its recorded key.
  */
 record KeyBinder(ClusterStore store) {
     /**
-     * Records a node's key if that is needed and the swarm's format level allows it.
+     * Records a node's public key if necessary, provided that the swarm's state format level supports it.
      *
      * @param presented the digest of the key that the node has authenticated with
-     * @param key the digest of the key that it uses from now on
+     * @param key the digest of the key that the node will use from now on
      */
     void bind(String node, String presented, String key) throws IOException {
         if (!store.read(state -> isNeeded(state, node, key) && isPossible(state))) {
@@ -28,8 +28,8 @@ record KeyBinder(ClusterStore store) {
     }
 
     /**
-     * Returns whether the key must be recorded. A node of an earlier version is trusted on first use, so even its
-     * original key is recorded.
+     * Returns whether the node's public key must be recorded. A node of an earlier version is trusted on first use, so
+     * even its original key is recorded.
      */
     private static boolean isNeeded(ClusterState state, String node, String key) {
         return !state.nodeKeys().isRecorded(node, key)
@@ -39,8 +39,8 @@ record KeyBinder(ClusterStore store) {
     }
 
     /**
-     * Returns whether the format level allows recording keys, or can be raised. Raising it also waits for the workers,
-     * so that any of them can be promoted during a rolling upgrade.
+     * Returns whether the state format level supports recording keys, or can be raised to do so. The level is raised
+     * only after the workers have been upgraded too, so that any of them can be promoted during a rolling upgrade.
      */
     private static boolean isPossible(ClusterState state) {
         return state.level() >= ClusterState.NODE_KEYS_LEVEL

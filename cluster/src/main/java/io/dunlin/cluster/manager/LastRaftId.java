@@ -6,15 +6,15 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 
 /**
- * Stores, outside the manager's directory, the Raft ID under which this node last voted. Without it, a manager that has
- * lost its directory would look like a newly promoted one, and would vote again with an empty log.
+ * Stores the Raft ID under which this node last voted, outside the manager's data directory. Without this file, a
+ * manager that has lost its data directory would look newly promoted, and would vote again with an empty log.
  *
- * @param directory the worker's directory
+ * @param directory the worker's data directory
  */
 record LastRaftId(Path directory) {
     private static final String FILE = "seat";
 
-    /** Returns the stored Raft ID; 0 if there is none or the file is damaged. */
+    /** Returns the stored Raft ID; 0 if there is none or the file is corrupt. */
     int read() throws IOException {
         try (var files = new DiskFiles(directory)) {
             return files.read(FILE)

@@ -26,25 +26,25 @@ import java.util.stream.Collectors;
  */
 record LivenessCheck(
         Consensus consensus, Watches watches, AddressBook book, RpcClient rpc, Host host, Map<String, Count> counts) {
-    /** The time that a live node needs to poll again. */
+    /** The time that a live node is given to send its next long-poll request. */
     private static final Duration PROBE_WINDOW = Duration.ofMillis(250);
 
     private static final Duration RPC_TIMEOUT = Duration.ofSeconds(1);
 
     /**
-     * A poll since the previous probe also counts if that probe is at most this old, in nanoseconds. A node with a slow
-     * disk may poll between two probes.
+     * The maximum age of the previous probe, in nanoseconds, for which polls received since that probe still prove
+     * liveness. A node with a slow disk may poll only between two probes.
      */
     private static final long RECENT_NANOS = Duration.ofSeconds(1).toNanos();
 
-    /** A node's poll count at a point in time. */
+    /** The number of long-poll requests received from a node, and the time of the measurement in nanoseconds. */
     record Count(long polls, long at) {}
 
     LivenessCheck(Consensus consensus, Watches watches, AddressBook book, RpcClient rpc, Host host) {
         this(consensus, watches, book, rpc, host, new ConcurrentHashMap<>());
     }
 
-    /** Returns the nodes that poll this manager during the probe. */
+    /** Returns the given nodes that send a long-poll request to this manager during the probe window. */
     Set<String> probeLocally(Collection<String> nodes) throws IOException {
         Map<String, Long> before = consensus.readNow(_ -> {
             Map<String, Long> polls = watches.pollCounts(nodes);
@@ -65,7 +65,10 @@ record LivenessCheck(
                 .collect(Collectors.toSet());
     }
 
-    /** Returns the nodes that poll any manager during the probe. A manager that does not respond contributes none. */
+    /**
+     * Returns the given nodes that send a long-poll request to any manager during the probe window. Managers that do
+     * not respond are ignored.
+     */
     Set<String> probeAll(String self, Set<String> nodes) throws IOException {
         Set<String> alive = ConcurrentHashMap.newKeySet();
         try (var others = Executors.newVirtualThreadPerTaskExecutor()) {

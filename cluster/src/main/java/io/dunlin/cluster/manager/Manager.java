@@ -44,14 +44,14 @@ import java.util.stream.Stream;
 /** A swarm manager: it replicates the cluster state with Raft, admits nodes, and serves their RPCs. */
 public final class Manager implements ClusterStore, Closeable {
     /**
-     * The speed of MicroRaft's clock relative to real time. MicroRaft's timeouts are whole seconds and it detects a
-     * failed leader after two, which is one real second at this speed.
+     * The speed of MicroRaft's clock relative to real time. MicroRaft's timeouts have a granularity of one second, and
+     * it detects a failed leader after two seconds. At double speed, that takes one real second.
      */
     private static final int CLOCK_SPEED = 2;
 
     private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(5);
 
-    /** The minimum certificate validity, as in Docker. The clocks of hosts may differ by this much. */
+    /** The minimum certificate validity period, as in Docker. It is also the tolerated clock skew between hosts. */
     private static final Duration MIN_VALIDITY = Duration.ofHours(1);
 
     private static final Duration MAX_VALIDITY = Duration.ofDays(3650);
@@ -82,7 +82,7 @@ public final class Manager implements ClusterStore, Closeable {
      * @param listen the address on which to listen for nodes and other managers
      * @param advertise the host at which other nodes reach this manager
      * @param book the addresses of the managers
-     * @param commitTimeout how long a change may wait for its commit before it is refused
+     * @param commitTimeout how long a change may wait for its commit before it is rejected
      */
     public record Setup(
             String name,
@@ -207,9 +207,9 @@ public final class Manager implements ClusterStore, Closeable {
             X509Certificate certificate = root.sign(request, subject, now, RootCa.DEFAULT_NODE_VALIDITY, host.random());
             RaftIdentity raftIdentity;
             try (var files = new DiskFiles(setup.directory())) {
-                // Nodes ignore a manager whose log index is behind theirs, and the backup does not say how far they
-                // have advanced, perhaps through earlier restores. No log grows by one entry per microsecond, so the
-                // clock is ahead of every index.
+                // Nodes ignore a manager whose log index is lower than their own, and their index may have advanced
+                // beyond the backup's, perhaps through earlier restores. Use the current time in microseconds as the
+                // index: no log grows by one entry per microsecond, so it exceeds every existing index.
                 long index = Math.max(backup.index(), TimeUnit.MILLISECONDS.toMicros(now.toEpochMilli()));
                 raftIdentity = ForceNewCluster.bootstrap(files, state, self, index);
             }
@@ -260,7 +260,7 @@ public final class Manager implements ClusterStore, Closeable {
         }
     }
 
-    /** Returns the id of this manager's node. */
+    /** Returns the ID of this manager's node. */
     public String node() {
         return consensus.identity().self().node();
     }
@@ -277,7 +277,8 @@ public final class Manager implements ClusterStore, Closeable {
 
     @Override
     public Collection<String> unreachableManagers() {
-        // Raft tells only the leader which members are unreachable, so a follower relies on its own RPCs to the others.
+        // In Raft only the leader tracks unreachable members, so a follower relies on its own discovery RPCs to the
+        // other managers.
         return Stream.concat(quorum().unreachable().stream().map(Peer::node), discovery.unreachable().stream())
                 .distinct()
                 .toList();
@@ -327,7 +328,7 @@ public final class Manager implements ClusterStore, Closeable {
         return identity.credentials();
     }
 
-    /** Returns the current join token of a role. */
+    /** Returns the current join token for a role. */
     public JoinToken token(Role role) throws IOException {
         int rotations = read(state -> state.tokenRotations(role));
         try {
@@ -337,7 +338,7 @@ public final class Manager implements ClusterStore, Closeable {
         }
     }
 
-    /** Rotates the join token of a role, which invalidates the current one, and returns the new token. */
+    /** Rotates the join token for a role and returns the new token. The old token becomes invalid. */
     public JoinToken rotateToken(Role role) throws IOException {
         int rotations = read(state -> state.tokenRotations(role));
         require(new Command.RotateToken(role));
@@ -345,7 +346,7 @@ public final class Manager implements ClusterStore, Closeable {
         return token(role);
     }
 
-    /** Starts a {@linkplain RootRotation rotation of the root CA}. Earlier join tokens stop working at once. */
+    /** Starts a {@linkplain RootRotation rotation of the root CA}. Existing join tokens become invalid immediately. */
     public void rotateRootCa() throws IOException {
         rotation.rotate();
     }
@@ -394,8 +395,8 @@ public final class Manager implements ClusterStore, Closeable {
     }
 
     /**
-     * Returns the gossip keys for a node. A node that was just removed still gets its empty view, but with a random key
-     * that no other node has.
+     * Returns the gossip keys for a node. A node that was just removed still receives a final, empty update, which
+     * carries a random key instead of the real ones.
      */
     private List<byte[]> gossipKeys(NodeView view) throws GeneralSecurityException {
         return view.name().isEmpty() ? List.of(Seal.newKey(setup.host().random())) : roots.gossipKeys(view.removals());

@@ -4,15 +4,16 @@ import io.dunlin.cluster.rpc.Refused;
 import java.time.Duration;
 
 /**
- * Tracks whether a node is in contact with its managers, and why not. One thread updates it; any thread may read it.
+ * Tracks whether a node is in contact with its managers and, if it is not, the reason. One thread updates this object;
+ * any thread may read it.
  */
 final class ManagerContact {
-    /** Outages shorter than this are not reported: a leader election or the restart of a manager takes less. */
+    /** Outages shorter than this are not reported, so that a leader election or a manager restart raises no error. */
     static final Duration GRACE = Duration.ofSeconds(5);
 
     /**
-     * The suffix with which managers reject a valid certificate whose node is missing from their state. Released
-     * versions send and match this text, so it must not change.
+     * The suffix of the error message that managers send to a node that has a valid certificate but is missing from the
+     * cluster state. Released versions send and match this string, so it must not change.
      */
     private static final String UNKNOWN = " is no part of this swarm";
 
@@ -43,7 +44,10 @@ final class ManagerContact {
         problem = explain(refusal);
     }
 
-    /** Returns the managers' reason for a refusal, with the remedy if they do not know the node. */
+    /**
+     * Returns the error message for a rejected request, with recovery instructions if the managers do not know this
+     * node.
+     */
     static String explain(Refused refusal) {
         String text = String.valueOf(refusal.getMessage());
         return text.endsWith(UNKNOWN)
@@ -67,7 +71,7 @@ final class ManagerContact {
         return isRemoved;
     }
 
-    /** Returns why the node has no contact with its managers; empty if it has. */
+    /** Returns why the node has no contact with its managers, or an empty string if it is in contact. */
     String problem() {
         return problem;
     }

@@ -47,7 +47,7 @@ final class ManagerCredentials {
         this.own = own;
         this.key = own.keyDigest();
         this.tls = Tls.of(own, clock);
-        // A restart must work on a full disk, so the file is written only if it differs.
+        // A restart must succeed on a full disk, so the credentials file is written only if its content has changed.
         this.isStored =
                 Arrays.equals(files.read(FILE).orElse(new byte[0]), own.toPem().getBytes(StandardCharsets.US_ASCII));
         store();
@@ -60,8 +60,8 @@ final class ManagerCredentials {
     }
 
     /**
-     * Writes the file if it is out of date. Changes take effect before they are stored, so that a full disk does not
-     * delay them.
+     * Writes the credentials file if it is out of date. New credentials take effect before they are written, so that a
+     * full disk does not delay them.
      */
     synchronized void store() throws IOException, GeneralSecurityException {
         if (!isStored) {
@@ -114,8 +114,8 @@ final class ManagerCredentials {
     }
 
     /**
-     * Adopts the root CA certificates of the cluster state, given in PEM format. Earlier ones that reappear during log
-     * replay are ignored.
+     * Updates the trusted root CAs from the PEM certificates in the cluster state. Retired root CAs that reappear
+     * during Raft log replay are ignored.
      */
     synchronized void trust(List<String> now) {
         if (now.isEmpty() || now.equals(lastTrusted) || !roots.active().hasCertificate(now.getFirst())) {
@@ -134,8 +134,8 @@ final class ManagerCredentials {
     }
 
     /**
-     * Returns a certificate from the next root CA for this manager's key, which proves to other managers that it holds
-     * that root CA's key.
+     * During a CA rotation, returns a certificate for this manager's public key signed by the next root CA. It proves
+     * to other managers that this manager has the next root CA's private key.
      */
     synchronized Optional<byte[]> endorsement() {
         Optional<RootCa> next = roots.active().successor();

@@ -23,8 +23,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Checks a manager's files before it starts, repairs those that can be derived from the others, and describes the
- * remedy for the rest.
+ * Checks a manager's data directory before the manager starts. Corrupt files that can be regenerated from the other
+ * files are repaired; for the rest, this class provides recovery instructions.
  */
 final class ManagerDirectory {
     static final String ROOT = "root.pem";
@@ -33,18 +33,18 @@ final class ManagerDirectory {
     private ManagerDirectory() {}
 
     /**
-     * The result of a check.
+     * The result of checking a manager's data directory.
      *
      * @param hasManager false if no manager has ever participated in Raft with these files
-     * @param repair describes a file that was rewritten; empty if there was none
+     * @param repair a message about a file that was repaired; empty if there was none
      */
     record Checked(boolean hasManager, String repair) {}
 
     /**
-     * Checks the files.
+     * Checks the files in the manager's data directory.
      *
      * @param assignments the node's most recent assignments
-     * @throws DamagedLog if the manager must not start, including because a file cannot be read
+     * @throws DamagedLog if the manager must not start, for example because a file cannot be read
      */
     static Checked check(Manager.Setup setup, Optional<Assignments> assignments) throws DamagedLog {
         if (!Files.exists(setup.directory())) {
@@ -72,9 +72,9 @@ final class ManagerDirectory {
     }
 
     /**
-     * Checks that all of a manager's files except its vote are intact.
+     * Checks that all of a manager's files except the Raft vote file are intact.
      *
-     * @throws Refused if another file is damaged
+     * @throws Refused if another file is corrupt
      */
     static void checkWithoutVote(Manager.Setup setup, Optional<Assignments> assignments) throws IOException {
         try (var files = new DiskFiles(setup.directory())) {
@@ -95,7 +95,7 @@ final class ManagerDirectory {
         try {
             return RootCaStore.read(files).active();
         } catch (IOException e) {
-            throw new DamagedLog(ROOT, "is damaged: " + e.getMessage());
+            throw new DamagedLog(ROOT, "is corrupt: " + e.getMessage());
         }
     }
 
@@ -106,20 +106,21 @@ final class ManagerDirectory {
             return "";
         } catch (IOException e) {
             reissue(files, root, identity, setup);
-            return setup.directory().resolve(CREDENTIALS) + " was damaged (" + e.getMessage()
+            return setup.directory().resolve(CREDENTIALS) + " was corrupt (" + e.getMessage()
                     + "), and the manager has issued itself a new certificate: check this disk";
         }
     }
 
     /**
-     * Replaces a manager's damaged certificate. A manager holds the root CA's key, so it needs no other manager for
-     * this.
+     * Replaces a manager's corrupt certificate. Every manager has the root CA's key, so it can issue the certificate
+     * itself.
      */
     private static void reissue(DiskFiles files, RootCa root, RaftIdentity identity, Manager.Setup setup)
             throws DamagedLog {
         Host host = setup.host();
         try {
-            // The other managers recognize the node by its key, of which the worker has a copy.
+            // Reuse the key pair from the worker's credentials file, because the other managers identify this node by
+            // its public key.
             Path workerCredentials =
                     setup.directory().resolveSibling(Membership.WORKER).resolve(CREDENTIALS);
             KeyPair keys = Credentials.read(Files.readString(workerCredentials)).keys();
@@ -132,11 +133,11 @@ final class ManagerDirectory {
             Credentials own = Credentials.of(keys, certificate.getEncoded(), List.of(root.certificatePem()));
             files.replace(CREDENTIALS, own.toPem().getBytes(StandardCharsets.US_ASCII));
         } catch (IOException | GeneralSecurityException e) {
-            throw new DamagedLog(CREDENTIALS, "is damaged, and cannot be rewritten: " + e.getMessage());
+            throw new DamagedLog(CREDENTIALS, "is corrupt, and cannot be rewritten: " + e.getMessage());
         }
     }
 
-    /** Returns the path of the damaged file, the finding and the remedy. */
+    /** Returns an error message with the path of the corrupt file, the problem and the recovery instructions. */
     static String describe(Path directory, DamagedLog damage, NodeView view) {
         String finding =
                 String.valueOf(damage.getMessage()).substring(damage.file().length());

@@ -19,16 +19,16 @@ import java.util.concurrent.Executors;
 import java.util.stream.Collectors;
 
 /**
- * Exchanges address books with the other managers, at startup and then periodically, because the addresses of hosts
- * change.
+ * Exchanges known manager addresses with the other managers, at startup and then periodically, because host addresses
+ * can change.
  */
 final class ManagerDiscovery implements Closeable {
     private static final Duration INTERVAL = Duration.ofSeconds(3);
     private static final Duration RPC_TIMEOUT = Duration.ofSeconds(2);
 
     /**
-     * The number of consecutive failed rounds after which a manager is unreachable. One that has just been promoted or
-     * restarted may miss a round.
+     * The number of consecutive failed address exchanges after which a manager is considered unreachable. A manager
+     * that has just been promoted or restarted may miss one exchange.
      */
     private static final int FAILED_ROUNDS = 2;
 
@@ -50,7 +50,8 @@ final class ManagerDiscovery implements Closeable {
     }
 
     /**
-     * Returns the managers that did not respond in the last rounds. A Raft follower has no other way to detect them.
+     * Returns the managers that did not respond to the latest address exchanges. A Raft follower has no other way to
+     * detect unreachable managers.
      */
     Set<String> unreachable() {
         return failures.entrySet().stream()

@@ -48,7 +48,7 @@ public final class Membership implements ClusterMember, Closeable {
      * @param name the node's name; the swarm appends a suffix if another node has it
      * @param directory the directory that holds only this membership's files
      * @param listen the address on which the node listens if it is a manager
-     * @param commitTimeout how long a change may wait for its commit before it is refused
+     * @param commitTimeout how long a change may wait for its commit before it is rejected
      */
     public record Setup(String name, Path directory, InetSocketAddress listen, Host host, Duration commitTimeout) {}
 
@@ -73,14 +73,14 @@ public final class Membership implements ClusterMember, Closeable {
     }
 
     /**
-     * Starts the manager from the node's files. If they are damaged, the node continues as a worker and reports the
-     * damage.
+     * Starts the manager from the node's files. If they are corrupt, the node continues as a worker and reports the
+     * corruption.
      */
     void resumeManager() throws IOException {
         roles.resume();
     }
 
-    /** Starts following promotions and demotions. */
+    /** Starts the thread that applies promotions and demotions of this node. */
     Membership start() {
         reconciler.start();
         return this;
@@ -169,9 +169,9 @@ public final class Membership implements ClusterMember, Closeable {
     }
 
     /**
-     * Checks that this node could {@linkplain Memberships#forceNewCluster continue as the only manager}.
+     * Checks that this node could {@linkplain Memberships#forceNewCluster force a new cluster}.
      *
-     * @throws Refused if it is not a manager, or if a file other than its vote is damaged
+     * @throws Refused if the node is not a manager, or if a file other than the Raft vote file is corrupt
      */
     public void requireManagerLog() throws IOException {
         if (roles.damage().filter(DamagedLog::isVoteFile).isEmpty()) {
@@ -198,8 +198,8 @@ public final class Membership implements ClusterMember, Closeable {
     }
 
     /**
-     * Finds the managers at new addresses. Throws {@link io.dunlin.cluster.identity.Untrusted} if only hosts of another
-     * swarm respond there.
+     * Looks for the managers at new addresses. Throws {@link io.dunlin.cluster.identity.Untrusted} if only managers of
+     * another swarm respond.
      */
     public void findManagers(Collection<InetSocketAddress> addresses) throws IOException {
         worker.findManagers(addresses);
@@ -284,7 +284,10 @@ public final class Membership implements ClusterMember, Closeable {
         ManagerDirectory.remove(setup.directory().resolve(WORKER));
     }
 
-    /** Returns whether this node is the only manager and is damaged, so that no manager can be notified. */
+    /**
+     * Returns whether this node is the only manager and its files are corrupt, in which case no manager can be
+     * notified.
+     */
     private boolean isOnlyManagerDamaged() {
         return roles.damage().isPresent()
                 && worker.view().filter(view -> view.managers().size() == 1).isPresent();
@@ -304,7 +307,8 @@ public final class Membership implements ClusterMember, Closeable {
                 setup.host().pause(POLL_INTERVAL);
             }
             roles.stopManager();
-            book.forget(List.of(node())); // Makes the worker contact the other managers.
+            // Remove this node's own address, so that the worker contacts the other managers.
+            book.forget(List.of(node()));
         }
         Manager.require(worker.change(new Command.RemoveNode(node(), false)));
     }

@@ -47,7 +47,7 @@ public final class Memberships {
         Manager manager = null;
         try {
             if (!existed) {
-                removeFiles(setup); // These are left from an attempt that was killed.
+                removeFiles(setup); // Delete the files left by an earlier attempt that was killed.
             }
             manager = start.start(Membership.managerSetup(setup, book, advertise));
             Worker worker = Worker.start(Membership.workerSetup(setup, book, listeners), manager.credentials());
@@ -112,8 +112,8 @@ public final class Memberships {
             } catch (Refused e) {
                 throw e;
             } catch (IOException e) {
-                // If that manager did admit the node, the next attempt yields the same node, because the keys are the
-                // same.
+                // Retrying with the next manager is safe: the key pair is the same, so the node gets the same ID even
+                // if this manager already admitted it.
                 last = e;
             }
         }
@@ -131,7 +131,10 @@ public final class Memberships {
         return resume(setup, advertise, _ -> {});
     }
 
-    /** Resumes as the only manager, because the others are permanently lost. They become workers if they return. */
+    /**
+     * Forces a new cluster with this node as its only manager, after the other managers have been lost permanently. If
+     * they return, they become workers.
+     */
     public static Membership forceNewCluster(Membership.Setup setup, String advertise) throws IOException {
         Path directory = setup.directory().resolve(Membership.MANAGER);
         if (!Files.exists(directory)) {

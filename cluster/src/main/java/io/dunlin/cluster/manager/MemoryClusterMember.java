@@ -51,7 +51,7 @@ public final class MemoryClusterMember implements ClusterMember {
         managers.publish(this);
     }
 
-    /** Wraps a command in this node's next request. */
+    /** Wraps a command in a request with this node's next sequence number. */
     Request request(Command command) {
         return requests.next(command);
     }

@@ -31,7 +31,10 @@ import java.util.stream.Collectors;
 public final class MemoryManagers {
     private static final int KEY_BYTES = 32;
 
-    /** The number of gossip keys: the newest, and the previous one for nodes that have not received it yet. */
+    /**
+     * The number of gossip keys in use: the newest key, and the previous key for nodes that have not received the
+     * newest yet.
+     */
     private static final int GOSSIP_KEYS = 2;
 
     private static final String ROOT = "none";
@@ -138,7 +141,7 @@ public final class MemoryManagers {
         return question.apply(state);
     }
 
-    /** Returns the addresses of the reachable managers, by node id. */
+    /** Returns the addresses of the reachable managers, keyed by node ID. */
     synchronized Map<String, InetSocketAddress> managers() {
         var found = new LinkedHashMap<String, InetSocketAddress>();
         state.nodes().stream()

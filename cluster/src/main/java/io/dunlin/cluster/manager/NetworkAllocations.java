@@ -13,12 +13,13 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * What the managers have allocated to each node in one network. Nodes check gossip against it (docs/adr/0039).
+ * The addresses and services that the managers have allocated to each node in one network. Nodes validate gossip
+ * announcements against these allocations (docs/adr/0039).
  *
- * <p>The entries of n nodes are split into about √n shards, which are identified by their content. A node lists the
- * digests of the shards that it has, and receives only the others.
+ * <p>The entries of n nodes are split into about √n content-addressed shards. A node sends the digests of the shards
+ * that it already has, and receives only the missing shards.
  *
- * @param network the network's id
+ * @param network the network's ID
  */
 public record NetworkAllocations(String network, List<Shard> shards) {
     public NetworkAllocations {
@@ -28,9 +29,9 @@ public record NetworkAllocations(String network, List<Shard> shards) {
     /**
      * The allocations of one node.
      *
-     * @param node the node's name, by which gossip knows it
-     * @param addresses the addresses of all its endpoints
-     * @param services the names of the services that it has a task of; empty in an attachable network
+     * @param node the node's name, as used in gossip
+     * @param addresses the addresses of all of the node's endpoints
+     * @param services the names of the services that have a task on the node; empty in an attachable network
      */
     public record Entry(String node, List<Address> addresses, List<String> services) {
         public Entry {
@@ -47,7 +48,7 @@ public record NetworkAllocations(String network, List<Shard> shards) {
         }
     }
 
-    /** The first 128 bits of a shard's SHA-256. */
+    /** The first 128 bits of a shard's SHA-256 hash. */
     record Digest(long high, long low) {
         static void write(ByteWriter out, Digest digest) {
             out.int64(digest.high).int64(digest.low);
@@ -58,7 +59,9 @@ public record NetworkAllocations(String network, List<Shard> shards) {
         }
     }
 
-    /** A group of entries that is transferred as a unit. Shards are equal if their digests are. */
+    /**
+     * A group of per-node allocations that is transferred as a unit. Two shards are equal if their digests are equal.
+     */
     public static final class Shard {
         private final List<Entry> entries;
         private final Digest digest;
@@ -89,7 +92,10 @@ public record NetworkAllocations(String network, List<Shard> shards) {
         }
     }
 
-    /** Splits entries into shards. Equal entries in equal order give equal shards on every manager. */
+    /**
+     * Splits per-node allocations into shards. The split is deterministic, so every manager produces the same shards
+     * from the same input.
+     */
     static NetworkAllocations of(String network, Collection<Entry> entries) {
         int count = Math.max(1, Integer.highestOneBit((int) Math.sqrt(entries.size())));
         var parts = new ArrayList<List<Entry>>();
@@ -102,12 +108,15 @@ public record NetworkAllocations(String network, List<Shard> shards) {
         return new NetworkAllocations(network, parts.stream().map(Shard::new).toList());
     }
 
-    /** Returns one entry for each node that has an address in the network. */
+    /** Returns the allocations of each node that has an address in the network. */
     public List<Entry> entries() {
         return shards.stream().flatMap(shard -> shard.entries.stream()).toList();
     }
 
-    /** Writes the shards in {@code known} as digests, and the others in full. */
+    /**
+     * Serializes the allocations. Shards listed in {@code known} are written as digests only, and all other shards in
+     * full.
+     */
     void write(ByteWriter out, Set<Digest> known) {
         out.string(network).all(shards, (each, shard) -> {
             if (known.contains(shard.digest)) {

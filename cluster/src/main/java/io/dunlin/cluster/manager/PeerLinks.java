@@ -26,8 +26,8 @@ final class PeerLinks implements Consensus.Sender, Closeable {
     private static final int MAX_QUEUED_MESSAGES = 256;
 
     /**
-     * The maximum size of a peer's queue, which grows while a write to a stalled peer blocks. A single message, such as
-     * a snapshot, may exceed it.
+     * The maximum size of a peer's send queue, in bytes. The queue grows while a write to a stalled peer blocks. A
+     * single message, such as a snapshot, may exceed the limit.
      */
     private static final int MAX_QUEUED_BYTES = 4 << 20;
 
@@ -85,8 +85,8 @@ final class PeerLinks implements Consensus.Sender, Closeable {
                     var messages = new ArrayList<byte[]>();
                     messages.add(queue.take());
                     queue.drainTo(messages);
-                    // A peer closes old connections when a root CA rotation completes. Losing heartbeats over that
-                    // would cost the leader its term, so a quick failure gets a second attempt.
+                    // Retry once if the send fails quickly. A peer closes its old connections when a root CA rotation
+                    // completes, and losing heartbeats at that point would trigger a leader election.
                     long quick = host.deadline(RETRY_INTERVAL);
                     if (!trySend(messages) && (host.isExpired(quick) || !trySend(messages))) {
                         queue.clear();

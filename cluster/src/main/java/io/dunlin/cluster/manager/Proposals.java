@@ -16,11 +16,14 @@ final class Proposals {
     /**
      * The result of validating a request.
      *
-     * @param admitted the request to append if there is no refusal
+     * @param admitted the request to append to the Raft log if it was not rejected
      */
     private record Verdict(Optional<Outcome> refusal, Request admitted) {}
 
-    /** Proposes a request, or returns its refusal. The future fails if this manager is not the leader. */
+    /**
+     * Proposes a request to Raft, or returns a rejection if validation fails. The future fails if this manager is not
+     * the leader.
+     */
     static CompletableFuture<Outcome> propose(Consensus consensus, Request request) {
         String self = consensus.identity().self().node();
         if (request.sender().equals(self)) {
@@ -30,8 +33,8 @@ final class Proposals {
             if (verdict.refusal().isEmpty() && verdict.admitted().equals(request)) {
                 return consensus.propose(request);
             }
-            // A newly elected leader may not have applied the network or task that the request names. It has once an
-            // entry of its own is applied, so it commits a no-op before it refuses or drops anything.
+            // A newly elected leader may not yet have applied the log entries that created the network or task in the
+            // request. Commit a no-op to catch up, and validate again before rejecting or trimming the request.
             var noOp =
                     new Request(self, Long.MIN_VALUE, Long.MIN_VALUE, Long.MIN_VALUE, new Command.Detach("", self, ""));
             return consensus

@@ -74,13 +74,13 @@ final class Proposer {
             } catch (Refused e) {
                 throw e;
             } catch (IOException e) {
-                // The leader has changed or is about to. The retry has the same request number, so it takes effect only
-                // once.
+                // The leader has changed or is about to change. Retrying is safe: the request keeps its sequence
+                // number, so it is applied at most once.
             }
             Optional<String> stopped = stopped();
             if (stopped.isPresent() && (host.isExpired(restarted) || host.isExpired(deadline))) {
                 String text = stopped.get() + (wasSent ? "; this change may still take effect" : "");
-                // A worker treats a refusal as final, and tries the next manager after any other failure.
+                // A worker treats a rejection as permanent, but fails over to the next manager after any other error.
                 throw consensus.quorum().voting().size() > 1
                         ? new IOException(text + "; meanwhile use another manager")
                         : new Refused(text);
@@ -92,7 +92,10 @@ final class Proposer {
         }
     }
 
-    /** Commits a request as the leader. A failure is never a {@link Refused}, so the caller may retry. */
+    /**
+     * Commits a request on this manager, which must be the leader. Never throws {@link Refused}, so the caller may
+     * retry after any failure.
+     */
     Outcome commitLocally(Request request) throws IOException {
         try {
             return Proposals.propose(consensus, request).get(LEADER_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);

@@ -29,7 +29,7 @@ final class Registrar {
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
 
-    /** The maximum length of a node name, which is that of a host name (RFC 1035 section 2.3.4). */
+    /** The maximum length of a node name, the same as for a host name (RFC 1035 section 2.3.4). */
     private static final int MAX_NAME_LENGTH = 253;
 
     private final RootCaStore roots;
@@ -55,8 +55,8 @@ final class Registrar {
     }
 
     /**
-     * Admits a node that presents a join token. A retried join yields the same node, because the id is derived from the
-     * key.
+     * Admits a node that presents a join token. Joining is idempotent, because the node ID is derived from the node's
+     * public key.
      */
     Admission join(ByteReader in) throws IOException {
         String token = in.string();
@@ -70,7 +70,9 @@ final class Registrar {
         }
         try {
             String node = RootCa.node(request);
-            var _ = role(token); // Checked before the barrier, so that only a holder of a token can cause a log entry.
+            // Check the token before the read barrier, so that callers without a valid token cannot append to the Raft
+            // log.
+            var _ = role(token);
             catchUp();
             Role role = role(token);
             NodeEntry entry = NodeEntry.of(node, name, role, level, host.clock().millis());
@@ -80,7 +82,8 @@ final class Registrar {
             }
             waitFor(node);
             NodeEntry joined = require(node);
-            if (joined.role() == Role.MANAGER && role != Role.MANAGER) { // A signing request can be replayed.
+            // A manager's certificate signing request could be replayed by someone who has only a worker token.
+            if (joined.role() == Role.MANAGER && role != Role.MANAGER) {
                 throw new Refused("node " + node + " is a manager of this swarm: it cannot join with a worker token");
             }
             return admit(joined, request);
@@ -121,8 +124,8 @@ final class Registrar {
     }
 
     /**
-     * Renews a node's certificate, and sends a manager the root CA's key. Unless the caller's certificate proves that
-     * it already has every key that this manager holds, the latest state is read first, because the node may have been
+     * Renews a node's certificate. If the node is a manager, the response includes the root CA's private key. If that
+     * could reveal a key that the caller does not have yet, a linearizable read first checks that the node has not been
      * demoted.
      */
     Admission renew(X509Certificate presented, byte[] request) throws IOException {
@@ -154,12 +157,12 @@ final class Registrar {
     }
 
     /**
-     * Records a node's key, and whether it uses a certificate from the next root CA and therefore no longer needs the
-     * old one.
+     * Records a node's public key, and whether the node already uses a certificate from the next root CA and so no
+     * longer needs the old root CA.
      */
     void recordCertificate(String node, X509Certificate presented) throws IOException {
         if (consensus.leader().isEmpty()) {
-            return; // Nothing can be committed, and the node will poll again.
+            return; // Without a leader nothing can be committed. This is retried on the node's next poll.
         }
         String key = Certificates.keyDigest(presented);
         new KeyBinder(store).bind(node, key, key);

@@ -6,7 +6,7 @@ import java.time.Clock;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 
-/** Numbers a node's requests, so that a retried request takes effect only once. */
+/** Assigns sequence numbers to a node's requests, so that a retried request is applied only once. */
 final class RequestSequence {
     private final String node;
     private final Clock clock;
@@ -19,8 +19,8 @@ final class RequestSequence {
     }
 
     /**
-     * Creates a request. Its number is a timestamp in microseconds, so it exceeds all earlier ones even across
-     * restarts: no node sends a request every microsecond.
+     * Creates a request with the next sequence number. Sequence numbers are timestamps in microseconds, so they keep
+     * increasing across restarts: no node sends one request per microsecond.
      */
     synchronized Request next(Command command) {
         last = Math.max(last + 1, TimeUnit.MILLISECONDS.toMicros(clock.millis()));
@@ -28,7 +28,7 @@ final class RequestSequence {
         return new Request(node, last, inFlight.first(), clock.millis(), command);
     }
 
-    /** Marks a request as answered or abandoned. */
+    /** Marks a request as no longer in flight, because it has completed or was abandoned. */
     synchronized void complete(Request request) {
         inFlight.remove(request.number());
     }

@@ -13,12 +13,12 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Starts and stops a node's manager as the node is promoted and demoted. If the manager's files are damaged, the node
+ * Starts and stops a node's manager as the node is promoted and demoted. If the manager's files are corrupt, the node
  * continues as a worker until they are repaired or it gets a new Raft ID. One thread reconciles; any thread may call
  * the getters.
  */
 final class RoleReconciler implements Closeable {
-    /** The interval at which damaged files are checked again, because an operator may have restored them. */
+    /** The interval at which corrupt files are checked again, because an operator may have restored them. */
     private static final Duration RECHECK_INTERVAL = Duration.ofSeconds(5);
 
     private static final Duration REPAIR_SHOWN_FOR = Duration.ofMinutes(5);
@@ -34,18 +34,18 @@ final class RoleReconciler implements Closeable {
     private int recordedRaftId;
 
     /**
-     * Damage to the manager's files.
+     * Corruption that was detected in the manager's files.
      *
-     * @param raftId the Raft ID that the damaged files belong to; 0 if it is unknown
+     * @param raftId the Raft ID that the corrupt files belong to; 0 if it is unknown
      */
     private record Damage(DamagedLog finding, int raftId, long recheckAt) {}
 
     private record Repair(String text, long shownUntil) {}
 
     /**
-     * Creates the reconciler, with a running manager or with none.
+     * Creates the reconciler, optionally with a manager that is already running.
      *
-     * @param setup supplies the configuration of the next manager, because the host's address may change
+     * @param setup supplies the configuration each time a manager is started, because the host's address may change
      * @param worker the worker of the same node
      */
     RoleReconciler(Supplier<Manager.Setup> setup, Worker worker, LastRaftId lastRaftId, @Nullable Manager manager) {
@@ -64,7 +64,10 @@ final class RoleReconciler implements Closeable {
         return Optional.ofNullable(damage).map(Damage::finding);
     }
 
-    /** Describes a damaged file with the remedy, or a recently repaired one; empty if there is neither. */
+    /**
+     * Returns a message about a corrupt file, with recovery instructions, or about a recently repaired file. Returns an
+     * empty string if there is neither.
+     */
     String problem() {
         Optional<DamagedLog> finding = damage();
         Optional<NodeView> view = worker.view();
@@ -120,14 +123,15 @@ final class RoleReconciler implements Closeable {
         damage = new Damage(finding, raftId, host.deadline(before == null ? Duration.ZERO : RECHECK_INTERVAL));
     }
 
-    /** Starts or stops the manager so that it matches the role in the node's view. */
+    /** Starts or stops this node's manager to match the role assigned in the node's view of the cluster state. */
     void reconcile(NodeView view) throws IOException {
         Manager now = manager;
         if (now != null && view.raftId() != now.raftId() && isOutdated(now, view)) {
             stopManager();
             forgetRaftId();
             ManagerDirectory.remove(directory());
-        } else if (now != null && now.leader().isPresent()) { // A manager that knows a leader has stored its vote.
+            // A manager that knows the leader has already persisted its Raft vote file.
+        } else if (now != null && now.leader().isPresent()) {
             recordRaftId(now.raftId());
         }
         Damage known = damage;
@@ -141,7 +145,8 @@ final class RoleReconciler implements Closeable {
 
     private void recover(Damage known, NodeView view) throws IOException {
         if (view.raftId() == 0 || known.raftId() > 0 && view.raftId() > known.raftId()) {
-            // No other manager relies on the votes and entries of the old Raft ID.
+            // The corrupt files can be deleted, because no other manager relies on the votes and log entries of the old
+            // Raft ID.
             ManagerDirectory.remove(directory());
             damage = null;
         } else if (host.isExpired(known.recheckAt())) {
@@ -150,7 +155,7 @@ final class RoleReconciler implements Closeable {
             if (damage().filter(each -> each.file().equals(ManagerDirectory.ROOT))
                             .isPresent()
                     && view.managers().size() > 1) {
-                promote(view); // The other managers send the root CA's key, and the log is kept.
+                promote(view); // Fetch the root CA's key from the other managers, and keep the Raft log.
             }
         }
     }
@@ -170,8 +175,8 @@ final class RoleReconciler implements Closeable {
     }
 
     /**
-     * Returns whether the running manager must stop. A manager may know its new Raft ID before its worker does, and a
-     * demoted one keeps running while the others need its vote.
+     * Returns whether the running manager must be stopped because its Raft ID is obsolete. A manager may learn its new
+     * Raft ID before its worker does, and a demoted manager keeps running while the other managers need its vote.
      */
     private boolean isOutdated(Manager local, NodeView view) throws IOException {
         return local.raftId() < view.raftId() || view.raftId() == 0 && !worker.isNeeded(local.raftId());

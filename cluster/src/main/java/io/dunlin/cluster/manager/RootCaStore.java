@@ -18,9 +18,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The root CAs whose private keys a manager holds: the active one, and its successor during a {@link RootRotation}.
- * Both are stored in one file. This class also follows rotations that were started before format level 6, whose next
- * key is stored encrypted in the cluster state. Thread-safe.
+ * Stores the root CAs whose private keys a manager has: the active root CA and, during a {@link RootRotation}, the next
+ * root CA. Both are stored in one file. This class also supports legacy rotations started before state format level 6,
+ * in which the next root CA's key is stored encrypted in the cluster state. Thread-safe.
  */
 final class RootCaStore {
     private static final String FILE = "root.pem";
@@ -77,7 +77,8 @@ final class RootCaStore {
         try {
             return Optional.of(active.open(root, state.sealedKey(root)));
         } catch (IOException | GeneralSecurityException e) {
-            // The key is not in the state, or that root CA is not the successor of the active one.
+            // The encrypted key is not in the cluster state, or the given root CA is not the successor of the active
+            // root CA.
             return Optional.empty();
         }
     }
@@ -109,8 +110,8 @@ final class RootCaStore {
     }
 
     /**
-     * Writes the file if it is out of date. Changes take effect before they are stored, so that a full disk does not
-     * delay them.
+     * Writes the root CA file if it is out of date. Changes take effect before they are written, so that a full disk
+     * does not delay them.
      */
     synchronized void store() throws IOException, GeneralSecurityException {
         if (!isStored) {
@@ -119,19 +120,25 @@ final class RootCaStore {
         }
     }
 
-    /** Returns the root CA that issues the managers' certificates, with its successor if this manager holds one. */
+    /**
+     * Returns the active root CA, which issues the managers' certificates. It includes the next root CA if this manager
+     * has that key.
+     */
     synchronized RootCa active() {
         return active;
     }
 
-    /** Returns the next root CA with its key, if this manager holds one with the given certificate. */
+    /**
+     * Returns the next root CA with its private key if its certificate equals the given certificate, or empty
+     * otherwise.
+     */
     synchronized Optional<RootCa> successor(String certificate) {
         return active.successor().filter(next -> next.hasCertificate(certificate));
     }
 
     /**
-     * Returns whether the file records a rotation that the state does not, because the log has not been replayed that
-     * far.
+     * Returns whether the root CA file records a CA rotation that is not in the cluster state, for example because the
+     * Raft log has not been replayed that far.
      */
     synchronized boolean isAheadOfState() {
         return active.successor().isPresent() && successor(nextRoot).isEmpty();
@@ -148,7 +155,10 @@ final class RootCaStore {
                 : active;
     }
 
-    /** Returns the join token of a role. During a rotation its secret is already derived from the next root CA. */
+    /**
+     * Returns the join token for a role. During a CA rotation, the token's secret is already derived from the next root
+     * CA.
+     */
     synchronized JoinToken token(Role role, int rotations) throws IOException, GeneralSecurityException {
         return trusted.size() > 1 && unsealed.isEmpty()
                 ? newest().interimToken(active, role, rotations)
@@ -165,8 +175,8 @@ final class RootCaStore {
     }
 
     /**
-     * Returns the ciphers for the key of the secrets, by root CA certificate. A root CA that is being rotated out has
-     * none.
+     * Returns the ciphers that wrap the data encryption key for secrets, keyed by root CA certificate. A root CA that
+     * is being rotated out is omitted.
      */
     synchronized Map<String, Seal> secretsSeals() throws GeneralSecurityException {
         var seals = new HashMap<String, Seal>();
@@ -181,8 +191,8 @@ final class RootCaStore {
     }
 
     /**
-     * Returns the gossip keys, the primary key first. Nodes receive the keys of the next root CA before it becomes
-     * active.
+     * Returns the gossip keys, primary key first. During a CA rotation, the keys derived from the next root CA are
+     * included, so that nodes have them before that CA becomes active.
      */
     synchronized List<byte[]> gossipKeys(int removals) throws GeneralSecurityException {
         var keys = new ArrayList<>(active.gossipKeys(removals));

@@ -21,27 +21,28 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Rotates the root CA so that a former manager cannot follow (ADR 36). The new private key never enters the log.
- *
+ * Rotates the root CA in a way that locks out former managers (ADR 36). The new private key never enters the Raft log.
  * <ol>
- *   <li>The manager that was asked creates a root and commits its certificate ({@code ProposeRoot}). From then on a node
- *       id is accepted only with that node's own key.
- *   <li>Every manager fetches the private key from one that has it, stores it, and confirms ({@code HoldsRoot}).
- *   <li>Once a majority has the key, {@code RotateRoot} makes nodes trust both roots. It also replaces the key of the
- *       secrets and the join tokens.
- *   <li>Nodes renew their certificates, and managers confirm that they trust the new root. One that is offline does so
- *       when it returns.
- *   <li>After the last one the state drops the old root, and gossip switches to the keys of the new one.
+ *   <li>The manager that receives the request creates a new root CA and commits its certificate ({@code ProposeRoot}).
+ *       From then on, a node ID is accepted only with that node's own key.
+ *   <li>Every manager fetches the private key from a manager that has it, stores it, and confirms that it has done so
+ *       ({@code HoldsRoot}).
+ *   <li>Once a majority has the key, {@code RotateRoot} makes nodes trust both root CAs. It also replaces the
+ *       encryption key for secrets and the join tokens.
+ *   <li>Nodes renew their certificates, and managers confirm that they trust the new root CA. Offline nodes do so when
+ *       they return.
+ *   <li>After the last node has done so, the old root CA is removed from the cluster state, and gossip switches to keys
+ *       derived from the new root CA.
  * </ol>
  *
- * <p>Each manager runs its part of this on one virtual thread. Thread-safe.
+ * <p>Each manager runs its part of the rotation on one virtual thread. Thread-safe.
  */
 final class RootRotation implements Closeable {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
     private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(5);
 
-    /** How long a rotation waits for all managers to store the new key, before it settles for a majority. */
+    /** How long a CA rotation waits for all managers to store the new key before it proceeds with only a majority. */
     private static final Duration ALL_MANAGERS_TIMEOUT = Duration.ofSeconds(2);
 
     private static final Duration MAJORITY_TIMEOUT = Duration.ofSeconds(15);
@@ -99,7 +100,10 @@ final class RootRotation implements Closeable {
         }
     }
 
-    /** Makes all nodes poll again, and waits until the keys that earlier versions issued to them have been recorded. */
+    /**
+     * Makes all nodes poll again, and waits until the public keys of nodes that joined under earlier versions have been
+     * recorded.
+     */
     private void collectKeys() throws IOException {
         var _ = store.find(state -> Optional.of(state.level()).filter(level -> level >= ClusterState.NODE_KEYS_LEVEL));
         var _ = store.probe(
@@ -152,7 +156,10 @@ final class RootRotation implements Closeable {
         }
     }
 
-    /** Discards the key of a proposal that a later one has replaced. This needs a linearizable read. */
+    /**
+     * Discards the private key of a proposed root CA that a later proposal has superseded. Detecting that requires a
+     * linearizable read.
+     */
     private void dropAbandonedKey() throws IOException {
         if (roots.isAheadOfState()) {
             new ReadBarrier(self, store, host).await();
@@ -161,9 +168,9 @@ final class RootRotation implements Closeable {
     }
 
     /**
-     * A root CA whose key this manager has yet to confirm.
+     * A new root CA for which this manager has not yet confirmed that it has the private key.
      *
-     * @param isTrusted whether the rotation has started, as opposed to only having been proposed
+     * @param isTrusted true if the rotation has started, false if it has only been proposed
      */
     private record PendingRoot(String root, boolean isTrusted) {}
 
@@ -185,11 +192,12 @@ final class RootRotation implements Closeable {
                 throw new IOException("no manager that has the key of the new root CA is reachable");
             }
             if (next.isEmpty()) {
-                host.pause(RETRY_INTERVAL); // A proposal whose author has failed is harmless, and the next one replaces
-                // it.
+                // The proposing manager may have failed. That is harmless: the next proposal supersedes this one.
+                host.pause(RETRY_INTERVAL);
                 return;
             }
-            // While the log is replayed, an abandoned proposal must not displace the key of a later one.
+            // Catch up first, so that an abandoned proposal seen during Raft log replay does not overwrite the key of a
+            // later proposal.
             new ReadBarrier(self, store, host).await();
             if (!store.read(ClusterState::nextRoot).equals(root)) {
                 return;
@@ -217,16 +225,16 @@ final class RootRotation implements Closeable {
                     return Optional.of(fetched);
                 }
             } catch (IOException | MalformedBytes e) {
-                // Another manager may have it. The caller reports it if none does.
+                // Try the next manager. The caller reports an error if no manager has the key.
             }
         }
         return Optional.empty();
     }
 
     /**
-     * Detects a rotation that completed while this manager was offline. Its certificate is no longer trusted, so it
-     * cannot learn this through Raft. It checks the other managers' certificates instead: they switch to the new root
-     * CA only after the completion.
+     * Detects a CA rotation that completed while this manager was offline. This manager's certificate is no longer
+     * trusted, so it cannot learn of the completion through Raft. Instead, it checks the other managers' certificates,
+     * which are issued by the new root CA only after the rotation has completed.
      */
     private void findMissedCompletion() throws IOException, GeneralSecurityException {
         Optional<RootCa> next = roots.active().successor();
@@ -256,7 +264,8 @@ final class RootRotation implements Closeable {
     public void close() {
         thread.interrupt();
         try {
-            var _ = thread.join(CALL_TIMEOUT); // The thread must not write to a directory that is about to be cleared.
+            // Wait for the thread, so that it does not write to a data directory that is about to be deleted.
+            var _ = thread.join(CALL_TIMEOUT);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

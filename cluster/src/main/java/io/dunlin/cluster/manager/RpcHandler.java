@@ -34,8 +34,8 @@ final class RpcHandler implements RpcServer.Handler {
     private static final byte[] EMPTY = new byte[0];
 
     /**
-     * The RPCs that block and then return keys. They are authorized again afterwards, because the node may have been
-     * removed or locked out in the meantime.
+     * The RPCs that may block and whose responses contain key material. They are authorized again before the response
+     * is sent, because the node may have been removed or locked out in the meantime.
      */
     private static final Set<RpcMethod> AUTHORIZED_TWICE =
             Set.of(RpcMethod.RENEW, RpcMethod.SECRET, RpcMethod.ROOT_KEY);
@@ -77,7 +77,8 @@ final class RpcHandler implements RpcServer.Handler {
                     ? Optional.of(new RpcServer.Client(node, subject.role() == Role.MANAGER))
                     : Optional.empty();
         } catch (IOException e) {
-            // The caller may still join or renew its certificate; any other RPC is refused with the reason.
+            // Treat the caller as unauthenticated. It can still join or renew its certificate; any other RPC is
+            // rejected with the reason.
             return Optional.empty();
         }
     }
@@ -111,7 +112,8 @@ final class RpcHandler implements RpcServer.Handler {
                 components.registrar.recordCertificate(node(presented), presented.orElseThrow());
                 byte[] assignments =
                         watch(node(presented), in.int64(), in.byteArray(), in.int64(), !in.isAtEnd() && in.bool());
-                // A rotation may have started during the poll. A removed node still gets its empty view.
+                // Check the key again, because a CA rotation may have started during the long poll. A removed node
+                // still receives its final, empty update.
                 authorizer.requireOwnKey(presented);
                 yield assignments;
             }
@@ -171,7 +173,7 @@ final class RpcHandler implements RpcServer.Handler {
         if (since > 0
                 && components.store.read(state -> components.consensus.applied() >= since
                         && state.node(node).isEmpty())) {
-            // The node joined after the backup that was restored.
+            // The managers were restored from a backup taken before this node joined.
             throw new Refused("node " + node + " is no part of this swarm");
         }
         if (components.store.read(_ -> components.clones.isClone(node, incarnation))) {
@@ -229,8 +231,8 @@ final class RpcHandler implements RpcServer.Handler {
     }
 
     /**
-     * Returns whether Raft still needs a peer. The state is read first, because a manager that knows of the demotion
-     * also knows the voters before it.
+     * Returns whether the Raft group still needs a peer. The cluster state is read before the Raft membership, because
+     * a manager that has applied the demotion is then guaranteed to know the voters that preceded it.
      */
     private boolean isNeeded(Peer peer) throws IOException {
         boolean hasRaftId = components.store.read(state -> state.node(peer.node())
@@ -250,7 +252,8 @@ final class RpcHandler implements RpcServer.Handler {
         if (isForwarded) {
             authorizer.requireManager(presented);
         }
-        // The sender's clock is ignored, because the time in the state can never be set back.
+        // Use this manager's clock instead of the sender's, because a timestamp in the cluster state can never be set
+        // back.
         Request request = isForwarded ? received : received.at(components.clock.millis());
         if (!WorkerRequests.isOwn(request)
                 && (subject.role() == Role.MANAGER

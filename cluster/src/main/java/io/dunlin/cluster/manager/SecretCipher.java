@@ -24,11 +24,11 @@ import javax.crypto.AEADBadTagException;
  */
 record SecretCipher(ClusterStore store, RootSeals roots, SecureRandom random) {
     interface RootSeals {
-        /** Returns the cipher of each root CA that this manager holds, by root CA certificate. */
+        /** Returns the key-wrapping cipher of each root CA that this manager has, keyed by root CA certificate. */
         Map<String, Seal> get() throws GeneralSecurityException;
     }
 
-    /** Encrypts a secret. The swarm's key is created with the first secret. */
+    /** Encrypts a secret. The swarm's data encryption key is created when the first secret is encrypted. */
     String seal(String name, byte[] content) throws IOException {
         try {
             if (sealedKey().isEmpty()) {
@@ -46,14 +46,14 @@ record SecretCipher(ClusterStore store, RootSeals roots, SecureRandom random) {
 
     private void createKey() throws IOException, GeneralSecurityException {
         Manager.require(store.change(new Command.RaiseLevel(ClusterState.SECRETS_LEVEL)));
-        // If this is refused, another manager has created a key first, which serves equally well.
+        // A rejection is ignored: it means that another manager has already created a key, which is used instead.
         var _ = store.change(sealed(Identifiers.next(random), Seal.newKey(random), roots.get()));
     }
 
     /**
-     * Returns the command that starts a rotation to this root CA. It adds a new key for future secrets, and encrypts
-     * all keys for the new root CA only. Existing secrets keep their key, because a former manager knows their content
-     * anyway.
+     * Returns the command that starts a rotation to the given root CA. The command adds a new data encryption key for
+     * future secrets, and wraps all keys for the new root CA only. Existing secrets are not re-encrypted, because a
+     * former manager already knows their content.
      */
     Command.RotateRoot rotation(RootCa next) throws IOException, GeneralSecurityException {
         Optional<SealSecretsKey> before = sealedKey();
@@ -75,7 +75,7 @@ record SecretCipher(ClusterStore store, RootSeals roots, SecureRandom random) {
         return new SealSecretsKey(id, byRoot);
     }
 
-    /** Returns the concatenated keys of the secrets, newest first. */
+    /** Returns the data encryption keys for secrets, concatenated newest first. */
     private byte[] key() throws IOException, GeneralSecurityException {
         SealSecretsKey key = store.find(state -> state.secrets().key());
         for (Map.Entry<String, Seal> root : roots.get().entrySet()) {

@@ -124,8 +124,9 @@ final class Session implements Closeable {
     }
 
     /**
-     * Returns the managers in the order in which to try them. Each tier is shuffled to spread the workers. Managers
-     * whose last call failed come last in their tier, because a dead address costs a connect timeout.
+     * Returns the manager addresses in the order in which to try them. Each priority tier is shuffled to balance
+     * workers across managers. Managers whose last RPC failed come last in their tier, because an unreachable address
+     * costs a connect timeout.
      */
     List<InetSocketAddress> candidates() {
         Set<InetSocketAddress> last = Set.copyOf(failing);
@@ -140,7 +141,7 @@ final class Session implements Closeable {
         return all;
     }
 
-    /** Sends the answer to a query to each manager in turn, until the manager that asked accepts it. */
+    /** Sends the reply to a query to each manager in turn, until the manager that issued the query accepts it. */
     void sendAnswer(byte[] payload) throws IOException {
         for (InetSocketAddress manager : candidates()) {
             try {
@@ -148,7 +149,7 @@ final class Session implements Closeable {
                     return;
                 }
             } catch (IOException e) {
-                // This manager did not send the query, or will resend it.
+                // Ignored: either this manager did not issue the query, or it will resend the query.
             }
         }
     }

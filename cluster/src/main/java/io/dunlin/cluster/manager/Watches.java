@@ -16,20 +16,23 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** The pending long polls of nodes for their assignments. Not thread-safe: confined to the manager's thread. */
+/**
+ * Holds the pending long-poll requests in which nodes wait for changes to their assignments. Not thread-safe: confined
+ * to the manager's thread.
+ */
 final class Watches {
     private final Function<NodeView, Assignments> assignments;
     private final Map<String, Watch> waiting = new HashMap<>();
 
-    /** The queries to deliver with each node's next response, by node id. */
+    /** The queries to deliver with each node's next response, keyed by node ID. */
     private final Map<String, List<byte[]>> queries = new HashMap<>();
 
-    /** The number of polls of each node so far. */
+    /** The number of long-poll requests received from each node, keyed by node ID. */
     private final Map<String, Long> pollCounts = new HashMap<>();
 
     /**
-     * The views of nodes that got a response only because another node's allocations changed. They poll again at once,
-     * and recomputing all their views would take time proportional to nodes times endpoints.
+     * The cached views of nodes whose long poll was completed only because another node's allocations changed. These
+     * nodes poll again immediately, and recomputing all of their views would take O(nodes × endpoints) time.
      */
     private final Map<String, NodeView> unchangedViews = new HashMap<>();
 
@@ -42,7 +45,7 @@ final class Watches {
             CompletableFuture<Assignments> answer) {}
 
     /**
-     * Creates an empty set of polls.
+     * Creates an instance with no pending long-poll requests.
      *
      * @param assignments builds a node's assignments from its view
      */
@@ -51,11 +54,12 @@ final class Watches {
     }
 
     /**
-     * Returns a future that completes with a node's assignments as soon as they differ from those it has. It fails for
-     * a node that this manager does not know yet; a node that has just joined then retries or tries another manager.
+     * Returns a future that completes with a node's assignments as soon as they differ from the node's current
+     * assignments. The future fails if this manager does not know the node yet; a node that has just joined then
+     * retries or tries another manager.
      *
      * @param known the {@linkplain Assignments#digest() digest} of the node's current assignments; empty if it has none
-     * @param wantsAllocations whether the node's version can read allocations
+     * @param wantsAllocations whether the node's version supports address allocations
      */
     CompletableFuture<Assignments> next(ClusterState state, String node, byte[] known, boolean wantsAllocations) {
         pollCounts.merge(node, 1L, Long::sum);
@@ -82,7 +86,8 @@ final class Watches {
     }
 
     /**
-     * Queues a query for a node and completes its poll at once. Returns false if the node is not polling this manager.
+     * Queues a query for a node and immediately completes the node's pending long-poll request. Returns false if the
+     * node is not polling this manager.
      */
     boolean deliver(String node, byte[] query) {
         if (!waiting.containsKey(node)) {
@@ -99,12 +104,15 @@ final class Watches {
         return all == null ? List.of() : all;
     }
 
-    /** Returns the number of polls of each of these nodes so far. */
+    /** Returns the number of long-poll requests received from each of the given nodes. */
     Map<String, Long> pollCounts(Collection<String> nodes) {
         return nodes.stream().collect(Collectors.toMap(node -> node, node -> pollCounts.getOrDefault(node, 0L)));
     }
 
-    /** Completes the polls of these nodes with unchanged assignments. Live nodes poll again at once. */
+    /**
+     * Completes the pending long-poll requests of the given nodes with their unchanged assignments. Live nodes poll
+     * again immediately.
+     */
     void answer(Collection<String> nodes) {
         for (String node : nodes) {
             Watch watch = waiting.remove(node);
@@ -115,8 +123,8 @@ final class Watches {
     }
 
     /**
-     * Completes the polls of the nodes whose assignments have changed. The predicate selects the nodes whose view may
-     * be affected.
+     * Completes the pending long-poll requests of the nodes whose assignments have changed. The predicate selects the
+     * nodes whose view of the cluster state may be affected.
      */
     void changed(ClusterState state, Predicate<String> affected) {
         unchangedViews.keySet().removeIf(affected);

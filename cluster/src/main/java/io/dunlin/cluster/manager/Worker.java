@@ -47,7 +47,7 @@ public final class Worker implements Closeable {
 
     private static final Duration ERROR_BACKOFF = Duration.ofMillis(500);
 
-    /** The delay between two rounds over managers that are unreachable or have no leader. */
+    /** The delay before the managers are tried again after all of them were unreachable or had no leader. */
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(100);
 
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
@@ -57,7 +57,7 @@ public final class Worker implements Closeable {
     private final WorkerCredentials credentials;
     private final ManagerContact contact;
 
-    /** A random number by which managers distinguish this process from a clone that runs with a copy of its files. */
+    /** A random number that lets managers distinguish this process from a clone running with a copy of its files. */
     private final long incarnation;
 
     private final Session session;
@@ -65,7 +65,7 @@ public final class Worker implements Closeable {
     private volatile Optional<Assignments> assignments;
     private volatile String renewalTrouble = "";
     private volatile UnaryOperator<byte[]> queryHandler = _ -> new byte[0];
-    // the assignments that the listener last received; confined to the follower thread
+    // The encoded assignments that were last delivered to the listener. Confined to the polling thread.
     private byte[] delivered = new byte[0];
 
     /**
@@ -99,8 +99,9 @@ public final class Worker implements Closeable {
     /** Starts a new worker with existing credentials. */
     static Worker start(Setup setup, Credentials own) throws IOException {
         var files = new WorkerFiles(setup.directory(), setup.host());
-        // The credentials are written last, because their file marks the directory as a member's.
-        files.write(LEVEL, NEWEST_LEVEL); // The node joined with this format level.
+        // The credentials file is written last, because its presence marks the directory as belonging to a swarm
+        // member.
+        files.write(LEVEL, NEWEST_LEVEL); // The managers already know this state format level from the join request.
         files.write(MANAGERS, setup.book().toBytes());
         var worker = new Worker(setup, files, WorkerCredentials.create(files, setup.host(), own), Optional.empty());
         worker.follower.start();
@@ -126,8 +127,8 @@ public final class Worker implements Closeable {
             try {
                 setup.book().merge(new ByteReader(bytes));
             } catch (MalformedBytes e) {
-                // The file is damaged or from another version. If that leaves no address, trouble() reports it with the
-                // remedy.
+                // The file is corrupt or from another version. If no manager address is left, problem() reports that
+                // with recovery instructions.
             }
         });
         var worker = new Worker(setup, files, credentials, stored);
@@ -140,14 +141,14 @@ public final class Worker implements Closeable {
         try {
             return Optional.of(Assignments.read(bytes));
         } catch (MalformedBytes e) {
-            // The file is damaged or from another version. The managers send the assignments again.
+            // The file is corrupt or from another version. The managers send the assignments again.
             return Optional.empty();
         }
     }
 
     /**
-     * Finds the managers at new addresses. Each peer proves with its certificate which manager of this swarm it is, and
-     * this node keeps its identity.
+     * Looks for the managers at new addresses. Each manager is identified by its certificate, and this node keeps its
+     * identity.
      *
      * @throws io.dunlin.cluster.identity.Untrusted if only managers of another swarm respond
      * @throws Refused if the managers have removed this node, or do not know it
@@ -163,7 +164,8 @@ public final class Worker implements Closeable {
                     setup.book().correct(manager, address.getHostString(), address.getPort());
                 }
                 isFound = true;
-                // An expired certificate would be refused here, and is renewed next.
+                // Skip the test request if the certificate is due for renewal: an expired certificate would be
+                // rejected, and it is about to be renewed.
                 if (!credentials.current().isRenewalDue(setup.host().clock().instant())) {
                     var _ = link.call(watch(new byte[0]), CONNECT_TIMEOUT);
                 }
@@ -181,8 +183,8 @@ public final class Worker implements Closeable {
     }
 
     /**
-     * Returns the known addresses in two tiers: the current managers, then the nodes that were or may have become
-     * managers.
+     * Returns the known manager addresses in two priority tiers: first the current managers, then former managers and
+     * nodes that may have been promoted since.
      */
     private List<List<InetSocketAddress>> managers() {
         List<InetSocketAddress> current = view().stream()
@@ -206,7 +208,7 @@ public final class Worker implements Closeable {
         return contact.isRemoved();
     }
 
-    /** Returns this node's id. */
+    /** Returns this node's ID. */
     public String node() {
         return credentials.current().subject().node();
     }
@@ -245,7 +247,7 @@ public final class Worker implements Closeable {
     /**
      * Looks up a network, whether or not this node has joined it.
      *
-     * @param name the network's name or id
+     * @param name the network's name or ID
      * @throws io.dunlin.cluster.rpc.Refused if the network does not exist
      */
     public NetworkEntry network(String name) throws IOException {
@@ -264,7 +266,7 @@ public final class Worker implements Closeable {
         return session.call(request, setup.commitTimeout()).byteArray();
     }
 
-    /** Returns whether the other managers may still need this node's vote under a Raft ID. */
+    /** Returns whether the other managers may still need this node's vote under the given Raft ID. */
     boolean isNeeded(int raftId) throws IOException {
         byte[] request = new ByteWriter().constant(RpcMethod.NEED).int32(raftId).toBytes();
         return session.call(request, setup.commitTimeout()).bool();
@@ -279,12 +281,13 @@ public final class Worker implements Closeable {
         Member renewed = credentials.renew(session.candidates());
         if (before.isFromOldRoot()
                 || !before.roots().equals(credentials.current().roots())) {
-            session.resetConnections(); // A root CA rotation waits until the new certificate is used on a connection.
+            // Reconnect, because a root CA rotation does not complete until the managers have seen the new certificate.
+            session.resetConnections();
         }
         return renewed;
     }
 
-    // ------------------------------------------------------------------ following the managers
+    // ------------------------------------------------------------------ polling the managers
 
     private void follow() {
         while (!Thread.currentThread().isInterrupted()) {
@@ -302,7 +305,7 @@ public final class Worker implements Closeable {
             } catch (IOException e) {
                 contact.failed(e);
                 pause(RETRY_INTERVAL); // The current assignments stay in effect until new ones arrive.
-                // The view is unreadable or huge, or a listener has failed.
+                // The assignments are unreadable or too large for the heap, or a listener has thrown an exception.
             } catch (RuntimeException | OutOfMemoryError e) {
                 contact.failed(e);
                 pause(ERROR_BACKOFF);
@@ -311,7 +314,8 @@ public final class Worker implements Closeable {
     }
 
     /**
-     * Renews the certificate if it is due. Returns false if that failed; the node keeps following its managers anyway.
+     * Renews the certificate if it is due. Returns false if the renewal failed; the node keeps polling its managers
+     * anyway.
      */
     private boolean renewIfDue() {
         Credentials own = credentials.current();
@@ -348,7 +352,8 @@ public final class Worker implements Closeable {
     /**
      * Polls a manager once for new assignments.
      *
-     * @param mayWait whether to wait for a change; otherwise the manager responds at once, with the whole view
+     * @param mayWait whether to long-poll for a change; if false, the manager responds immediately with the full
+     *     assignments
      */
     private void poll(boolean mayWait) throws IOException {
         byte[] known = assignments.filter(_ -> mayWait).map(Assignments::digest).orElse(new byte[0]);
@@ -380,7 +385,7 @@ public final class Worker implements Closeable {
         queryHandler = other;
     }
 
-    /** Handles a query on its own thread, and sends the answer to the manager that asked. */
+    /** Handles a manager's query on a new thread, and sends the reply to that manager. */
     private void answer(byte[] query) {
         Thread.ofVirtual().name("dunlin-errand").start(() -> {
             try {
@@ -398,7 +403,10 @@ public final class Worker implements Closeable {
         });
     }
 
-    /** Reports this version's highest format level to the managers, once after each upgrade or downgrade. */
+    /**
+     * Reports the highest state format level that this version supports to the managers, once after each upgrade or
+     * downgrade.
+     */
     private void announceLevel() throws IOException {
         if (!Arrays.equals(files.read(LEVEL).orElse(new byte[0]), NEWEST_LEVEL)
                 && change(new Command.SetLevel(node(), ClusterState.NEWEST_LEVEL)) instanceof Outcome.Done) {

@@ -34,7 +34,10 @@ final class WorkerCredentials {
         return new WorkerCredentials(files, host, own);
     }
 
-    /** Loads the stored credentials. If the file is damaged, the exception names it and the remedy. */
+    /**
+     * Loads the stored credentials. If the file is corrupt, the exception message gives its path and recovery
+     * instructions.
+     */
     static WorkerCredentials load(WorkerFiles files, Host host) throws IOException {
         Path file = files.path(FILE);
         byte[] pem = files.read(FILE)
@@ -43,13 +46,13 @@ final class WorkerCredentials {
         try {
             return new WorkerCredentials(files, host, Credentials.read(new String(pem, StandardCharsets.US_ASCII)));
         } catch (IOException | IllegalArgumentException e) {
-            throw new IOException(file + " is damaged (" + e.getMessage() + "): " + remedy(file), e);
+            throw new IOException(file + " is corrupt (" + e.getMessage() + "): " + remedy(file), e);
         }
     }
 
     /**
-     * Returns the remedy for damaged credentials. A manager has a second certificate for the same node, and must not be
-     * told to remove the swarm's only state.
+     * Returns the recovery instructions for a corrupt credentials file. A manager has a second copy of its credentials,
+     * and must not be advised to delete its files, which may be the only copy of the swarm's state.
      */
     private static String remedy(Path file) {
         Path managerCredentials =
@@ -97,13 +100,14 @@ final class WorkerCredentials {
             }
             Credentials next = member.credentials();
             if (own.roots().size() > 1 && !next.roots().contains(own.roots().getLast())) {
-                // Adopting its roots would make this node forget the rotation, which would then wait for it forever.
+                // This manager's list of root CAs is stale. Adopting it would drop the new root CA, and the rotation
+                // would wait for this node forever.
                 last = new IOException("the manager at " + manager + " does not know of the CA rotation yet");
                 continue;
             }
             if (own.isFromOldRoot() || !next.roots().equals(own.roots())) {
-                // Once managers see a certificate of the new root they may retire the old root, which would lock
-                // this node out if it restarted with the old certificate.
+                // Persist the new certificate before using it. Once managers see it they may retire the old root CA,
+                // which would lock this node out if it restarted with the old certificate.
                 files.write(FILE, pem(next));
             }
             adopt(next);
@@ -112,7 +116,7 @@ final class WorkerCredentials {
         throw last;
     }
 
-    /** Trusts these root CAs from now on. During a rotation they include both the old and the new one. */
+    /** Replaces the trusted root CAs. During a CA rotation, the list includes both the old and the new root CA. */
     synchronized void trust(List<String> roots) throws IOException {
         Credentials next = own.trust(roots);
         if (!next.roots().equals(own.roots())) {

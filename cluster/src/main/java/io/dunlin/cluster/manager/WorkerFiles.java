@@ -15,8 +15,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The files in a node's {@code node/} directory. A full disk must not keep the node from following its managers, so a
- * write that fails is kept in memory, reported, and retried until it succeeds. Thread-safe.
+ * The files in a node's {@code node/} directory. A full disk must not prevent the node from receiving updates from its
+ * managers, so a failed write is buffered in memory, reported, and retried until it succeeds. Thread-safe.
  */
 final class WorkerFiles implements Closeable {
     private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);
@@ -43,7 +43,7 @@ final class WorkerFiles implements Closeable {
         return directory.resolve(name);
     }
 
-    /** Returns the latest content of a file, including content that still waits for the disk. */
+    /** Returns the latest content of a file, including a pending write that has not reached the disk yet. */
     synchronized Optional<byte[]> read(String name) throws IOException {
         byte[] known = pending.getOrDefault(name, stored.get(name));
         if (known != null) {
@@ -54,7 +54,7 @@ final class WorkerFiles implements Closeable {
         return content;
     }
 
-    /** Replaces a file now, for content that must not be used unless it survives a restart. */
+    /** Replaces a file synchronously. Use this for content that must be durable before it is used. */
     synchronized void write(String name, byte[] content) throws IOException {
         if (!Arrays.equals(content, stored.get(name))) {
             try {
@@ -67,7 +67,7 @@ final class WorkerFiles implements Closeable {
         pending.remove(name);
     }
 
-    /** Replaces a file now if possible, and otherwise as soon as the disk accepts it. */
+    /** Replaces a file, retrying in the background if the write fails. */
     synchronized void writeEventually(String name, byte[] content) {
         pending.put(name, content);
         if (retrier == null && !isClosed && !flush()) {

@@ -33,8 +33,8 @@ import java.util.function.Predicate;
  */
 public final class Consensus {
     /**
-     * A peer that has sent nothing for this long is unreachable. The leader sends a heartbeat every second, and without
-     * a leader the managers request votes as often.
+     * The time without a message after which a peer is considered unreachable. The leader sends a heartbeat every
+     * second, and without a leader the managers request votes at the same rate.
      */
     private static final Duration PEER_TIMEOUT = Duration.ofSeconds(5);
 
@@ -80,18 +80,18 @@ public final class Consensus {
     }
 
     /**
-     * Returns the Raft identity that is stored in a manager's files; empty if there is none.
+     * Returns the Raft identity that is stored in a manager's files, or empty if there is none.
      *
-     * @throws DamagedLog if the vote is damaged
+     * @throws DamagedLog if the vote file is corrupt
      */
     public static Optional<RaftIdentity> identity(ManagerFiles files) throws IOException {
         return Vote.read(files).map(Vote::identity);
     }
 
     /**
-     * Checks a manager's log against an index that its node knows to be committed. One of several voters may simply lag
-     * behind, but a sole voter must have every committed entry. This also covers files without a watermark, and a
-     * directory that was replaced by an older copy.
+     * Checks that a manager's Raft log contains an entry that is known to be committed. The check applies only to a
+     * sole voter, which must have every committed entry; one of several voters may simply lag behind. It detects data
+     * loss even if there is no watermark file, or if the data directory was replaced by an older copy.
      *
      * @param committed the index of an entry that is known to be committed
      * @throws DamagedLog if the files have lost data
@@ -104,8 +104,9 @@ public final class Consensus {
     }
 
     /**
-     * Starts a replica from its files. If there are none, or they belong to another Raft identity, it starts with an
-     * empty log: the founder can commit at once, and other managers wait until the leader adds them.
+     * Starts a replica from its files. If there are no files, or they belong to another Raft identity, the replica
+     * starts with an empty log. The manager that bootstraps the group can then commit immediately; other managers wait
+     * until the leader adds them.
      *
      * @throws DamagedLog if the files have lost data
      */
@@ -129,7 +130,7 @@ public final class Consensus {
     /**
      * Handles a message from another manager. Malformed and misaddressed messages are dropped.
      *
-     * @param from the id of the authenticated node, which must match the sender in the message
+     * @param from the ID of the authenticated node, which must match the sender in the message
      */
     public void receive(String from, byte[] message) {
         try {
@@ -148,8 +149,8 @@ public final class Consensus {
                 PreVotes.laterTerm(content, node.getTerm().getTerm()).ifPresent(node::handle);
             }
         } catch (MalformedBytes e) {
-            // The message is from a later version. This manager lags behind until it is upgraded, which its format
-            // level shows.
+            // Drop the message, which is from a later version. This manager lags behind until it is upgraded, as its
+            // state format level indicates.
         }
     }
 
@@ -188,7 +189,10 @@ public final class Consensus {
         return supervisor.stoppedBy();
     }
 
-    /** Describes the latest unexpected exception that this manager survived, for five minutes. */
+    /**
+     * Returns a description of the latest non-fatal internal error, or empty if there was none in the last five
+     * minutes.
+     */
     public Optional<String> internalError() {
         return errors.recent();
     }
@@ -215,7 +219,7 @@ public final class Consensus {
 
     /**
      * Returns whether a peer is still a Raft member, as a voter or a learner. A demoted manager must keep running until
-     * it is not, because its own removal may need its vote.
+     * it has been removed, because committing the removal may require its vote.
      */
     public boolean needs(Peer peer) {
         return node().getEffectiveMembers().getMembers().contains(peer)
@@ -279,7 +283,10 @@ public final class Consensus {
         return identity;
     }
 
-    /** Stops the replica. Its files are left as after a crash, from which it can recover. Idempotent. */
+    /**
+     * Stops the replica without any cleanup of its files; the next start recovers from them as it would after a crash.
+     * Idempotent.
+     */
     public void stop() {
         try {
             CompletableFuture.runAsync(supervisor::close, executor::execute).join();

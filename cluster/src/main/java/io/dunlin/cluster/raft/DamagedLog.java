@@ -3,8 +3,8 @@ package io.dunlin.cluster.raft;
 import java.io.IOException;
 
 /**
- * Thrown when a manager's file has lost data that was durable. The manager must not participate in Raft with it,
- * because it could contradict its earlier votes and acknowledgments.
+ * Thrown when one of a manager's files is corrupt or has lost data that had been synced to disk. The manager must not
+ * participate in Raft with that file, because it could contradict its earlier votes and acknowledgments.
  */
 public final class DamagedLog extends IOException {
     private static final long serialVersionUID = 1;
@@ -12,10 +12,9 @@ public final class DamagedLog extends IOException {
     private final String file;
 
     /**
-     * Creates the exception.
+     * Creates the exception. Its message is the file name followed by the finding.
      *
-     * @param file the name of the file in the manager's directory, with which the message starts; empty for the
-     *     directory itself
+     * @param file the name of the file in the manager's data directory; empty for the directory itself
      * @param finding the rest of the sentence, such as "is missing"
      */
     public DamagedLog(String file, String finding) {
@@ -27,7 +26,7 @@ public final class DamagedLog extends IOException {
         return file;
     }
 
-    /** Returns whether the damaged file is the vote, which {@link ForceNewCluster#takeOver} does not need. */
+    /** Returns whether the corrupt file is the Raft vote file, which {@link ForceNewCluster#takeOver} does not need. */
     public boolean isVoteFile() {
         return file.equals(Vote.FILE);
     }

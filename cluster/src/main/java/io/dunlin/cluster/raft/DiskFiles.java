@@ -20,8 +20,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A manager's files in a directory of their own. Only the owner can read them, because they include private keys. After
- * {@link #close()} every write fails.
+ * Stores a manager's files in a dedicated directory. The files have owner-only permissions, because they include
+ * private keys. After {@link #close()}, every write fails.
  */
 public final class DiskFiles implements ManagerFiles, AutoCloseable {
     private static final FileAttribute<?> OWNER_ONLY =
@@ -38,9 +38,9 @@ public final class DiskFiles implements ManagerFiles, AutoCloseable {
     private boolean isClosed; // guarded by this
 
     /**
-     * Opens a manager's directory.
+     * Opens a manager's data directory.
      *
-     * @param directory the directory, which is created with access for its owner only if it does not exist
+     * @param directory the directory, which is created with owner-only permissions if it does not exist
      */
     public DiskFiles(Path directory) throws IOException {
         this.directory = directory;
@@ -76,7 +76,10 @@ public final class DiskFiles implements ManagerFiles, AutoCloseable {
         }
     }
 
-    /** A small file that already has this content is not written again, so a restart needs no free disk space. */
+    /**
+     * Replaces a file atomically. The write is skipped if a small file already has this content, so that a restart
+     * needs no free disk space.
+     */
     @Override
     public synchronized void replace(String name, byte[] content) throws IOException {
         requireOpen();
@@ -111,7 +114,8 @@ public final class DiskFiles implements ManagerFiles, AutoCloseable {
             file.force(true);
         } catch (IOException e) {
             try {
-                Files.deleteIfExists(next); // A partial copy would hold on to the last free blocks.
+                // Delete the partial file, which would otherwise use up the remaining disk space.
+                Files.deleteIfExists(next);
             } catch (IOException second) {
                 e.addSuppressed(second);
             }
@@ -186,7 +190,7 @@ public final class DiskFiles implements ManagerFiles, AutoCloseable {
         }
     }
 
-    /** Syncs the directory, which makes the names of its files durable (fsync(2)). */
+    /** Calls fsync(2) on the directory, so that file creations, renames and deletions are durable. */
     private void forceDirectory() throws IOException {
         try (var channel = FileChannel.open(directory, StandardOpenOption.READ)) {
             channel.force(true);

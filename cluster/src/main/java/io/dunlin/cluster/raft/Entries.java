@@ -21,7 +21,7 @@ final class Entries {
 
     private Entries() {}
 
-    /** The no-op entry with which a new leader starts its term. */
+    /** The no-op log entry that a new leader appends at the start of its term. */
     record NewTerm() {
         static final NewTerm INSTANCE = new NewTerm();
     }
@@ -65,7 +65,7 @@ final class Entries {
                 .build();
     }
 
-    /** Returns the approximate size of an entry, in the log file and in a message. */
+    /** Returns the approximate serialized size of a Raft log entry, in bytes. */
     static int size(Object operation) {
         return OVERHEAD_BYTES + (operation instanceof Payload payload ? payload.size() : 0);
     }

@@ -6,8 +6,8 @@ import java.io.IOException;
 /** Turns one manager into a single-member Raft cluster, to recover after the quorum has been lost permanently. */
 public final class ForceNewCluster {
     /**
-     * The number of log indexes to skip. Workers may have seen later indexes than this manager stored, and ignore a
-     * manager that is behind them.
+     * The number of Raft log indexes to skip. Workers may have seen a higher index than this manager has stored, and
+     * they ignore a manager whose index is lower than theirs.
      */
     private static final long INDEX_GAP = 1_000_000;
 
@@ -27,11 +27,11 @@ public final class ForceNewCluster {
     }
 
     /**
-     * Converts the files of a stopped manager to those of a single-member cluster. All stored entries are kept,
-     * including uncommitted ones, because their clients were never told that they failed. The operation can be repeated
-     * if it is interrupted. A damaged vote does not matter, because no other voter is left.
+     * Converts the files of a stopped manager to those of a single-member cluster. All stored log entries are kept,
+     * including uncommitted entries, because their clients were never told that they failed. The operation can be
+     * repeated if it is interrupted. A corrupt vote file is tolerated, because no other voter is left.
      *
-     * @param node the id of this manager's node
+     * @param node the ID of this manager's node
      * @return the Raft identity with which to start the manager
      * @throws DamagedLog if the log has lost data
      */
@@ -63,7 +63,7 @@ public final class ForceNewCluster {
         try {
             return Vote.read(files).map(vote -> vote.term().getTerm()).orElse(0);
         } catch (DamagedLog e) {
-            return 0; // The term of the last entry is enough for a group of one.
+            return 0; // For a single-member Raft group, the term of the last log entry is sufficient.
         }
     }
 }

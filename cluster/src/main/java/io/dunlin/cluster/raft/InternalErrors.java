@@ -5,9 +5,9 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Counts the unexpected exceptions that a manager has survived, and describes the latest one for a while. Thread-safe. */
+/** Counts a manager's non-fatal unexpected exceptions, and reports the latest one for a limited time. Thread-safe. */
 final class InternalErrors {
-    /** How long an error is reported, on the manager's clock, which runs at twice the host's speed. */
+    /** How long an error remains reported, measured on the Raft clock, which runs at twice real time. */
     private static final Duration SHOWN_FOR = Duration.ofMinutes(10);
 
     private final LongSupplier millis;
@@ -31,8 +31,8 @@ final class InternalErrors {
     }
 
     /**
-     * Returns the type and the source location of an error. The message is omitted, because it may quote a service's
-     * environment.
+     * Returns the type and the source location of an exception. The message is omitted, because it may contain a
+     * service's environment variables.
      */
     static String describe(Throwable error) {
         for (StackTraceElement frame : error.getStackTrace()) {

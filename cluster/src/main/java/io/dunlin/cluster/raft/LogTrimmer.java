@@ -6,19 +6,23 @@ import io.microraft.impl.log.RaftLog;
 import java.lang.reflect.Method;
 
 /**
- * Drops entries from MicroRaft's in-memory log after a snapshot. MicroRaft 0.9 has no public way to do this, and it is needed for two reasons:
- *
+ * Drops entries from MicroRaft's in-memory log after a snapshot. MicroRaft 0.9 has no public API for this. Trimming is
+ * needed for two reasons:
  * <ul>
- *   <li>It keeps a tenth of the snapshot interval, a thousand entries, whatever their size.
- *   <li>If the previous snapshot is closer than that, it moves the start of its log backwards, over entries that it has dropped. A leader then throws on every
- *       heartbeat to a follower that needs one of them.
+ *   <li>MicroRaft retains a tenth of the snapshot interval (1,000 entries), regardless of their size.
+ *   <li>If the previous snapshot is more recent than that, MicroRaft moves the start of its log backwards, over entries
+ *       that it has already dropped. A leader then throws an exception on every heartbeat to a follower that needs one
+ *       of those entries.
  * </ul>
  */
 final class LogTrimmer {
     private final RaftLog log;
     private final Method truncate;
 
-    /** Fails at once with a version of MicroRaft that lacks the method. Its jar is an automatic module, which is open to reflection. */
+    /**
+     * Looks up MicroRaft's internal truncation method, and fails fast if this MicroRaft version lacks it. MicroRaft is
+     * an automatic module, so it is open to reflection.
+     */
     LogTrimmer(RaftNode node) {
         this.log = ((RaftNodeImpl) node).state().log();
         try {
@@ -29,7 +33,10 @@ final class LogTrimmer {
         truncate.setAccessible(true);
     }
 
-    /** Drops the entries up to an index that the snapshot covers. Must be called on the manager's thread. */
+    /**
+     * Drops the in-memory log entries up to the given index, which the snapshot must cover. Must be called on the
+     * manager's thread.
+     */
     void dropUntil(long index) {
         try {
             var _ = truncate.invoke(log, index);

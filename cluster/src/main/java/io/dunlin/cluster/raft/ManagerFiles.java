@@ -4,12 +4,14 @@ import java.io.IOException;
 import java.util.Iterator;
 import java.util.Optional;
 
-/** The storage of one manager. Not thread-safe. */
+/** The file storage of one manager. Not thread-safe. */
 public interface ManagerFiles {
-    /** Returns everything that was written to a file, whether durable or not; empty if the file does not exist. */
+    /**
+     * Returns the content of a file, including data that has not been synced yet, or empty if the file does not exist.
+     */
     Optional<byte[]> read(String name) throws IOException;
 
-    /** Reads a range that lies within the file. */
+    /** Reads a byte range, which must lie within the file. */
     byte[] read(String name, long offset, int length) throws IOException;
 
     /** Returns the file's size in bytes, or 0 if there is no such file. */
@@ -18,16 +20,16 @@ public interface ManagerFiles {
     /** Replaces a file atomically and durably. After a crash the file has either its old or its new content. */
     void replace(String name, byte[] content) throws IOException;
 
-    /** Replaces a file atomically with the concatenation of the parts, of which only one is in memory at a time. */
+    /** Replaces a file atomically with the concatenation of the parts. Only one part is held in memory at a time. */
     void replace(String name, Iterator<byte[]> parts) throws IOException;
 
     /** Appends to a file. A crash may lose any part of the data that was appended since the last {@link #force}. */
     void append(String name, byte[] bytes) throws IOException;
 
-    /** Overwrites the start of a file in place. Until the next {@link #force}, a crash may bring back earlier content. */
+    /** Overwrites the start of a file in place. The write is not durable until the next {@link #force}. */
     void overwrite(String name, byte[] content) throws IOException;
 
-    /** Shortens a file in place, if it exists, and makes the rest durable. This needs no free space. */
+    /** Truncates a file in place, if it exists, and syncs it. Requires no free disk space. */
     void truncate(String name, long size) throws IOException;
 
     /** Removes a file durably, if it exists. */

@@ -20,9 +20,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes a manager's persistent Raft state: the {@link Vote}, the entries since the last snapshot, the snapshot and the
- * {@link Watermark}. {@link StoredLog} reads them back. After one failed write it refuses all further ones, because the
- * log may end in a partial record. Not thread-safe: confined to the manager's thread.
+ * Writes a manager's persistent Raft state: the {@link Vote}, the log entries since the last snapshot, the snapshot and
+ * the {@link Watermark}. {@link StoredLog} reads them back. After one failed write, all further writes are rejected,
+ * because the log may end in a partial record. Not thread-safe: confined to the manager's thread.
  */
 final class ManagerStore implements RaftStore {
     private final ManagerFiles files;
@@ -33,10 +33,10 @@ final class ManagerStore implements RaftStore {
     private @Nullable RaftGroupMembersView initial;
     private @Nullable RaftTermPersistentState term;
 
-    /** The snapshot chunks received so far, by chunk index. */
+    /** The snapshot chunks received so far, keyed by chunk index. */
     private final SortedMap<Integer, SnapshotChunk> chunks = new TreeMap<>();
 
-    /** The entries that are in memory. They are the same objects as in MicroRaft's log. */
+    /** The in-memory log entries, keyed by index. The entry objects are shared with MicroRaft's log. */
     private final NavigableMap<Long, LogEntry> entries = new TreeMap<>();
 
     private @Nullable SnapshotEntry snapshot;
@@ -56,8 +56,8 @@ final class ManagerStore implements RaftStore {
     }
 
     /**
-     * Deletes all files before a manager starts under a new Raft identity. The vote is deleted last, so that after a
-     * crash the old identity is found and the deletion is repeated.
+     * Deletes all Raft files before a manager starts under a new Raft identity. The vote file is deleted last, so that
+     * after a crash the old identity is still found and the deletion is repeated.
      */
     static void clear(ManagerFiles files) throws IOException {
         for (String name : List.of(Watermark.FILE, LOG, SNAPSHOT, Vote.FILE)) {
@@ -75,11 +75,12 @@ final class ManagerStore implements RaftStore {
     }
 
     /**
-     * Makes the data that was read durable before the manager relies on it, and truncates a torn tail.
+     * Syncs the recovered data to disk before the manager relies on it, and truncates an incomplete record at the end
+     * of the log.
      *
      * @param logBytes the size of the log's complete records
      * @param isAfterFailure whether to rewrite the content to new files. After a failed fsync, Linux may still return
-     *     data that it will never write to the disk
+     *     cached data that it will never write to disk
      */
     void open(long logBytes, boolean isAfterFailure) throws IOException {
         write(() -> {
@@ -116,7 +117,7 @@ final class ManagerStore implements RaftStore {
         }
     }
 
-    // ------------------------------------------------------------------ the vote
+    // ------------------------------------------------------------------ the vote file
 
     @Override
     public void persistAndFlushLocalEndpoint(RaftEndpointPersistentState state) throws IOException {
@@ -136,7 +137,10 @@ final class ManagerStore implements RaftStore {
         write(this::writeVote);
     }
 
-    /** Writes the vote once all of its parts are known. A manager that is killed before that has never participated. */
+    /**
+     * Writes the Raft vote file once the local endpoint, the initial members and the term are all known. A manager that
+     * is killed before that has never participated in Raft.
+     */
     private void writeVote() throws IOException {
         if (self != null && initial != null && term != null) {
             new Vote(swarm, self, initial, term).write(files);
@@ -158,7 +162,8 @@ final class ManagerStore implements RaftStore {
     @Override
     public void truncateLogEntriesFrom(long index) throws IOException {
         write(() -> {
-            // The watermark must be lowered durably first, or a crash would make the truncation look like data loss.
+            // Lower the durable-index watermark and sync it first. Otherwise, after a crash, the truncation would look
+            // like data loss.
             mark(Math.min(watermark.durable(), index - 1), watermark.committed());
             files.force(Watermark.FILE);
             files.append(LOG, StoredLog.truncateRecord(index));
@@ -167,8 +172,8 @@ final class ManagerStore implements RaftStore {
     }
 
     /**
-     * Compacts the log after a snapshot. The file keeps no entry that the snapshot covers, and the memory keeps at most
-     * {@link #retainedBytes} of them.
+     * Compacts the Raft log after a snapshot. All entries covered by the snapshot are removed from the log file, and at
+     * most {@link #retainedBytes} of them stay in memory.
      */
     @Override
     public void truncateLogEntriesUntil(long index) throws IOException {
@@ -185,7 +190,7 @@ final class ManagerStore implements RaftStore {
         write(this::rewriteLog);
     }
 
-    /** Returns the index up to which entries are no longer kept in memory. */
+    /** Returns the highest log index that has been evicted from memory. */
     long droppedIndex() {
         return entries.isEmpty() ? snapshotIndex() : entries.firstKey() - 1;
     }
@@ -202,7 +207,10 @@ final class ManagerStore implements RaftStore {
         return Math.max(snapshotIndex(), entries.isEmpty() ? 0 : entries.lastKey());
     }
 
-    /** Records that an entry is committed, so that the next start can serve it before there is a leader. */
+    /**
+     * Records the commit index, so that after a restart the committed entries can be applied before a leader is
+     * elected.
+     */
     void committed(long index) throws IOException {
         write(() -> mark(watermark.durable(), index));
     }
@@ -246,8 +254,8 @@ final class ManagerStore implements RaftStore {
     }
 
     /**
-     * Writes the files of a single-member cluster with the given state. The old Raft identity stays in effect until the
-     * vote is written.
+     * Writes the Raft files of a single-member cluster with the given state. The old Raft identity stays in effect
+     * until the vote file is written.
      */
     void bootstrap(Peer manager, int newTerm, long index, byte[] state) throws IOException {
         RaftGroupMembersView singleMember = MODELS.createRaftGroupMembersViewBuilder()

@@ -10,8 +10,9 @@ import io.microraft.transport.Transport;
 import java.util.List;
 
 /**
- * Encodes and sends MicroRaft's messages. MicroRaft limits a batch of entries only by their number, so it is shortened here. The follower acknowledges the prefix that
- * it got, and the leader continues from there.
+ * Encodes and sends MicroRaft's messages. MicroRaft limits an AppendEntries batch only by entry count, so this class
+ * also truncates it to a size limit. The follower acknowledges the entries that it received, and the leader continues
+ * from there.
  */
 record Outbox(Consensus.Sender sender, long batchBytes) implements Transport {
     @Override
@@ -48,6 +49,6 @@ record Outbox(Consensus.Sender sender, long batchBytes) implements Transport {
 
     @Override
     public boolean isReachable(RaftEndpoint endpoint) {
-        return true; // A message that cannot be sent is dropped, as on any network.
+        return true; // Always report peers as reachable: a message that cannot be sent is simply dropped.
     }
 }

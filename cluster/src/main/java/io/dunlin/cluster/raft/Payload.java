@@ -2,7 +2,10 @@ package io.dunlin.cluster.raft;
 
 import io.dunlin.cluster.state.Request;
 
-/** The request of a log entry. It is kept encoded, so that its size in memory is known and every manager applies exactly what was stored. */
+/**
+ * The client request carried by a Raft log entry. It is kept in serialized form, so that its size in memory is known
+ * and every manager applies exactly what was stored.
+ */
 final class Payload {
     private final byte[] bytes;
 

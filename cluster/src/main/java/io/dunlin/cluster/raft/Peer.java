@@ -8,7 +8,7 @@ import io.microraft.RaftEndpoint;
 /**
  * Identifies a Raft member. The address is not part of the identity, because it may change.
  *
- * @param node the node's id
+ * @param node the node's ID
  * @param raftId the {@linkplain NodeEntry#raftId() Raft ID} under which it votes. A node that was demoted and promoted
  *     again has lost its vote history, so it must count as a different member
  */

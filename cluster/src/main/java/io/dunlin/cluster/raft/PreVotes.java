@@ -21,8 +21,8 @@ final class PreVotes {
      * Converts a pre-vote rejection with a newer term to a vote request that cannot be granted, which makes MicroRaft
      * adopt that term.
      *
-     * @param term this manager's current term. It requested the next term, and a rejection for any other reason carries
-     *     that next term
+     * @param term this manager's current term. Its pre-vote request used {@code term + 1}, and ordinary rejections echo
+     *     that value, so only a higher term counts as newer
      */
     static Optional<RaftMessage> laterTerm(RaftMessage message, int term) {
         boolean isLater =

@@ -8,13 +8,13 @@ import java.util.List;
 /**
  * A manager's identity in a Raft group.
  *
- * @param swarm the swarm's id
+ * @param swarm the swarm's ID
  * @param founder the manager that bootstrapped the group as its only member; the others were added one by one.
  *     {@linkplain ForceNewCluster Forcing a new cluster} creates a group with a new founder
  */
 public record RaftIdentity(String swarm, Peer founder, Peer self) {
     /**
-     * Returns the group id, which distinguishes this group's messages from those of other groups with the same members.
+     * Returns the group ID, which distinguishes this group's messages from those of other groups with the same members.
      */
     String group() {
         return swarm + " " + founder.getId();

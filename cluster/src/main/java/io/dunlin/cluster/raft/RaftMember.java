@@ -20,13 +20,14 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One run of a MicroRaft node, from reading the manager's files to its first failure.
- *
+ * Manages one MicroRaft node instance, from loading the manager's files until its first failure.
  * <ol>
- *   <li>The constructor replays the entries that are known to be committed, one at a time. MicroRaft gets a snapshot of the result and the remaining entries.
- *   <li>{@link #start} publishes that state, repairs a torn log and starts the node.
- *   <li>Every task of the node passes through {@link #run}, which then records the commit index, takes a snapshot if the log has grown, and looks for a failure.
- *   <li>After {@link #stop} its tasks are dropped, which leaves the files as a crash would.
+ *   <li>The constructor replays the log entries that are known to be committed, one at a time. MicroRaft is given a
+ *       snapshot of the result and the remaining entries.
+ *   <li>{@link #start} publishes that state, truncates an incomplete log record and starts the node.
+ *   <li>Every MicroRaft task passes through {@link #run}, which then records the commit index, takes a snapshot if the
+ *       log has grown too large, and checks for failures.
+ *   <li>After {@link #stop}, MicroRaft tasks are dropped, which leaves the files as they would be after a crash.
  * </ol>
  */
 final class RaftMember implements RaftNodeExecutor {
@@ -47,10 +48,10 @@ final class RaftMember implements RaftNodeExecutor {
     private long proposedBytes; // guarded by this
 
     /**
-     * Reads the files without writing any.
+     * Loads the manager's files without modifying them.
      *
-     * @param onTerminated is called on the manager's thread with the reason why the node has terminated; empty if it was
-     *     removed from the Raft group
+     * @param onTerminated called on the manager's thread with the reason why the MicroRaft node has terminated; empty
+     *     if it was removed from the Raft group
      * @throws DamagedLog if the files have lost data
      */
     RaftMember(
@@ -118,7 +119,7 @@ final class RaftMember implements RaftNodeExecutor {
                 SupersededRemovals.replaceWithNoOps(rest, vote.self().getLocalEndpoint()));
     }
 
-    /** Starts the node. Must be called on the manager's thread. */
+    /** Starts the MicroRaft node. Must be called on the manager's thread. */
     void start(boolean isAfterFailure) {
         run(() -> {
             if (replayed != null) {
@@ -187,7 +188,7 @@ final class RaftMember implements RaftNodeExecutor {
         proposedBytes -= bytes;
     }
 
-    /** Stops the node and fails its proposals. Must be called on the manager's thread. */
+    /** Stops the MicroRaft node and fails its pending proposals. Must be called on the manager's thread. */
     void stop() {
         List<CompletableFuture<Outcome>> open;
         synchronized (this) {
@@ -197,7 +198,7 @@ final class RaftMember implements RaftNodeExecutor {
         open.forEach(each -> each.completeExceptionally(new IllegalStateException("the manager has stopped")));
     }
 
-    // ------------------------------------------------------------------ the node's tasks
+    // ------------------------------------------------------------------ MicroRaft task execution
 
     @Override
     public void execute(Runnable task) {
@@ -234,7 +235,7 @@ final class RaftMember implements RaftNodeExecutor {
     }
 
     private void snapshotIfLarge() {
-        // MicroRaft takes no snapshot at the index that it was restored with.
+        // MicroRaft cannot take another snapshot at the index from which it was restored.
         long latest = store.snapshotIndex();
         if (!isSnapshotQueued && machine.bytesSinceSnapshot() > limits.snapshotBytes() && machine.applied() > latest) {
             isSnapshotQueued = true;
@@ -248,8 +249,8 @@ final class RaftMember implements RaftNodeExecutor {
     }
 
     /**
-     * Terminates this run. MicroRaft wraps or drops the exceptions of the store and the state machine, so those are
-     * preferred as the cause.
+     * Terminates this Raft member. A failure recorded by the store or the state machine is preferred as the cause,
+     * because MicroRaft wraps or drops those exceptions.
      */
     private void terminate(Optional<Throwable> thrown) {
         if (!isStopped) {

@@ -44,7 +44,7 @@ final class ReplicatedState implements StateMachine {
         return Optional.ofNullable(failure);
     }
 
-    /** Continues from the state that was replayed from the disk. */
+    /** Loads the cluster state that was recovered by replaying the Raft log from disk. */
     void load(StoredLog.Replayed replayed) {
         state = replayed.state();
         applied = replayed.index();
@@ -56,8 +56,8 @@ final class ReplicatedState implements StateMachine {
     }
 
     /**
-     * Applies a request. An exception is a bug that every manager hits at the same entry, so the request is refused and
-     * the log continues.
+     * Applies a request to the cluster state. A runtime exception indicates a deterministic bug that every manager hits
+     * at the same log entry, so the request is rejected and later entries are still applied.
      */
     static Outcome apply(ClusterState state, Request request, InternalErrors errors) {
         try {
@@ -77,7 +77,8 @@ final class ReplicatedState implements StateMachine {
             applied = index;
             bytesSinceSnapshot += Entries.size(operation);
             return operation instanceof Payload payload ? run(payload.request()) : Outcome.DONE;
-        } catch (RuntimeException | Error e) { // An OutOfMemoryError, for example, hits only this manager.
+            // A failure such as an OutOfMemoryError affects only this manager, so its replica may have diverged.
+        } catch (RuntimeException | Error e) {
             failure = e;
             throw e;
         }
@@ -124,7 +125,7 @@ final class ReplicatedState implements StateMachine {
     @Override
     public void installSnapshot(long index, List<Object> chunks) {
         if (index == applied) {
-            return; // MicroRaft starts with a snapshot of what was just loaded.
+            return; // At startup, MicroRaft installs a snapshot of the state that has just been loaded.
         }
         try {
             state = ClusterState.read((byte[]) chunks.getFirst());

@@ -32,7 +32,10 @@ final class StoredLog {
 
     private static final int ENTRY = 1;
 
-    /** The record type that truncates the log from an index on, because a new leader has conflicting entries there. */
+    /**
+     * The log record type that discards all entries from a given index onward, because they conflict with a new
+     * leader's log.
+     */
     private static final int TRUNCATE = 2;
 
     private final WriteAheadLog wal;
@@ -43,9 +46,9 @@ final class StoredLog {
     private final long end;
 
     /**
-     * Opens and checks the files.
+     * Opens the snapshot and the Raft log, and checks their integrity.
      *
-     * @throws DamagedLog if a file is damaged, or entries are missing
+     * @throws DamagedLog if a file is corrupt, or log entries are missing
      */
     StoredLog(ManagerFiles files) throws IOException {
         this.snapshot =
@@ -84,7 +87,10 @@ final class StoredLog {
         return Entries.snapshot(chunks);
     }
 
-    /** A log record, which discards all entries from its index on and may append a new entry at that index. */
+    /**
+     * A write-ahead log record. It discards all Raft entries from its index onward, and may then append a new entry at
+     * that index.
+     */
     private record Change(long index, @Nullable LogEntry entry) {
         static Change parse(ByteReader in) {
             if (in.int32() == TRUNCATE) {
@@ -121,25 +127,25 @@ final class StoredLog {
         long expected = snapshotIndex() + 1;
         for (long index : offsets.keySet()) {
             if (index != expected && expected == 1) {
-                throw new DamagedLog(SNAPSHOT, "is missing, or the log is damaged: the log starts at entry " + index);
+                throw new DamagedLog(SNAPSHOT, "is missing, or the log is corrupt: the log starts at entry " + index);
             }
             if (index != expected) {
-                throw new DamagedLog(LOG, "is damaged: entries " + expected + " to " + (index - 1) + " are missing");
+                throw new DamagedLog(LOG, "is corrupt: entries " + expected + " to " + (index - 1) + " are missing");
             }
             expected++;
         }
     }
 
     /**
-     * Checks that the log reaches an index.
+     * Checks that the Raft log extends at least to the given index.
      *
-     * @param witness the clause that names the evidence for the entry in the message, such as "it had reached"
+     * @param witness the error message fragment that explains why the entry must exist, such as "it had reached"
      */
     void requireEntry(long index, String witness) throws DamagedLog {
         if (lastIndex() < index) {
             throw new DamagedLog(
                     LOG,
-                    "is damaged" + (lastIndex() == 0 ? ", or the snapshot is missing" : "") + ": it ends at entry "
+                    "is corrupt" + (lastIndex() == 0 ? ", or the snapshot is missing" : "") + ": it ends at entry "
                             + lastIndex() + ", but " + witness + " entry " + index);
         }
     }
@@ -154,7 +160,7 @@ final class StoredLog {
         return offsets.isEmpty() ? snapshotIndex() : offsets.lastKey();
     }
 
-    /** Returns the size of the log file without a torn tail. */
+    /** Returns the size of the log file in bytes, excluding an incomplete record at its end. */
     long end() {
         return end;
     }
@@ -197,14 +203,14 @@ final class StoredLog {
     }
 
     /**
-     * The state after an entry has been applied.
+     * The cluster state after the Raft log has been replayed up to {@code index}.
      *
-     * @param term the term of that entry
+     * @param term the term of the last replayed entry
      * @param bytes the size of the entries that were applied on top of the stored snapshot
      */
     record Replayed(ClusterState state, long index, int term, long bytes) {}
 
-    /** Applies the entries up to an index to the snapshot's state, reading one at a time. */
+    /** Replays the Raft log on top of the snapshot, up to the given index. Entries are read one at a time. */
     Replayed replay(long index, InternalErrors errors) throws IOException {
         ClusterState state = snapshotState();
         int term = snapshot == null ? 0 : snapshot.getTerm();
@@ -230,7 +236,7 @@ final class StoredLog {
         }
     }
 
-    /** Returns a snapshot of a replayed state; empty before the first entry. */
+    /** Returns a Raft snapshot of the replayed cluster state, or empty if no entry has been applied. */
     Optional<SnapshotEntry> snapshotOf(Replayed replayed, Vote vote) {
         if (replayed.index() == snapshotIndex()) {
             return Optional.ofNullable(snapshot);

@@ -7,15 +7,17 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Lets a manager restart after it was removed from Raft and added again, which the leader does with an unresponsive
- * learner. MicroRaft 0.9 terminates a member when it replays its own removal, even if a later entry adds it again.
+ * Lets a manager restart after it was removed from the Raft group and added again, as happens to unresponsive learners.
+ * Without this workaround, MicroRaft 0.9 terminates a member when it replays its own removal, even if a later entry
+ * adds it again.
  */
 final class SupersededRemovals {
     private SupersededRemovals() {}
 
     /**
-     * Replaces each superseded removal of this member with a no-op. Every membership change lists all members, so the
-     * later change is sufficient, even for a follower that receives these entries from this manager.
+     * Replaces each log entry that removes this member with a no-op, if a later entry adds the member again. This is
+     * safe even for a follower that receives these entries from this manager, because every membership change lists all
+     * members.
      *
      * @param entries the log entries, in order
      */

@@ -8,22 +8,22 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Restarts a manager's Raft member whenever it terminates, with exponential backoff. MicroRaft terminates a member when
- * a write fails, and also when it is removed from the group, although an unresponsive learner that was removed is added
- * again later. The state is confined to the manager's thread; the getters are thread-safe.
+ * a write fails, and also when the member is removed from the group, even though a removed unresponsive learner is
+ * added again later. Mutable state is confined to the manager's thread; the getters are thread-safe.
  */
 final class Supervisor {
-    // These times are on the manager's clock, which runs at twice the host's speed.
+    // These durations are measured on the Raft clock, which runs at twice real time.
     private static final Duration FIRST_DELAY = Duration.ofMillis(500);
     private static final Duration MAX_DELAY = Duration.ofSeconds(4);
 
-    /** A member that has run for this long resets the backoff. */
+    /** The restart backoff is reset after the Raft member has run for this long. */
     private static final Duration STABLE = Duration.ofSeconds(30);
 
     private static final String PROBE = "probe";
 
     /**
-     * The free disk space that a restart requires. With less, the member could win an election only to fail at its
-     * first entries.
+     * The free disk space required for a restart, in bytes. With less, the Raft member could win an election and then
+     * fail on its first log writes.
      */
     private static final int PROBE_BYTES = 128 << 10;
 
@@ -39,7 +39,7 @@ final class Supervisor {
     private boolean isClosed;
 
     /**
-     * Creates the supervisor and its first member.
+     * Creates the supervisor and its initial Raft member.
      *
      * @throws DamagedLog if the files have lost data
      */
@@ -63,7 +63,7 @@ final class Supervisor {
         environment.executor().execute(() -> member.start(false));
     }
 
-    /** Returns the latest member, which may be stopped. */
+    /** Returns the most recently created Raft member, which may be stopped. */
     RaftMember member() {
         return member;
     }
@@ -72,7 +72,7 @@ final class Supervisor {
         return startedMillis;
     }
 
-    /** Returns the failure that keeps the member from running. */
+    /** Returns why the Raft member is stopped, or empty if it has not failed. */
     Optional<String> stoppedBy() {
         return stoppedBy;
     }
@@ -120,7 +120,7 @@ final class Supervisor {
         }
     }
 
-    /** Stops the member permanently. Must be called on the manager's thread. */
+    /** Stops the Raft member permanently. Must be called on the manager's thread. */
     void close() {
         isClosed = true;
         member.stop();

@@ -21,10 +21,10 @@ record Vote(
     static final String FILE = "vote";
 
     /**
-     * Reads the file.
+     * Reads the Raft vote file.
      *
-     * @return empty if the manager has never participated in Raft
-     * @throws DamagedLog if the file is damaged, or is missing although there is a log
+     * @return the vote, or empty if the manager has never participated in Raft
+     * @throws DamagedLog if the file is corrupt, or is missing although there is a log
      */
     static Optional<Vote> read(ManagerFiles files) throws IOException {
         Optional<Vote> vote = WriteAheadLog.single(files, FILE, Vote::parse);

@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class VoterReconciler implements RaftNodeReportListener {
     /**
-     * The maximum number of entries by which a learner may lag and still be promoted. They arrive with the next
-     * message.
+     * The maximum number of log entries by which a learner may lag and still be promoted to voter. A gap this small is
+     * closed by the next AppendEntries message.
      */
     private static final long MAX_LAG = 100;
 
@@ -103,8 +103,8 @@ final class VoterReconciler implements RaftNodeReportListener {
     }
 
     /**
-     * Removes an unresponsive learner. MicroRaft allows only two learners, so this makes room for others; the removed
-     * one is added again later.
+     * Returns the membership change that removes an unresponsive learner, if there is one. MicroRaft allows only two
+     * learners, so this frees a learner slot; the removed learner is added again later.
      */
     private static Optional<Step> removeUnresponsiveLearner(RaftNodeReport report, long nowMillis) {
         RaftGroupMembers members = report.getCommittedMembers();
@@ -119,8 +119,8 @@ final class VoterReconciler implements RaftNodeReportListener {
     }
 
     /**
-     * Returns whether two members are on the same node. A node that was demoted and promoted again must leave under its
-     * old Raft ID before it joins under the new one.
+     * Returns whether two Raft members are on the same node. After a demotion and a new promotion, a node's old Raft ID
+     * must be removed from the group before its new Raft ID is added.
      */
     private static boolean isOnSameNode(Peer one, RaftEndpoint other) {
         return one.node().equals(((Peer) other).node());

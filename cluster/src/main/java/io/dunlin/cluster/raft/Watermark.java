@@ -4,9 +4,10 @@ import io.dunlin.cluster.bytes.ByteWriter;
 import java.io.IOException;
 
 /**
- * The content of the file {@value #FILE}, which records how far the log extends. A log that was truncated at a record
- * boundary looks complete, so this is stored separately. It is overwritten in place after the log is durable, without
- * its own sync: after a power failure it may be too low, but never too high.
+ * The content of the file {@value #FILE}, which records the last durable and the last committed index of the Raft log.
+ * It is stored separately because a log that was truncated at a record boundary looks complete. The file is overwritten
+ * in place after the log has been synced, without an fsync of its own, so after a power failure its values may be too
+ * low but never too high.
  *
  * @param durable the index up to which the log and the snapshot hold all entries
  * @param committed the index up to which entries are known to be committed
@@ -17,7 +18,8 @@ record Watermark(long durable, long committed) {
     static final int BYTES = NONE.toRecord().length;
 
     /**
-     * Reads the file. Returns {@link #NONE} if an earlier version wrote no watermark, or a power failure has torn it.
+     * Reads the watermark file. Returns {@link #NONE} if an earlier version wrote no such file, or a power failure left
+     * it partially written.
      */
     static Watermark read(ManagerFiles files) throws IOException {
         try {

@@ -9,9 +9,10 @@ import java.util.function.Function;
 import java.util.zip.CRC32C;
 
 /**
- * The record format of an append-only file: magic (4) │ length (4) │ CRC-32C of the length and the payload (4) │
- * payload. A crash may tear the last records, which are then truncated. A torn record that is followed by an intact one
- * was once durable, so the disk has lost data. An instance reads one file, one record at a time.
+ * Reads and encodes the records of an append-only file: magic (4) │ length (4) │ CRC-32C of the length and the payload
+ * (4) │ payload. A crash may leave torn writes at the end of the file, which are truncated. An invalid record that is
+ * followed by a valid record indicates that the disk has lost synced data. An instance reads one file, one record at a
+ * time.
  */
 final class WriteAheadLog {
     private static final int MAGIC = 0x444C_4F47; // "DLOG"
@@ -52,22 +53,22 @@ final class WriteAheadLog {
     }
 
     /**
-     * Reads a file that consists of one record, because it is always replaced as a whole.
+     * Reads a file that consists of a single record and is always replaced as a whole.
      *
-     * @return empty if the file does not exist
-     * @throws DamagedLog if the file is not exactly one intact record
+     * @return the parsed record, or empty if the file does not exist
+     * @throws DamagedLog if the file is not exactly one valid record
      */
     static <T> Optional<T> single(ManagerFiles files, String file, Function<ByteReader, T> parser) throws IOException {
         var wal = new WriteAheadLog(files, file);
         if (wal.size == 0) {
             if (files.read(file).isPresent()) {
-                throw new DamagedLog(file, "is damaged: it is empty");
+                throw new DamagedLog(file, "is corrupt: it is empty");
             }
             return Optional.empty();
         }
         int length = wal.lengthAt(0);
         if (length < 0 || HEADER_BYTES + (long) length != wal.size) {
-            throw new DamagedLog(file, "is damaged: its length or checksum is wrong");
+            throw new DamagedLog(file, "is corrupt: its length or checksum is wrong");
         }
         return Optional.of(parse(file, files.read(file, HEADER_BYTES, length), parser));
     }
@@ -85,14 +86,14 @@ final class WriteAheadLog {
     }
 
     static DamagedLog unreadable(String file, MalformedBytes e) {
-        return new DamagedLog(file, "is damaged, or was written by a later version: " + e.getMessage());
+        return new DamagedLog(file, "is corrupt, or was written by a later version: " + e.getMessage());
     }
 
     /**
-     * Visits the intact records.
+     * Passes each valid record to the visitor, in file order.
      *
-     * @return the offset after the last intact record
-     * @throws DamagedLog if a torn record is followed by an intact one
+     * @return the offset after the last valid record
+     * @throws DamagedLog if an invalid record is followed by a valid record
      */
     long scan(Visitor visitor) throws IOException {
         long at = 0;
@@ -108,20 +109,20 @@ final class WriteAheadLog {
     byte[] recordAt(long offset) throws IOException {
         int length = lengthAt(offset);
         if (length < 0) {
-            throw new DamagedLog(file, "is damaged at byte " + offset);
+            throw new DamagedLog(file, "is corrupt at byte " + offset);
         }
         return files.read(file, offset + HEADER_BYTES, length);
     }
 
     private void requireNoRecordAfter(long torn) throws IOException {
         for (long start = torn + 1; start <= size - HEADER_BYTES; start += BLOCK_BYTES) {
-            // Blocks overlap, so that a magic number on a boundary is found.
+            // Consecutive blocks overlap, so that a magic number that spans a block boundary is found.
             int length = (int) Math.min(BLOCK_BYTES + Integer.BYTES - 1, size - start);
             var block = ByteBuffer.wrap(files.read(file, start, length));
             for (int i = 0; i <= length - Integer.BYTES; i++) {
                 if (block.getInt(i) == MAGIC && lengthAt(start + i) >= 0) {
                     throw new DamagedLog(
-                            file, "is damaged at byte " + torn + ", and intact again from byte " + (start + i));
+                            file, "is corrupt at byte " + torn + ", and intact again from byte " + (start + i));
                 }
             }
         }
@@ -129,7 +130,7 @@ final class WriteAheadLog {
 
     /**
      * Returns the length of the record at an offset, or -1 if there is no intact record. The checksum is computed in
-     * blocks, because a damaged length can be huge.
+     * blocks, because a corrupt length can be huge.
      */
     private int lengthAt(long at) throws IOException {
         if (at > size - HEADER_BYTES) {

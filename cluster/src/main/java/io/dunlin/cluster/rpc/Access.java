@@ -4,12 +4,12 @@ package io.dunlin.cluster.rpc;
 public enum Access {
     /** No certificate is needed. */
     ANYONE,
-    /** A node that has not been removed, even if its certificate has expired. */
+    /** The caller must be a node that has not been removed; its certificate may have expired. */
     EXPIRED_NODE,
-    /** A worker or manager that has not been removed. */
+    /** The caller must be a worker or manager that has not been removed. */
     NODE,
-    /** A participant in Raft: a manager, or a former one whose vote is still needed. */
+    /** The caller must be a Raft participant: a manager, or a former manager whose vote is still needed. */
     RAFT_PEER,
-    /** A node that is a manager both by its certificate and by the cluster state. */
+    /** The caller must be a manager according to both its certificate and the cluster state. */
     MANAGER
 }

@@ -124,7 +124,7 @@ public final class Link implements Closeable {
     }
 
     byte[] receiveBody(int length) throws IOException {
-        // Allocates memory for the bytes that arrive, not for the announced length.
+        // readNBytes allocates memory as data arrives, so a bogus length cannot force a large allocation.
         byte[] frame = in.readNBytes(length);
         if (frame.length < length) {
             throw new EOFException(peer + " closed the connection in the middle of a frame");
@@ -140,7 +140,7 @@ public final class Link implements Closeable {
     /**
      * Sends a request and waits for the response. Only one call may be in progress.
      *
-     * @throws Refused if the peer refuses the request
+     * @throws Refused if the peer rejects the request
      * @throws IOException if there is no response; the request may or may not have taken effect
      */
     public ByteReader call(byte[] request, Duration timeout) throws IOException {
@@ -159,8 +159,8 @@ public final class Link implements Closeable {
     }
 
     /**
-     * Closes the connection without a TLS close_notify, which could block if the peer is gone. Frames are
-     * length-prefixed, so truncation is still detected.
+     * Closes the connection without sending a TLS close_notify, which could block if the peer is unreachable. Frames
+     * are length-prefixed, so truncation is still detected.
      */
     @Override
     public void close() throws IOException {

@@ -17,7 +17,10 @@ import java.util.concurrent.TimeUnit;
  * workers have separate budgets, so that workers cannot starve Raft. Thread-safe.
  */
 final class Quotas {
-    /** Frames up to this size need no budget: the number of connections bounds their sum. */
+    /**
+     * Frames up to this size do not count against the memory quota, because the connection limit already bounds their
+     * total size.
+     */
     static final int SMALL_FRAME = 16 << 10;
 
     static final int MAX_WORKER_FRAME = 1 << 20;
@@ -26,10 +29,10 @@ final class Quotas {
     /** A manager needs many connections, because it forwards the requests of many workers concurrently. */
     private static final int MAX_CONNECTIONS_PER_MANAGER = 512;
 
-    /** The connections that each worker is guaranteed: one for its long poll and one for its requests. */
+    /** The number of connections guaranteed to each worker: one for its long poll and one for its other requests. */
     private static final int RESERVED_CONNECTIONS = 2;
 
-    /** The maximum number of connections of all workers together, beyond the reserved ones. */
+    /** The maximum total number of worker connections, in addition to each worker's reserved connections. */
     static final int MAX_SHARED_CONNECTIONS = 512;
 
     static final int BYTES_PER_WORKER = 2 * MAX_WORKER_FRAME;
@@ -41,7 +44,7 @@ final class Quotas {
     private final Map<RpcServer.Client, Share> shares = new HashMap<>(); // guarded by this
     private int sharedConnections; // guarded by this
 
-    /** The connections and the memory budget of one node. */
+    /** The open connections and the request memory quota of one node. */
     private static final class Share {
         final Set<Ticket> connections = new LinkedHashSet<>();
         final Semaphore bytes;
@@ -54,15 +57,15 @@ final class Quotas {
     /**
      * Creates the quotas.
      *
-     * @param timeout how long a frame waits for its budget
+     * @param timeout how long a request waits for memory quota to become available
      */
     Quotas(Duration timeout) {
         this.timeout = timeout;
     }
 
     /**
-     * Admits a connection. At the limit it replaces the node's oldest idle connection, which may come from an address
-     * that the node no longer has.
+     * Admits a connection. If the node is at its connection limit, its oldest idle connection is closed first; that
+     * connection may be left over from a previous address of the node.
      *
      * @throws IOException if the node is at its limit and all of its connections are busy
      */
@@ -101,7 +104,9 @@ final class Quotas {
         }
     }
 
-    /** One admitted connection. Not thread-safe: confined to the thread that serves the connection. */
+    /**
+     * The quota held by one admitted connection. Not thread-safe: confined to the thread that serves the connection.
+     */
     final class Ticket implements AutoCloseable {
         private final RpcServer.Client client;
         private final Share share;
@@ -123,7 +128,10 @@ final class Quotas {
             return client.isManager() ? managerBytes : workerBytes;
         }
 
-        /** Reserves the memory for a request until {@link #endCall}, and waits for it if others hold it. */
+        /**
+         * Reserves memory quota for a request until {@link #endCall} is called. Blocks while not enough quota is
+         * available.
+         */
         void beginCall(int length) throws IOException {
             isBusy = true;
             int bytes = Math.max(0, length - SMALL_FRAME);

@@ -2,23 +2,26 @@ package io.dunlin.cluster.rpc;
 
 import java.io.IOException;
 
-/** Thrown when the peer refuses a request. The message gives the reason, and retrying does not help. */
+/** Thrown when the peer rejects a request. The message gives the reason, and retrying does not help. */
 public final class Refused extends IOException {
     private static final long serialVersionUID = 1;
 
-    /** Released versions send and match this suffix, so it must not change. */
+    /**
+     * The suffix of the error message for a removed node. Released versions send and match this string, so it must not
+     * change.
+     */
     private static final String REMOVED = " was removed from this swarm";
 
     public Refused(String message) {
         super(message);
     }
 
-    /** Creates the refusal for a node that the swarm has removed. */
+    /** Returns the exception that rejects a request from a removed node. */
     public static Refused removed(String node) {
         return new Refused("node " + node + REMOVED);
     }
 
-    /** Returns whether the caller has been removed from the swarm, so that all of its requests will be refused. */
+    /** Returns whether the caller has been removed from the swarm, so that all of its requests will be rejected. */
     public boolean isRemoval() {
         return String.valueOf(getMessage()).endsWith(REMOVED);
     }

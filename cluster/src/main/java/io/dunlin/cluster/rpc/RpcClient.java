@@ -16,8 +16,8 @@ import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 
 /**
- * Calls managers over pooled connections, because a handshake takes ten times as long as a call. An idle connection is
- * pinged before it is reused: TCP itself needs a quarter of an hour to detect a host that has been cut off.
+ * Sends RPCs to managers over pooled connections, because a TLS handshake takes ten times as long as an RPC. An idle
+ * connection is pinged before it is reused, because TCP alone takes about 15 minutes to detect an unreachable host.
  * Thread-safe.
  */
 public final class RpcClient implements Closeable {
@@ -54,7 +54,7 @@ public final class RpcClient implements Closeable {
     /**
      * Sends a request and waits for the response.
      *
-     * @throws Refused if the peer refuses the request
+     * @throws Refused if the peer rejects the request
      * @throws IOException if there is no response; the request may or may not have taken effect
      */
     public ByteReader call(InetSocketAddress to, byte[] request, Duration timeout) throws IOException {
@@ -69,7 +69,8 @@ public final class RpcClient implements Closeable {
             throw e;
         } catch (IOException e) {
             close(link);
-            // Whatever broke this connection, such as the end of a root CA rotation, has most likely broken the others.
+            // Close the other pooled connections to this manager too. Whatever broke this connection, such as the
+            // completion of a root CA rotation, has most likely broken them as well.
             for (Idle other = pool.poll(); other != null; other = pool.poll()) {
                 close(other.link);
             }

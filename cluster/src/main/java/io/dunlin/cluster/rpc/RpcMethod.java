@@ -17,7 +17,7 @@ public enum RpcMethod {
     WATCH(Access.NODE),
     /** Looks up a network by its name. */
     FIND(Access.NODE),
-    /** Exchanges the managers' addresses, which they need before they can elect a leader. */
+    /** Exchanges the known manager addresses, which managers need before they can elect a leader. */
     MEET(Access.RAFT_PEER),
     /** Asks whether the vote of a demoted manager may still be needed. */
     NEED(Access.NODE),
@@ -27,7 +27,7 @@ public enum RpcMethod {
     HEAR(Access.MANAGER),
     /** Asks a manager to deliver a query to a node that is polling it. */
     CARRY(Access.MANAGER),
-    /** Returns a node's answer to a query. */
+    /** Delivers a node's reply to a manager's query. */
     RETURN(Access.NODE),
     /** Fetches the content of a secret that a task of the caller uses. */
     SECRET(Access.NODE),

@@ -21,7 +21,7 @@ import javax.net.ssl.SSLContext;
 /** A manager's RPC server. Each connection has a virtual thread, which serves one call at a time. */
 public final class RpcServer implements Closeable {
     /**
-     * The maximum number of unauthenticated connections. Beyond it the oldest one is closed; a legitimate peer
+     * The maximum number of unauthenticated connections. When it is exceeded, the oldest is closed; a legitimate peer
      * authenticates within milliseconds.
      */
     private static final int MAX_UNAUTHENTICATED = 64;
@@ -33,7 +33,10 @@ public final class RpcServer implements Closeable {
 
     private static final Duration FRAME_TIMEOUT = Duration.ofSeconds(10);
 
-    /** The delay after a failed accept. Without free file descriptors, accept fails at once and the loop would spin. */
+    /**
+     * The delay after a failed accept. When file descriptors are exhausted, accept fails immediately and the loop would
+     * otherwise spin.
+     */
     static final Duration ACCEPT_BACKOFF = Duration.ofMillis(100);
 
     private final ServerSocket server;
@@ -45,13 +48,14 @@ public final class RpcServer implements Closeable {
     private final CountDownLatch closed = new CountDownLatch(1);
     private volatile String problem = "";
 
-    /** The node whose quota a connection counts against. */
+    /** An authenticated caller, whose connections count against its node's quota. */
     public record Client(String node, boolean isManager) {}
 
     /** Serves the calls of one connection. */
     public interface Handler {
         /**
-         * Identifies the caller; empty if it has no valid certificate, which limits it to small frames.
+         * Identifies the caller, or returns empty if it has no valid certificate. Unauthenticated callers may send only
+         * small frames.
          *
          * @param presented the caller's certificate; empty if it presented none
          */
@@ -61,7 +65,7 @@ public final class RpcServer implements Closeable {
          * Serves a request and returns the response.
          *
          * @param presented the caller's certificate; empty if it presented none
-         * @throws Refused if the request is refused
+         * @throws Refused if the request is rejected
          */
         byte[] handle(Optional<X509Certificate> presented, byte[] request) throws IOException;
     }
@@ -158,7 +162,8 @@ public final class RpcServer implements Closeable {
             Handler handler = handlers.get();
             Optional<X509Certificate> presented = link.certificate();
             Optional<Client> client = handler.identify(presented);
-            while (client.isEmpty()) { // A signing request with a token takes less than 1 KiB.
+            // A small frame is enough for joining: a certificate signing request and a join token take less than 1 KiB.
+            while (client.isEmpty()) {
                 link.send(reply(handler, presented, link.receive(Quotas.SMALL_FRAME)));
             }
             removeUnauthenticated(plain);

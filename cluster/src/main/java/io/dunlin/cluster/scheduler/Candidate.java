@@ -7,7 +7,10 @@ import io.dunlin.cluster.state.NodeEntry;
 import java.util.HashMap;
 import java.util.Map;
 
-/** A node during scheduling, with the tasks and reservations that have been counted on it so far. */
+/**
+ * A candidate node for task placement, with the task counts and resource reservations accumulated during the current
+ * scheduling pass.
+ */
 final class Candidate {
     private final NodeInfo place;
     private final Map<String, Integer> byService = new HashMap<>();
@@ -36,7 +39,7 @@ final class Candidate {
     /** Returns whether the node's tasks must be moved elsewhere. */
     boolean isDrained() {
         return place.node().availability() == Availability.DRAIN
-                || place.capacity().kinds().isEmpty(); // The node is shutting down.
+                || place.capacity().kinds().isEmpty(); // A node reports no task kinds while it is shutting down.
     }
 
     boolean lacksRunnerFor(String kind) {
@@ -59,7 +62,7 @@ final class Candidate {
         count(service, desired, -1);
     }
 
-    /** Counts a task that is shutting down, whose resources are still reserved. */
+    /** Accounts for a task that is shutting down, whose resources are still reserved. */
     void addStopping(ServiceTasks desired) {
         freeMilliCpus -= desired.reserved().milliCpus();
         freeMemory -= desired.reserved().memoryBytes();
@@ -82,7 +85,7 @@ final class Candidate {
                 && desired.constraints().stream().allMatch(constraint -> constraint.allows(place.node()));
     }
 
-    /** Returns why this node cannot take a new task of the service; empty if it can. */
+    /** Returns why this node is not eligible for a new task of the service, or an empty string if it is eligible. */
     String refusal(String service, ServiceTasks desired) {
         if (place.isLost()) {
             return "lost";
@@ -114,8 +117,8 @@ final class Candidate {
     }
 
     /**
-     * Returns whether a reservation does not fit. The free amount is negative on an overcommitted node, which still
-     * accepts tasks that reserve nothing.
+     * Returns whether a reservation exceeds the free amount of a resource. The free amount is negative on an
+     * overcommitted node, which still accepts tasks without reservations.
      */
     private static boolean isInsufficient(long free, long reserved) {
         return reserved > 0 && free < reserved;

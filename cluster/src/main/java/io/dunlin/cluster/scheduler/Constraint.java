@@ -18,9 +18,9 @@ public record Constraint(String key, boolean isEqual, String value) {
     private static final String KEYS = "expected node.id, node.hostname, node.role or node.labels.NAME";
 
     /**
-     * Parses a constraint.
+     * Parses a placement constraint.
      *
-     * @throws IllegalArgumentException if the text is not a constraint; the message gives the syntax
+     * @throws IllegalArgumentException if the string is not a valid constraint; the message gives the syntax
      */
     public static Constraint parse(String text) {
         Matcher matcher = PATTERN.matcher(text);

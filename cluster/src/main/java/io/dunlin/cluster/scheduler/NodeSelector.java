@@ -20,7 +20,10 @@ final class NodeSelector {
     private final ServiceTasks desired;
     private final Collection<Candidate> candidates;
 
-    /** The groups that a node is in, outermost first, for the service's {@linkplain ServiceTasks#spread preferences}. */
+    /**
+     * The spread groups of each node, outermost first, with one group for each of the service's
+     * {@linkplain ServiceTasks#spread placement preferences}.
+     */
     private final Map<Candidate, List<String>> groups = new HashMap<>();
 
     NodeSelector(String service, ServiceTasks desired, Collection<Candidate> candidates) {
@@ -39,7 +42,10 @@ final class NodeSelector {
         }
     }
 
-    /** Selects the best node for the next task and counts the task on it; empty if no node is suitable. */
+    /**
+     * Selects the best node for the next task and adds the task to that node's counts. Returns empty if no node is
+     * eligible.
+     */
     Optional<Candidate> select() {
         Map<String, Integer> inGroup = new HashMap<>();
         groups.forEach((candidate, path) ->
@@ -72,7 +78,7 @@ final class NodeSelector {
         return Objects.requireNonNull(groups.get(candidate));
     }
 
-    /** Describes how many nodes are unsuitable for each reason. */
+    /** Returns a summary of why nodes are ineligible, with the number of nodes for each reason. */
     String refusals() {
         Map<String, Long> reasons = candidates.stream()
                 .collect(Collectors.groupingBy(

@@ -26,7 +26,7 @@ final class ServicePlan {
     private final Map<String, Candidate> candidates;
     private final Observed observed;
 
-    /** The service's slots, by slot number, or by node id if the service is global. */
+    /** The service's replica slots, keyed by slot number, or by node ID if the service is global. */
     private final Map<String, Slot> slotsByKey = new TreeMap<>();
 
     final List<TaskEntry> started = new ArrayList<>();
@@ -35,7 +35,7 @@ final class ServicePlan {
     /** The human-readable reason why tasks of the service are pending; empty if none are. */
     String pendingReason = "";
 
-    /** The time until the rolling update can continue, if it waits only for its update delay. */
+    /** The time until the rolling update can continue, if it is waiting only for its update delay to elapse. */
     Duration nextStepIn = TaskPlanner.Step.NEVER;
 
     ServicePlan(
@@ -73,7 +73,7 @@ final class ServicePlan {
         return candidate == null || candidate.isLost();
     }
 
-    /** Returns whether the task's node is overdue in acknowledging its assignment or its stop request. */
+    /** Returns whether the task's node has failed to acknowledge the task's assignment or stop request in time. */
     private boolean isUnacknowledged(TaskEntry task) {
         return observed.unresponsive().contains(task.node())
                 && (task.phase() == TaskPhase.ASSIGNED || !task.isWanted() && task.phase() != TaskPhase.ENDING);
@@ -86,7 +86,7 @@ final class ServicePlan {
                 || candidate != null && candidate.canKeep(desired) && !isUnacknowledged(task);
     }
 
-    /** Finds the slot's task that has the current specification and can stay on its node. */
+    /** Returns the task in a replica slot that is up to date and can stay on its node, if there is one. */
     private Optional<TaskEntry> current(Slot taskSlot) {
         return taskSlot.tasks.stream()
                 .filter(this::isCurrent)
@@ -101,8 +101,7 @@ final class ServicePlan {
     // ------------------------------------------------------------------ existing tasks
 
     /**
-     * Stops the tasks whose replacement is running, and the surplus ones. The remaining tasks are counted on their
-     * nodes.
+     * Stops surplus tasks and tasks whose replacement is running, and adds the remaining tasks to their nodes' counts.
      */
     void stopObsolete() {
         for (Slot taskSlot : slotsByKey.values()) {
@@ -174,7 +173,7 @@ final class ServicePlan {
 
     // ------------------------------------------------------------------ new tasks
 
-    /** Returns whether a task still has an earlier specification. */
+    /** Returns whether any task of the service still has an outdated specification. */
     boolean isUpdating() {
         return tasks().anyMatch(task -> !isCurrent(task));
     }
@@ -188,7 +187,7 @@ final class ServicePlan {
         return slotsByKey.values().stream().flatMap(taskSlot -> taskSlot.tasks.stream());
     }
 
-    /** Starts the missing tasks, and advances the rolling update of the outdated ones. */
+    /** Starts missing tasks, and advances the rolling update of outdated tasks. */
     void startMissing(Supplier<String> ids) {
         var selector = new NodeSelector(service, desired, candidates.values());
         replaceMisplaced(selector, ids);
@@ -287,7 +286,7 @@ final class ServicePlan {
                 if (!isStartFirst) {
                     taskSlot.tasks.forEach(task -> nodeOf(task).ifPresent(there -> there.add(service, desired)));
                 }
-                continue; // The node of another slot may have capacity.
+                continue; // Try the next replica slot, whose node may have capacity.
             }
             free--;
             if (isStartFirst) {
@@ -303,7 +302,7 @@ final class ServicePlan {
                 .filter(node -> node.refusal(service, desired).isEmpty());
     }
 
-    /** Returns whether a slot's update is still in progress, and so counts against the update parallelism. */
+    /** Returns whether a replica slot is still being updated, and therefore counts against the update parallelism. */
     private boolean isBeingUpdated(Slot taskSlot) {
         if (taskSlot.isEmpty()) {
             return taskSlot.isStopping;

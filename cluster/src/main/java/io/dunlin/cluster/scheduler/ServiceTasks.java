@@ -42,14 +42,14 @@ public record ServiceTasks(
     public static final int MAX_REPLICAS = 10_000;
 
     /**
-     * The maximum update delay. If an earlier release accepted a longer one, the scheduler waits for it in steps of
-     * this length.
+     * The maximum update delay. If an earlier release accepted a longer delay, the scheduler waits in steps of this
+     * length.
      */
     public static final Duration MAX_UPDATE_DELAY = Duration.ofDays(365);
 
     /**
-     * The maximum of the specification's length times the number of replicas, because managers store a copy with each
-     * task.
+     * The limit on the task specification's length multiplied by the replica count, in characters. Managers store a
+     * copy of the specification with each task.
      */
     private static final int MAX_TOTAL_SPEC_LENGTH = 16 << 20;
 
@@ -64,7 +64,7 @@ public record ServiceTasks(
     private static final String START_FIRST = "renewal.isStartFirst";
     private static final String ROLLBACK_ON_FAILURE = "renewal.isTakenBack";
 
-    /** The setting that marks an automatic rollback, which happens at most once per update. */
+    /** The settings key that marks a service as automatically rolled back, which happens at most once per update. */
     private static final String ROLLED_BACK = "renewal.wentBack";
 
     private static final String CHANGED = "run.changedMillis";
@@ -134,8 +134,8 @@ public record ServiceTasks(
     }
 
     /**
-     * Returns the maximum number of tasks of a service in a swarm with this many nodes, without parsing its other
-     * settings; 0 if the replica count is unreadable.
+     * Returns the maximum number of tasks that a service can have in a swarm with the given number of nodes, or 0 if
+     * its replica count is unreadable. No other settings are parsed.
      */
     public static long count(ServiceEntry service, int nodes) {
         try {
@@ -146,7 +146,7 @@ public record ServiceTasks(
         }
     }
 
-    /** Returns the message, with the remedy, for a service whose settings cannot be parsed. */
+    /** Returns the error message for a service whose settings cannot be parsed, including recovery instructions. */
     public static String unreadable(String reason) {
         return "its stored settings cannot be read (" + reason.replaceAll("\\p{Cc}", " ")
                 + "): remove the service and create it again, or upgrade this node if a later version wrote them";
@@ -198,8 +198,8 @@ public record ServiceTasks(
     }
 
     /**
-     * Returns a service's settings updated to this desired state. A changed specification keeps the previous one for a
-     * {@linkplain #rollBack rollback}.
+     * Returns a copy of a service's settings with this desired state applied. If the task specification changes, the
+     * previous specification is saved for {@linkplain #rollBack rollback}.
      *
      * @param nowMillis the time of the update, in milliseconds since the epoch
      */

@@ -6,8 +6,9 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * One replica position of a service, such as the second of three, or one node of a global service. A slot usually has
- * one task, and has two while an old task keeps running until its replacement runs.
+ * A replica slot of a service, as in Docker Swarm: one numbered replica of a replicated service, or one node of a
+ * global service. A slot usually has one task. It has two while an old task keeps running until its replacement has
+ * started.
  */
 final class Slot {
     /** The slot number, starting at 1; 0 for a global service. */

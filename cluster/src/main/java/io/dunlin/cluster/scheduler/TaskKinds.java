@@ -1,10 +1,10 @@
 package io.dunlin.cluster.scheduler;
 
-/** Tells users how to make a node run a kind of task. */
+/** Provides the hints in error messages that explain how to enable a kind of task on a node. */
 public final class TaskKinds {
     private TaskKinds() {}
 
-    /** Returns the remedy for a node that has no runner for this kind of task. */
+    /** Returns instructions for enabling the given kind of task on a node that has no runner for it. */
     public static String remedy(String kind) {
         return switch (kind) {
             case "image" ->

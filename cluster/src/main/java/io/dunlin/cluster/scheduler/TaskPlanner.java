@@ -37,9 +37,9 @@ public final class TaskPlanner {
      * The next step towards the desired state.
      *
      * @param command the tasks to start and to stop, possibly none
-     * @param failing the failing specification of each service that must be rolled back, by service id
-     * @param waiting the human-readable reason why tasks are pending, by service id
-     * @param errors the reason why a service could not be planned at all, by service id. Its tasks are left unchanged,
+     * @param failing the failing specification of each service that must be rolled back, keyed by service ID
+     * @param waiting the human-readable reason why tasks are pending, keyed by service ID
+     * @param errors the reason why a service could not be planned at all, keyed by service ID. Its tasks are left unchanged,
      *     and it also appears in {@code waiting}
      * @param nextStepIn the time until the next step is due if nothing else changes
      */
@@ -49,7 +49,7 @@ public final class TaskPlanner {
             Map<String, String> waiting,
             Map<String, String> errors,
             Duration nextStepIn) {
-        /** The delay that means that no further step is due. */
+        /** The value of {@code nextStepIn} when no further scheduling step is due. */
         public static final Duration NEVER = Duration.ofDays(1_000_000);
 
         public boolean isEmpty() {
@@ -58,9 +58,9 @@ public final class TaskPlanner {
     }
 
     /**
-     * Computes the next step.
+     * Computes the next scheduling step: the tasks to start and to stop.
      *
-     * @param ids generates the id of each new task
+     * @param ids generates the ID of each new task
      * @param nowMillis the current time, in milliseconds since the epoch
      */
     public static Step plan(ClusterState state, Observed observed, Supplier<String> ids, long nowMillis) {
@@ -128,7 +128,10 @@ public final class TaskPlanner {
         return "internal error in the scheduler: " + failure;
     }
 
-    /** Returns as many tasks as fit into one log entry. The next step starts the others. */
+    /**
+     * Returns as many new tasks as fit into one Raft log entry. The remaining tasks are started by the next scheduling
+     * step.
+     */
     private static List<TaskEntry> firstBatch(List<TaskEntry> started) {
         long text = 0;
         int count = 0;
@@ -144,7 +147,7 @@ public final class TaskPlanner {
 
     private static Map<String, Candidate> candidates(ClusterState state, Observed observed) {
         var candidates = new LinkedHashMap<String, Candidate>();
-        for (NodeEntry node : state.nodes()) { // Nodes are ordered by id, so every plan visits them in the same order.
+        for (NodeEntry node : state.nodes()) { // Nodes are ordered by ID, so every plan visits them in the same order.
             NodeCapacity capacity = state.capacities().get(node.id());
             if (capacity != null) {
                 candidates.put(

@@ -9,7 +9,8 @@ import java.util.List;
 /**
  * The addresses that are allocated to an endpoint or a service in one network.
  *
- * @param requester the owner of the addresses in the pools, which is kept when the endpoint's node is replaced
+ * @param requester the identity under which the addresses are held in the IPAM pools; it does not change when the
+ *     endpoint's node is replaced
  */
 record Allocation(Requester requester, List<Address> addresses) {
     Allocation {
@@ -28,7 +29,7 @@ record Allocation(Requester requester, List<Address> addresses) {
     /**
      * Identifies an endpoint by its node and its name.
      *
-     * @param node the node's id
+     * @param node the node's ID
      */
     record Holder(String node, String endpoint) implements Comparable<Holder> {
         @Override

@@ -19,19 +19,19 @@ import java.util.Set;
  * The replicated state machine of a swarm. {@link #apply} is deterministic, so all managers reach the same state from
  * the same requests. Not thread-safe.
  *
- * <p>This class is the interface of the state. {@link StateData} holds and encodes it, and {@link Transitions} changes it.
+ * <p>This class is a facade: {@link StateData} holds and serializes the data, and {@link Transitions} modifies it.
  */
 public final class ClusterState {
-    /** The highest {@linkplain #level() format level} that this version supports. */
+    /** The highest {@linkplain #level() state format level} that this version supports. */
     public static final int NEWEST_LEVEL = 6;
 
-    /** The lowest format level that supports tasks. */
+    /** The lowest state format level that supports tasks. */
     public static final int TASKS_LEVEL = 4;
 
-    /** The lowest format level that supports secrets. */
+    /** The lowest state format level that supports secrets. */
     public static final int SECRETS_LEVEL = 5;
 
-    /** The lowest format level that binds each node's id to its key. */
+    /** The lowest state format level that binds each node's ID to its public key. */
     public static final int NODE_KEYS_LEVEL = 6;
 
     /** The prefix of a node's ingress endpoint name, which is followed by the node's name. */
@@ -53,18 +53,16 @@ public final class ClusterState {
 
     // ------------------------------------------------------------------ changes
 
-    /**
-     * Applies a request completely or not at all. A retried request gets its earlier outcome and has no further effect.
-     */
+    /** Applies a request atomically. A retried request returns its original outcome and has no further effect. */
     public Outcome apply(Request request) {
         return transitions.apply(request);
     }
 
     /**
-     * Makes one manager the only manager, because the others are permanently lost. They become workers and keep their
-     * endpoints.
+     * Makes the given manager the only manager, after the other managers have been lost permanently. They are demoted
+     * to workers and keep their endpoints.
      *
-     * @param manager the id of the remaining manager
+     * @param manager the ID of the remaining manager
      */
     public void takeOver(String manager) {
         transitions.takeOver(manager);
@@ -82,20 +80,20 @@ public final class ClusterState {
 
     // ------------------------------------------------------------------ queries
 
-    /** Returns the swarm's id; empty before it is initialized. */
+    /** Returns the swarm's ID; empty before it is initialized. */
     public String swarm() {
         return data.swarm;
     }
 
     /**
-     * Returns the format level, which determines what requests and states may contain. It is raised only when every
-     * manager's version supports the new level, because an older manager could not apply the log.
+     * Returns the state format level, a version number that determines which commands and state fields may be used. It
+     * is raised only when every manager supports the new level, because an older manager could not apply the Raft log.
      */
     public int level() {
         return data.level;
     }
 
-    /** Returns the time of the next data path key rotation, in milliseconds since the epoch. */
+    /** Returns the time of the next data-path key rotation, in milliseconds since the epoch. */
     public long keysDueMillis() {
         return data.keysDueMillis;
     }
@@ -105,7 +103,7 @@ public final class ClusterState {
         return data.dataPathPort;
     }
 
-    /** Returns the ranges from which networks get their subnets. */
+    /** Returns the configuration of the address pools from which network subnets are allocated. */
     public IpamConfig poolConfig() {
         return data.pools.config();
     }
@@ -122,17 +120,17 @@ public final class ClusterState {
                 .toList();
     }
 
-    /** Returns all nodes, ordered by id. */
+    /** Returns all nodes, ordered by ID. */
     public Collection<NodeEntry> nodes() {
         return data.nodes.all();
     }
 
-    /** Finds a node by its id. */
+    /** Finds a node by its ID. */
     public Optional<NodeEntry> node(String id) {
         return data.nodes.find(id);
     }
 
-    /** Returns whether a node with this id has been removed, and therefore must not be admitted again. */
+    /** Returns whether a node with this ID has been removed, and therefore must not be admitted again. */
     public boolean wasRemoved(String node) {
         return data.nodes.wasRemoved(node);
     }
@@ -153,16 +151,16 @@ public final class ClusterState {
     }
 
     /**
-     * Returns the private key of a root CA, encrypted with the key of its predecessor; empty if the state does not hold
-     * it.
+     * Returns the private key of a root CA, encrypted with the previous root CA's key, or an empty string if the
+     * cluster state does not contain it.
      */
     public String sealedKey(String root) {
         return data.trust.sealedKey(root);
     }
 
     /**
-     * Returns the nodes that a root CA rotation waits for: those without a certificate from the next root CA, and
-     * managers without its key.
+     * Returns the nodes that are blocking a root CA rotation: nodes without a certificate from the next root CA, and
+     * managers without its private key.
      */
     public List<String> uncertified() {
         return data.trust.awaited(data.managerIds());
@@ -173,12 +171,15 @@ public final class ClusterState {
         return data.trust.uncertified().contains(node);
     }
 
-    /** Returns the certificate of the root CA that has been proposed or is being rotated to; empty if there is none. */
+    /**
+     * Returns the certificate of the next root CA while a CA rotation is proposed or in progress, or an empty string
+     * otherwise.
+     */
     public String nextRoot() {
         return data.trust.next();
     }
 
-    /** Returns the managers that have not confirmed the current step of a rotation. */
+    /** Returns the managers that have not confirmed the current step of a root CA rotation. */
     public List<String> managersWithoutNextRoot() {
         return data.trust.next().isEmpty() ? List.of() : data.trust.withoutNext(data.managerIds());
     }
@@ -198,7 +199,7 @@ public final class ClusterState {
                 .isPresent();
     }
 
-    /** Returns whether a request of this node with at least this number has been applied. */
+    /** Returns whether a request from the given node with this sequence number or a higher one has been applied. */
     public boolean hasApplied(String node, long number) {
         return data.outcomes.hasApplied(node, number);
     }
@@ -213,22 +214,22 @@ public final class ClusterState {
         return data.trust.tokenRotations(role);
     }
 
-    /** Returns all networks, ordered by id. */
+    /** Returns all networks, ordered by ID. */
     public Collection<NetworkEntry> networks() {
         return data.networks.all();
     }
 
-    /** Finds a network by its case-insensitive name, or by its id. */
+    /** Finds a network by its case-insensitive name, or by its ID. */
     public Optional<NetworkEntry> network(String name) {
         return data.networks.named(name).or(() -> data.networks.find(name));
     }
 
-    /** Returns the addresses of an endpoint, given the ids of its network and node; empty if it is not attached. */
+    /** Returns the addresses of an endpoint, given the IDs of its network and node; empty if it is not attached. */
     public List<Address> addresses(String network, String node, String endpoint) {
         return data.networks.addresses(network, node, endpoint);
     }
 
-    /** An endpoint with addresses, and the id of the node that has it. */
+    /** An attached endpoint, with the ID of its node and its allocated addresses. */
     public record Attached(String node, String endpoint, List<Address> addresses) {
         public Attached {
             addresses = List.copyOf(addresses);
@@ -240,7 +241,7 @@ public final class ClusterState {
         return data.networks.attached(network);
     }
 
-    /** Returns the ids of the nodes that have endpoints in a network. */
+    /** Returns the IDs of the nodes that have endpoints in a network. */
     public Set<String> nodesIn(String network) {
         return data.networks.nodesIn(network);
     }
@@ -249,39 +250,40 @@ public final class ClusterState {
         return data.networks.endpoints(network, node);
     }
 
-    /** Returns all services, ordered by id. */
+    /** Returns all services, ordered by ID. */
     public Collection<ServiceEntry> services() {
         return data.services.all();
     }
 
-    /** Finds a service by its id. */
+    /** Finds a service by its ID. */
     public Optional<ServiceEntry> service(String id) {
         return data.services.find(id);
     }
 
-    /** Returns all tasks, ordered by id. */
+    /** Returns all tasks, ordered by ID. */
     public Collection<TaskEntry> tasks() {
         return data.tasks.all();
     }
 
-    /** Returns the capacity that each node has reported, by node id. */
+    /** Returns the capacity that each node has reported, keyed by node ID. */
     public Map<String, NodeCapacity> capacities() {
         return data.tasks.capacities();
     }
 
-    /** Returns the number of {@linkplain PlanTasks plans} applied so far. */
+    /** Returns the number of {@linkplain PlanTasks scheduling plans} applied so far. */
     public int taskPlans() {
         return data.tasks.plans();
     }
 
     /**
-     * Returns whether the swarm's format level supports tasks. The first service with tasks raises it to that level.
+     * Returns whether the swarm's state format level supports tasks. The level is raised when the first service with
+     * tasks is created.
      */
     public boolean runsTasks() {
         return data.runsTasks();
     }
 
-    /** Returns whether an endpoint belongs to a task of its node in that network. */
+    /** Returns whether the endpoint being attached belongs to a task that is assigned to the same node and network. */
     boolean isTaskEndpoint(Attach attach) {
         return data.isTaskEndpoint(attach);
     }
@@ -295,8 +297,8 @@ public final class ClusterState {
     }
 
     /**
-     * Returns a counter that increases whenever the state may have changed. It is not replicated, and restarts when the
-     * state is loaded.
+     * Returns a modification counter that increases whenever the state may have changed. It is not replicated, and is
+     * reset when the state is loaded.
      */
     public long changes() {
         return data.changes;

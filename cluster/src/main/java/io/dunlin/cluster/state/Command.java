@@ -5,12 +5,12 @@ import io.dunlin.ipam.IpamConfig;
 import java.util.List;
 import java.util.SortedMap;
 
-/** A change to the cluster state. A command carries any new ids, so that all managers apply it identically. */
+/** A change to the cluster state. A command carries any new IDs, so that all managers apply it identically. */
 public sealed interface Command {
     /**
-     * Initializes a swarm. This must be the first command, and is refused afterwards.
+     * Initializes a swarm. This must be the first command, and is rejected afterwards.
      *
-     * @param swarm the swarm's id
+     * @param swarm the swarm's ID
      * @param manager the node that initializes the swarm
      * @param root the root CA certificate, in PEM format
      * @param pools the address pools from which networks get their subnets
@@ -22,7 +22,7 @@ public sealed interface Command {
     /**
      * Adds a node whose join token has been verified. If its name is taken, a suffix is appended.
      *
-     * @param replaced the id of a node that is down and that the new node replaces, inheriting its endpoints'
+     * @param replaced the ID of a node that is down and that the new node replaces, inheriting its endpoints'
      *     addresses; empty for none
      */
     record AddNode(NodeEntry node, String replaced) implements Command {}
@@ -32,12 +32,12 @@ public sealed interface Command {
 
     record SetNode(String node, Availability availability, SortedMap<String, String> labels) implements Command {}
 
-    /** Records the highest format level that a node's version supports. */
+    /** Records the highest state format level that a node's software version supports. */
     record SetLevel(String node, int level) implements Command {}
 
     /**
-     * Removes a node permanently: its addresses are released, its certificate is no longer accepted, and the keys
-     * rotate at once.
+     * Removes a node permanently: its addresses are released, its certificate is no longer accepted, and the gossip and
+     * data-path keys are rotated immediately.
      *
      * @param isForced whether to remove the node even if it is a manager
      */
@@ -53,8 +53,8 @@ public sealed interface Command {
     record RemoveRoot(String root) implements Command {}
 
     /**
-     * Starts a root CA rotation as versions before format level 6 do: all nodes get certificates from the next root CA,
-     * and then the old one is no longer trusted. Requires format level 2.
+     * Starts a legacy root CA rotation, as used before format level 6: all nodes get certificates from the next root
+     * CA, and then the old root CA is no longer trusted. Requires format level 2.
      *
      * @param root the next root CA certificate, in PEM format
      * @param sealedKey its private key, encrypted with the key of the active root CA
@@ -76,15 +76,15 @@ public sealed interface Command {
     record HoldsRoot(String node, String root, boolean isTrusted) implements Command {}
 
     /**
-     * Starts the rotation to the proposed root CA. Unlike {@link ReplaceRoot}, it contains nothing that the old root
-     * CA's key can decrypt. Requires format level 6.
+     * Starts the rotation to the proposed root CA. Unlike {@link ReplaceRoot}, this command contains nothing that the
+     * old root CA's key can decrypt. Requires format level 6.
      *
-     * @param replacedKey the id of the secrets' key that {@code secretsKey} was derived from; empty if there is none
+     * @param replacedKey the ID of the secret encryption key that {@code secretsKey} replaces; empty if there is none
      */
     record RotateRoot(String root, String replacedKey, SealSecretsKey secretsKey) implements Command {}
 
     /**
-     * Records the digest of a public key as belonging to a node. Requires format level 6.
+     * Binds a public key, identified by its digest, to a node. Requires format level 6.
      *
      * @param presented the digest of the key that the node authenticated with
      */
@@ -136,7 +136,7 @@ public sealed interface Command {
     record RemoveService(String service) implements Command {}
 
     /**
-     * Sets the time of the next data path key rotation, in milliseconds since the epoch, so that it survives leader
+     * Sets the time of the next data-path key rotation, in milliseconds since the epoch, so that it survives leader
      * changes.
      */
     record ScheduleKeys(long dueMillis) implements Command {}
@@ -145,11 +145,11 @@ public sealed interface Command {
     record ReportCapacity(String node, NodeCapacity capacity) implements Command {}
 
     /**
-     * Assigns new tasks to nodes, and marks others for shutdown. Requires format level 4.
+     * Assigns new tasks to nodes, and marks other tasks for shutdown. Requires format level 4.
      *
-     * @param after the number of plans that had been applied when this one was computed; it is refused if that has
-     *     changed
-     * @param stopped the ids of the tasks to shut down
+     * @param after the number of scheduling plans that had been applied when this plan was computed; the plan is
+     *     rejected as stale if that number has changed
+     * @param stopped the IDs of the tasks to shut down
      */
     record PlanTasks(int after, List<TaskEntry> started, List<String> stopped) implements Command {
         public PlanTasks {
@@ -166,10 +166,10 @@ public sealed interface Command {
     }
 
     /**
-     * Stores the key of the swarm's secrets. Requires format level 5.
+     * Stores the data encryption key for the swarm's secrets. Requires format level 5.
      *
-     * @param id distinguishes this key from one that another manager created concurrently
-     * @param byRoot the key, encrypted for each root CA that the swarm trusts or is about to trust, by root CA
+     * @param id distinguishes this key from a key that another manager created concurrently
+     * @param byRoot the key wrapped for each root CA that the swarm trusts or is about to trust, keyed by root CA
      *     certificate
      */
     record SealSecretsKey(String id, SortedMap<String, String> byRoot) implements Command {}
@@ -180,10 +180,10 @@ public sealed interface Command {
     /** Removes a secret that no service uses. Requires format level 5. */
     record RemoveSecret(String name) implements Command {}
 
-    /** Raises the swarm's format level, which enables the features of newer versions. */
+    /** Raises the swarm's state format level, which enables the features of newer versions. */
     record RaiseLevel(int level) implements Command {}
 
-    /** Returns the lowest {@linkplain ClusterState#level() format level} at which this command may enter the log. */
+    /** Returns the minimum {@linkplain ClusterState#level() state format level} that this command requires. */
     default int minLevel() {
         return switch (this) {
             case ReplaceRoot _, Certified _, SetCertificateValidity _ -> 2;

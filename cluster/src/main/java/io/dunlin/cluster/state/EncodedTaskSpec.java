@@ -17,7 +17,7 @@ public record EncodedTaskSpec(List<String> secrets, String forNodes) {
         secrets = List.copyOf(secrets);
     }
 
-    /** Parses the output of {@link #text}. */
+    /** Parses the string representation returned by {@link #text}. */
     public static EncodedTaskSpec of(String text) {
         int end = hasSecrets(text) ? text.indexOf('\n') : -1;
         return end < 0

@@ -12,7 +12,7 @@ import java.util.TreeMap;
  * An overlay network in the cluster state, or the request for one. Unspecified values are allocated when the network is
  * created.
  *
- * @param id the network's unique id
+ * @param id the network's unique ID
  * @param name the network's name, which is unique ignoring case
  * @param vni the VXLAN network identifier; 0 to allocate one
  * @param subnets the subnets; if empty, one is allocated for each address family in the pools

@@ -130,7 +130,7 @@ final class Networks {
         return allocation == null ? List.of() : allocation.addresses();
     }
 
-    /** Returns the ids of the nodes that have endpoints in a network. */
+    /** Returns the IDs of the nodes that have endpoints in a network. */
     Set<String> nodesIn(String network) {
         return allocations.getOrDefault(network, Collections.emptySortedMap()).keySet().stream()
                 .map(Holder::node)
@@ -178,7 +178,8 @@ final class Networks {
             return Outcome.DONE;
         }
         if (before != null) {
-            release(network, before, nowMillis); // The pools allow a requester only one address per subnet.
+            // Release the old addresses first, because the IPAM pools allow each requester only one address per subnet.
+            release(network, before, nowMillis);
         }
         var requester = before != null ? before.requester() : new Requester(holder.node() + "/" + holder.endpoint());
         var transaction = new PoolTransaction(pools, nowMillis);
@@ -191,7 +192,9 @@ final class Networks {
                         requester,
                         before.addresses(),
                         new PoolTransaction(
-                                pools, nowMillis)); // The last holder can reclaim its addresses from quarantine.
+                                // Restore the old addresses. They are quarantined, but their previous owner may reclaim
+                                // them.
+                                pools, nowMillis));
             }
             return refused(
                     "endpoint " + command.endpoint(), transaction.refusal().get());
@@ -217,7 +220,7 @@ final class Networks {
         return addresses;
     }
 
-    /** Returns a refusal if a requested address lies outside the network's subnets. */
+    /** Returns a rejection if a requested address lies outside the network's subnets. */
     static Optional<Outcome> checkInSubnets(NetworkEntry network, List<Address> requested) {
         return requested.stream()
                 .filter(address -> subnetOf(network, address).isEmpty())
@@ -273,11 +276,12 @@ final class Networks {
     }
 
     /**
-     * Moves allocation away from the addresses, subnets and VNIs that were next in line. A state that is restored from a
-     * backup does not know which of them were allocated since, and running nodes may still use those.
+     * Advances the allocators past the addresses, subnets and VNIs that would be allocated next. After a restore from a
+     * backup, some of those may have been allocated since the backup was taken, and may still be in use on running
+     * nodes.
      *
-     * @param manager the id of the manager that takes over. It varies the distance, so that two restores of one backup do
-     *     not continue at the same place
+     * @param manager the ID of the manager that takes over. It varies the number of skipped values, so that two
+     *     restores of the same backup do not resume at the same position
      */
     void skipLostAllocations(String manager) {
         pools.skip(
@@ -292,9 +296,9 @@ final class Networks {
     }
 
     /**
-     * Converts a refusal of the address pools to an outcome.
+     * Converts an IPAM allocation failure to a request outcome.
      *
-     * @param subject the object whose allocation failed, which starts the message
+     * @param subject the object whose allocation failed, used as the prefix of the error message
      */
     static Outcome refused(String subject, Refusal why) {
         Reason reason = switch (why) {

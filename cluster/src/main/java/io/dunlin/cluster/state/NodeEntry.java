@@ -9,7 +9,7 @@ import java.util.TreeMap;
 /**
  * A node in the cluster state. Its address is not included, because addresses change and gossip distributes them.
  *
- * @param id the node's id, which is never reused
+ * @param id the node's ID, which is never reused
  * @param name the node's name, which is unique among the current nodes
  * @param raftId a manager's Raft ID, which is new for every promotion; 0 for a worker
  * @param level the highest {@linkplain ClusterState#level() format level} that the node's version supports
@@ -24,7 +24,7 @@ public record NodeEntry(
         int level,
         SortedMap<String, String> labels,
         long sinceMillis) {
-    /** The maximum length of a node name, which is that of a DNS label (RFC 1035 section 2.3.4). */
+    /** The maximum length of a node name, the same as for a DNS label (RFC 1035 section 2.3.4). */
     public static final int MAX_NAME_LENGTH = 63;
 
     public NodeEntry {
@@ -56,7 +56,7 @@ public record NodeEntry(
         return new NodeEntry(id, name, role, raftId, other, level, otherLabels, sinceMillis);
     }
 
-    /** Returns the name and the id, for use in messages. */
+    /** Returns the name and the ID, for use in messages. */
     String describe() {
         return "\"" + name + "\" (" + id + ")";
     }

@@ -9,18 +9,18 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Binds node ids to public keys, so that a certificate forged with a former root CA key cannot claim another node's id.
- * Keys are named by their digests.
+ * Binds node IDs to public keys, so that a certificate forged with a former root CA key cannot impersonate another
+ * node. Keys are identified by their digests.
  *
- * <p>A node's id is the digest of the key that it joined with, so most nodes need no entry. Versions before format level
- * 6 made a new key with each certificate, and those keys are recorded here. Immutable.
+ * <p>A node's ID is the digest of the key that it joined with, so most nodes need no explicit binding. Versions before
+ * format level 6 generated a new key for each certificate, and those keys are recorded here. Immutable.
  */
 public final class NodeKeys {
     public static final NodeKeys NONE = new NodeKeys(false, new TreeMap<>());
 
     /**
-     * The maximum number of keys per node: those of its worker and its manager, and those of renewals whose response
-     * may have been lost.
+     * The maximum number of recorded keys per node. A node may have separate worker and manager keys, plus keys from
+     * certificate renewals whose response was lost.
      */
     private static final int MAX_PER_NODE = 4;
 
@@ -33,7 +33,8 @@ public final class NodeKeys {
     }
 
     /**
-     * Returns whether managers refuse unknown keys, which they do from the first root CA rotation at format level 6 on.
+     * Returns whether managers reject unknown node keys. Enforcement starts with the first root CA rotation at format
+     * level 6 or later.
      */
     public boolean isEnforced() {
         return isEnforced;

@@ -14,11 +14,11 @@ import java.util.Optional;
  * @param name the node's name
  * @param dataPathPort the default UDP port of the nodes' data path
  * @param raftId the node's Raft ID if it is a manager; 0 for a worker
- * @param managers the node ids of the managers
+ * @param managers the node IDs of the managers
  * @param roots the trusted root CA certificates, in PEM format
  * @param removals the number of nodes removed so far
  * @param removed the names of the most recently removed nodes, which must not receive keys
- * @param keysDueMillis the time of the next data path key rotation, in milliseconds since the epoch
+ * @param keysDueMillis the time of the next data-path key rotation, in milliseconds since the epoch
  * @param networks the networks in which the node has endpoints or tasks, and those with a service published on the
  *     ingress routing mesh
  * @param endpoints the node's endpoints
@@ -52,7 +52,7 @@ public record NodeView(
     /**
      * A task that is assigned to the node.
      *
-     * @param service the id of the task's service
+     * @param service the ID of the task's service
      * @param slot the slot number, as in {@link TaskEntry}
      * @param run the encoded task specification
      * @param isWanted whether the task's desired state is running, as opposed to shut down
@@ -86,7 +86,7 @@ public record NodeView(
     /**
      * An endpoint of the node, with its allocated addresses.
      *
-     * @param network the network's id
+     * @param network the network's ID
      */
     public record Endpoint(String network, String name, List<Address> addresses) {
         public Endpoint {

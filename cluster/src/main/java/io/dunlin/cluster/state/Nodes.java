@@ -18,21 +18,22 @@ import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
-/** The nodes of the cluster state, and the ids of the removed ones. Not thread-safe. */
+/** The current nodes in the cluster state, and the IDs of removed nodes. Not thread-safe. */
 final class Nodes {
-    /** The number of characters of a node's id that are appended to its name if another node has the same name. */
+    /** The number of characters of a node's ID that are appended to its name if another node has the same name. */
     private static final int SUFFIX_LENGTH = 6;
 
     /**
-     * The number of removed nodes that are announced to the others. Nodes removed earlier hold no key that is still in
-     * use.
+     * The maximum number of recently removed nodes that are announced to the remaining nodes. Nodes that were removed
+     * earlier have no keys that are still in use.
      */
     private static final int MAX_ANNOUNCED_REMOVALS = 32;
 
     private final SortedMap<String, NodeEntry> byId = new TreeMap<>();
 
     /**
-     * The names of the removed nodes by id, in order of removal. Certificates with these ids are no longer accepted.
+     * The names of removed nodes, keyed by node ID, in order of removal. Certificates with these IDs are no longer
+     * accepted.
      */
     private final Map<String, String> removed = new LinkedHashMap<>();
 
@@ -84,7 +85,7 @@ final class Nodes {
         });
     }
 
-    /** Demotes all other managers, which are permanently lost, and assigns this one a new Raft ID. */
+    /** Demotes all other managers, which are permanently lost, and assigns the given manager a new Raft ID. */
     void takeOver(String id) {
         for (NodeEntry node : List.copyOf(byId.values())) {
             if (node.id().equals(id)) {
@@ -167,7 +168,10 @@ final class Nodes {
         removed.put(id, gone == null ? "" : gone.name());
     }
 
-    /** Lists the managers whose versions do not support a format level; empty if all do. */
+    /**
+     * Returns a comma-separated list of the managers that do not support the given state format level, or an empty
+     * string if all do.
+     */
     String olderThan(int level) {
         return byId.values().stream()
                 .filter(node -> node.role() == Role.MANAGER && node.level() < level)

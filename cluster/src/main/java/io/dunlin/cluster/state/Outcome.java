@@ -4,7 +4,7 @@ import io.dunlin.cluster.bytes.ByteReader;
 import io.dunlin.cluster.bytes.ByteWriter;
 
 /**
- * The result of a request. Objects that it created and addresses that it allocated are read from the
+ * The result of a request. It carries no data: created objects and allocated addresses must be read from the
  * {@link ClusterState}.
  */
 public sealed interface Outcome {
@@ -12,13 +12,13 @@ public sealed interface Outcome {
     record Done() implements Outcome {}
 
     /**
-     * The request was refused, and the state is unchanged.
+     * The request was rejected, and the state is unchanged.
      *
      * @param text the human-readable reason
      */
     record Refused(Reason reason, String text) implements Outcome {}
 
-    /** The machine-readable reason for a refusal. Constants may only be appended, because the ordinal is stored. */
+    /** The machine-readable reason for a rejection. Constants may only be appended, because the ordinal is stored. */
     enum Reason {
         /** The object does not exist. */
         NOT_FOUND,
@@ -26,7 +26,7 @@ public sealed interface Outcome {
         EXISTS,
         /** Another object depends on the object. */
         IN_USE,
-        /** The request is invalid in any state. */
+        /** The request is invalid regardless of the cluster state. */
         INVALID,
         /** A pool or a limit is exhausted. */
         EXHAUSTED,
@@ -34,7 +34,7 @@ public sealed interface Outcome {
         NOT_ALLOWED,
         /** The request has been superseded, or was based on outdated state. */
         STALE,
-        /** The request needs a format level that some manager does not support yet. */
+        /** The request requires a state format level that not all managers support yet. */
         TOO_NEW
     }
 

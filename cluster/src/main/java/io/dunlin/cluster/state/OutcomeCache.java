@@ -20,8 +20,8 @@ final class OutcomeCache {
     }
 
     /**
-     * Returns the outcome of a request that must not be applied: the cached outcome of a retry, or the refusal of a
-     * stale or excess request. Empty for a new request.
+     * Returns the cached outcome of a retried request, or a rejection if the request is stale or exceeds the in-flight
+     * limit. Returns empty for a new request, which must be applied.
      */
     Optional<Outcome> lookUp(Request request) {
         Client client = clients.computeIfAbsent(request.sender(), _ -> new Client());
@@ -50,13 +50,13 @@ final class OutcomeCache {
         clients.computeIfAbsent(request.sender(), _ -> new Client()).open.put(request.number(), outcome);
     }
 
-    /** Returns whether a request of this node with at least this number has been applied. */
+    /** Returns whether a request from the given node with this sequence number or a higher one has been applied. */
     boolean hasApplied(String node, long number) {
         Client client = clients.get(node);
         return client != null && !client.open.tailMap(number).isEmpty();
     }
 
-    /** Discards the outcomes of a node that has been removed. */
+    /** Discards the cached request outcomes of a removed node. */
     void forget(String client) {
         clients.remove(client);
     }

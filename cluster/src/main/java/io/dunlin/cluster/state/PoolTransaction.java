@@ -25,8 +25,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes several allocations from the pools atomically: after one is refused no more are made, and {@link #rollBack}
- * releases the earlier ones.
+ * Makes several IPAM allocations atomically. After one allocation fails, no further allocations are made, and
+ * {@link #rollBack} releases the earlier ones.
  */
 final class PoolTransaction {
     private final IpamState pools;
@@ -39,7 +39,7 @@ final class PoolTransaction {
         this.nowMillis = nowMillis;
     }
 
-    /** Returns why an allocation was refused; empty if all succeeded. */
+    /** Returns why an allocation failed, or empty if all succeeded. */
     Optional<Refusal> refusal() {
         return Optional.ofNullable(refusal);
     }

@@ -5,12 +5,12 @@ import io.dunlin.cluster.bytes.ByteWriter;
 import io.dunlin.ipam.NumberSpace;
 
 /**
- * A port that exposes a service outside the overlay.
+ * A port that exposes a service outside the overlay network.
  *
- * @param published the port on the hosts; 0 lets the managers choose it, or each host in host mode
+ * @param published the port on the hosts; if 0, it is chosen by the managers, or by each host in host mode
  * @param target the port of the service's backends
- * @param isHostMode whether the port is in host mode, where only nodes with a backend open it, for that backend;
- *     otherwise all nodes open it as part of the ingress routing mesh
+ * @param isHostMode whether the port is in host mode, in which only nodes with a backend open it and forward to their
+ *     local backend; otherwise all nodes open it as part of the ingress routing mesh
  */
 public record PublishedPort(Protocol protocol, int published, int target, boolean isHostMode) {
     private static final int MAX = 65_535;

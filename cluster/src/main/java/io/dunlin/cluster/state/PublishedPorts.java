@@ -11,11 +11,14 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Checks a service's published ports for conflicts, and assigns the unspecified numbers. Unlike an address, a released
- * port can be reused at once, without quarantine.
+ * Checks a service's published ports for conflicts, and assigns port numbers where none were specified. Unlike an IP
+ * address, a released port can be reused immediately, without quarantine.
  */
 final class PublishedPorts {
-    /** The maximum number of published ports per service, because each port is a socket on every node. */
+    /**
+     * The maximum number of published ports per service. It is limited because each published port needs a socket on
+     * every node.
+     */
     private static final int MAX_PORTS = 1000;
 
     /** A protocol and a published port number. */
@@ -68,8 +71,9 @@ final class PublishedPorts {
     }
 
     /**
-     * Returns the ports with the first free number assigned wherever none was requested; empty if too few are free.
-     * Ports in host mode stay unnumbered, because each host chooses one for each backend.
+     * Returns the published ports with the first free port number assigned wherever none was requested, or empty if
+     * there are not enough free ports. Host-mode ports are not assigned a number here, because each host chooses one
+     * for each backend.
      */
     Optional<List<PublishedPort>> numbered() {
         Set<Port> taken = new HashSet<>(others.keySet());

@@ -8,7 +8,7 @@ import io.dunlin.cluster.bytes.MalformedBytes;
  * A command with its sender and sequence number. A sender that gets no response resends the request to any manager, and
  * it takes effect only once.
  *
- * @param sender the id of the sending node
+ * @param sender the ID of the sending node
  * @param number the sequence number, which exceeds all earlier ones of this sender, even across restarts
  * @param answeredBelow the number below which the sender has received all responses and resends no request
  * @param nowMillis the time at which a manager received the request, in milliseconds since the epoch on that manager's

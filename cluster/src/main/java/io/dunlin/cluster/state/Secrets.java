@@ -12,7 +12,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** The encrypted secrets of the cluster state, and their key, which is encrypted for each root CA. Not thread-safe. */
+/**
+ * The encrypted secrets in the cluster state, and their data encryption key, which is wrapped for each root CA. Not
+ * thread-safe.
+ */
 public final class Secrets {
     /**
      * The maximum total length of all encrypted secrets, in characters. Every manager holds them in its heap and in
@@ -25,7 +28,7 @@ public final class Secrets {
 
     Secrets() {}
 
-    /** Returns all secrets, in the order of their names. */
+    /** Returns all secrets, sorted by name. */
     public List<SecretEntry> all() {
         return List.copyOf(byName.values());
     }
@@ -35,18 +38,19 @@ public final class Secrets {
         return Optional.ofNullable(byName.get(name));
     }
 
-    /** Returns the encrypted key; empty before the first secret is created. */
+    /** Returns the wrapped data encryption key, or empty before the first secret is created. */
     public Optional<SealSecretsKey> key() {
         return key.id().isEmpty() ? Optional.empty() : Optional.of(key);
     }
 
-    /** Returns whether the secrets can still be decrypted when only this root CA is left. */
+    /** Returns whether the secrets could still be decrypted if only the given root CA remained. */
     boolean isDecryptableWith(String root) {
         return key().isEmpty() || key.byRoot().containsKey(root);
     }
 
     /**
-     * Stores the key, unless another manager has concurrently created a different one or started a root CA rotation.
+     * Stores the data encryption key, unless another manager has concurrently created a different key or started a root
+     * CA rotation.
      */
     Outcome storeKey(SealSecretsKey sealed, List<String> roots) {
         boolean isAnother = key().isPresent() && !key.id().equals(sealed.id());
@@ -57,7 +61,7 @@ public final class Secrets {
         return Outcome.DONE;
     }
 
-    /** Returns whether the key still has this id; an empty id means no key. */
+    /** Returns whether the current data encryption key has the given ID. An empty ID means that there is no key. */
     boolean hasKey(String id) {
         return key.id().equals(id);
     }
@@ -90,8 +94,8 @@ public final class Secrets {
     }
 
     /**
-     * Removes an unused secret. Tasks that a rolling update has not replaced yet also count as users, because they may
-     * restart.
+     * Removes an unused secret. A secret also counts as in use by tasks that a rolling update has not replaced yet,
+     * because those tasks may restart.
      */
     Outcome remove(String name, Services services, Tasks tasks) {
         Set<String> byTasks = tasks.all().stream()
@@ -111,7 +115,7 @@ public final class Secrets {
         return Outcome.DONE;
     }
 
-    /** Returns a refusal if a service's settings reference a secret that does not exist. */
+    /** Returns a rejection if a service's settings reference a secret that does not exist. */
     Optional<Outcome> missing(Map<String, String> settings) {
         return ServiceEntry.secrets(settings).stream()
                 .filter(name -> !byName.containsKey(name))

@@ -12,8 +12,8 @@ import java.util.TreeMap;
 /**
  * A service in the cluster state.
  *
- * @param id the service's unique id
- * @param network the id of its network
+ * @param id the service's unique ID
+ * @param network the ID of its network
  * @param name the service's name, which is unique in its network ignoring case
  * @param hasVip whether the service has virtual IPs; otherwise its name resolves to the backends (DNS round robin)
  * @param vips one virtual IP for each subnet of the network, allocated when the service is created
@@ -27,13 +27,13 @@ public record ServiceEntry(
         List<Address> vips,
         List<PublishedPort> ports,
         SortedMap<String, String> settings) {
-    /** The key of the task specification. A service without it has no tasks. */
+    /** The settings key for the task specification. A service without this setting has no tasks. */
     public static final String RUN = "run";
 
-    /** The key of the previous task specification, which a rollback restores. */
+    /** The settings key for the previous task specification, which a rollback restores. */
     public static final String PREVIOUS_RUN = "before.run";
 
-    /** The key of the kind of task. */
+    /** The settings key for the task kind, such as program or image. */
     public static final String KIND = "run.kind";
 
     private static final String CONTAINERS = "image";
@@ -85,8 +85,8 @@ public record ServiceEntry(
     }
 
     /**
-     * Returns a copy without the previous task specification if that uses this secret, which makes a rollback
-     * impossible.
+     * Returns a copy without the previous task specification if that specification uses the given secret. The service
+     * can then no longer be rolled back.
      */
     ServiceEntry withoutSecret(String secret) {
         var others = new TreeMap<>(settings);

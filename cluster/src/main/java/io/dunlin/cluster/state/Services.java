@@ -33,7 +33,7 @@ final class Services {
         return Optional.ofNullable(byId.get(id));
     }
 
-    /** Returns the first service in a network. A network with a service cannot be removed. */
+    /** Returns the first service in a network, if any. A network that still has services cannot be removed. */
     Optional<ServiceEntry> firstIn(String network) {
         return byId.values().stream()
                 .filter(service -> service.network().equals(network))

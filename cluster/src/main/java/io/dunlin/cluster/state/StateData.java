@@ -47,8 +47,8 @@ final class StateData {
     }
 
     /**
-     * Returns whether an endpoint belongs to a task of its node in that network. The endpoint name of a program ends
-     * with the short id of its task; that of a container cannot be checked.
+     * Returns whether the endpoint being attached belongs to a task that is assigned to the same node and network. For
+     * a program task, the endpoint name must end with the short task ID; container endpoint names cannot be verified.
      */
     boolean isTaskEndpoint(Attach attach) {
         return tasks.on(attach.node()).stream()

@@ -7,10 +7,10 @@ import java.util.List;
 /**
  * A task in the cluster state: one instance of a service on one node.
  *
- * @param id the task's unique id
- * @param service the id of its service
+ * @param id the task's unique ID
+ * @param service the ID of its service
  * @param slot the slot number within the service, starting at 1; 0 for a global service
- * @param node the id of the node that it is assigned to
+ * @param node the ID of the node that it is assigned to
  * @param run the encoded task specification, copied from the service when the task was created
  * @param isWanted whether the desired state is running. Otherwise the node stops the task, which is then removed from
  *     the state
@@ -42,12 +42,12 @@ public record TaskEntry(
         return new TaskEntry(id, service, slot, node, run, isWanted, other, message, nowMillis);
     }
 
-    /** Returns the prefix of the id with which the name of the task's endpoint ends. */
+    /** Returns the short task ID, which is used as the suffix of the task's endpoint name. */
     public String shortId() {
         return shortId(id);
     }
 
-    /** Returns the short prefix of a task id. */
+    /** Returns the short form of a task ID: its first six characters. */
     public static String shortId(String id) {
         return id.substring(0, Math.min(SHORT_ID_LENGTH, id.length()));
     }

@@ -6,7 +6,7 @@ import io.dunlin.cluster.bytes.ByteWriter;
 /**
  * A node's status report for one task.
  *
- * @param task the task's id
+ * @param task the task's ID
  * @param text the human-readable status message, such as the reason for a failure
  */
 public record TaskReport(String task, TaskPhase phase, String text) {

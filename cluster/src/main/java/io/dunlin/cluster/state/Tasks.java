@@ -14,7 +14,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
-/** The tasks of the cluster state, and the nodes' capacity for them. Not thread-safe. */
+/** The tasks in the cluster state, and the task capacity that each node has reported. Not thread-safe. */
 final class Tasks {
     /** The maximum length of a task's status message. */
     private static final int MAX_MESSAGE_LENGTH = 500;
@@ -27,12 +27,12 @@ final class Tasks {
         return Collections.unmodifiableCollection(byId.values());
     }
 
-    /** Returns the capacity that each node has reported, by node id. */
+    /** Returns the capacity that each node has reported, keyed by node ID. */
     Map<String, NodeCapacity> capacities() {
         return Collections.unmodifiableMap(capacities);
     }
 
-    /** Returns the number of plans applied so far. */
+    /** Returns the number of scheduling plans applied so far. */
     int plans() {
         return plans;
     }
@@ -41,7 +41,9 @@ final class Tasks {
         capacities.put(node, offered);
     }
 
-    /** Applies a plan. Tasks whose service or node has been removed since the plan was computed are skipped. */
+    /**
+     * Applies a scheduling plan. Tasks whose service or node has been removed since the plan was computed are skipped.
+     */
     Outcome plan(PlanTasks plan, Predicate<String> isService, Predicate<String> isNode, long nowMillis) {
         if (plan.after() != plans) {
             return Outcome.refused(
@@ -68,7 +70,8 @@ final class Tasks {
                 continue;
             }
             String text = report.text().substring(0, Math.min(report.text().length(), MAX_MESSAGE_LENGTH));
-            boolean isSame = task.get().phase() == report.phase(); // A node that restarts reports the same phase again.
+            // Keep the timestamp if the phase is unchanged: a node reports the same phase again after a restart.
+            boolean isSame = task.get().phase() == report.phase();
             byId.put(
                     report.task(),
                     task.get().phase(report.phase(), text, isSame ? task.get().sinceMillis() : nowMillis));

@@ -39,9 +39,9 @@ import io.dunlin.ipam.UsageListener;
 import java.util.Optional;
 
 /**
- * The transition function of the {@link ClusterState}: it authorizes and deduplicates a request, and passes its command
- * to the tables that it changes. Rules that span several tables are here. Every outcome must stay the same across
- * versions, because old logs are replayed.
+ * The transition function of the {@link ClusterState}. It authorizes and deduplicates each request, and dispatches the
+ * command to the affected tables (nodes, networks, services and so on). Rules that span several tables are implemented
+ * here. Outcomes must not change between versions, because old Raft logs are replayed.
  */
 final class Transitions {
     private final StateData data;
@@ -166,7 +166,8 @@ final class Transitions {
     }
 
     /**
-     * Returns whether an endpoint may attach to a network that is not attachable. {@link WorkerRequests} is stricter.
+     * Returns whether an endpoint may attach to a non-attachable network. {@link WorkerRequests} applies a stricter
+     * check before the request is proposed.
      */
     private boolean isSwarmEndpoint(Attach attach) {
         return data.runsTasks()
@@ -188,8 +189,8 @@ final class Transitions {
     }
 
     /**
-     * Completes a root CA rotation if it is ready. The data path keys rotate too, because they travel by gossip, which
-     * a holder of the old root CA could read until now.
+     * Completes a root CA rotation once it no longer waits for any node. The data-path keys are rotated too, because
+     * they are distributed by gossip, which anyone with the old root CA's key could decrypt up to this point.
      */
     private void completeRotation() {
         if (!data.trust.next().isEmpty() && data.trust.complete(data.managerIds())) {
@@ -264,7 +265,8 @@ final class Transitions {
         data.trust.forget(node);
         data.outcomes.forget(node);
         data.tasks.forget(node);
-        data.keysDueMillis = data.nowMillis; // The removed node knows the current keys.
+        // Rotate the data-path keys immediately, because the removed node knows the current keys.
+        data.keysDueMillis = data.nowMillis;
     }
 
     private Outcome remove(RemoveNetwork remove) {
@@ -284,7 +286,8 @@ final class Transitions {
 
     private Outcome raise(int higher) {
         String older = data.nodes.olderThan(higher);
-        // The local version must not affect the outcome, because all managers must reach the same one.
+        // The outcome must not depend on this manager's own version, because all managers must compute the same
+        // outcome.
         if (!older.isEmpty()) {
             return Outcome.refused(
                     Reason.TOO_NEW, "format level " + higher + " is not supported by all managers: upgrade " + older);

@@ -15,32 +15,34 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The root CA certificates and the join token rotation counts of the cluster state. It contains no secret in plaintext.
- * Managers derive a token from the root CA's private key and the rotation count of its role, so each can print it and
- * none stores it. Not thread-safe.
+ * The root CA certificates and the join token rotation counts in the cluster state. No secret is stored in plaintext.
+ * Managers derive a join token from the root CA's private key and the role's rotation count, so tokens do not need to
+ * be stored. Not thread-safe.
  *
- * <p>During a root CA rotation, nodes trust both the active and the next root CA. Each node gets a certificate from the
- * next one, and after the last node the old root CA is no longer trusted.
+ * <p>During a root CA rotation, nodes trust both the active and the next root CA. Once every node has a certificate
+ * from the next root CA, the old root CA is no longer trusted.
  */
 final class TrustState {
     private static final long DEFAULT_VALIDITY_SECONDS = Duration.ofDays(90).toSeconds();
 
-    /** The certificate of the active root CA, followed by that of the next one during a rotation. */
+    /** The active root CA certificate, followed by the next root CA certificate during a CA rotation. */
     private final List<String> roots = new ArrayList<>();
 
-    /** The private keys of successor root CAs by certificate, each encrypted with the key of its predecessor. */
+    /**
+     * The private keys of successor root CAs, keyed by certificate. Each is encrypted with the previous root CA's key.
+     */
     private final SortedMap<String, String> sealedKeys = new TreeMap<>();
 
     /** The nodes that have no certificate from the next root CA yet. */
     private final SortedSet<String> uncertified = new TreeSet<>();
 
     /**
-     * The root CA whose key the managers fetch from each other, from its proposal until its rotation completes;
-     * otherwise empty.
+     * The certificate of the next root CA, from the proposal of a CA rotation until its completion; otherwise an empty
+     * string.
      */
     private String next = "";
 
-    /** The managers that have confirmed the current step of the rotation. */
+    /** The managers that have confirmed the current step of the root CA rotation. */
     private final SortedSet<String> holders = new TreeSet<>();
 
     private NodeKeys nodeKeys = NodeKeys.NONE;
@@ -103,9 +105,9 @@ final class TrustState {
     }
 
     /**
-     * Starts a rotation as versions before format level 6 do.
+     * Starts a legacy root CA rotation, as used before format level 6.
      *
-     * @param nodes the ids of all nodes
+     * @param nodes the IDs of all nodes
      */
     Outcome replace(Command.ReplaceRoot replace, Collection<String> nodes) {
         if (roots.size() > 1) {
@@ -138,7 +140,7 @@ final class TrustState {
         return !next.isEmpty() && roots.contains(next);
     }
 
-    /** Returns the root CAs for which the key of the secrets must be encrypted. */
+    /** Returns the root CAs for which the secrets' data encryption key must be wrapped. */
     List<String> sealingRoots() {
         return isRotating() ? List.of(next) : roots();
     }
@@ -159,14 +161,14 @@ final class TrustState {
         }
     }
 
-    /** Returns the managers that have not confirmed the current step of a rotation. */
+    /** Returns the managers that have not confirmed the current step of a root CA rotation. */
     List<String> withoutNext(List<String> managers) {
         return managers.stream()
                 .filter(node -> !next.isEmpty() && !holders.contains(node))
                 .toList();
     }
 
-    /** Returns the nodes that a rotation waits for. */
+    /** Returns the nodes that a root CA rotation is still waiting for. */
     List<String> awaited(List<String> managers) {
         var all = new TreeSet<>(uncertified);
         if (isRotating()) {
@@ -176,8 +178,8 @@ final class TrustState {
     }
 
     /**
-     * Returns whether a majority of the managers has the next key. Every quorum then includes a manager that can pass
-     * it to the others.
+     * Returns whether a majority of the managers has the next root CA's private key. Every quorum then includes a
+     * manager that can pass the key to the others.
      */
     boolean hasMajority(List<String> managers) {
         return withoutNext(managers).size() * 2 < managers.size();
@@ -219,8 +221,8 @@ final class TrustState {
     }
 
     /**
-     * Records a node's key. The key is checked again here, because the manager that authenticated it may have had stale
-     * state.
+     * Binds a public key to a node. The presented key is verified again here, because the manager that authenticated
+     * the node may have had stale state.
      */
     Outcome bind(NodeEntry node, Command.BindKey bind) {
         if (!nodeKeys.accepts(node, bind.presented())) {
@@ -230,7 +232,7 @@ final class TrustState {
         return Outcome.DONE;
     }
 
-    /** Discards the entries of a removed node. */
+    /** Discards the CA rotation progress and the recorded public keys of a removed node. */
     void forget(String node) {
         certified(node);
         holders.remove(node);

@@ -108,7 +108,7 @@ public final class Views {
             case InitSwarm _, SetRole _, RemoveNode _, AddRoot _, RemoveRoot _, ReplaceRoot _, ScheduleKeys _ ->
                 _ -> true;
             case Certified(var node) -> {
-                // After the last node, the old root CA is no longer trusted.
+                // When the last node is certified, the old root CA is dropped, which changes every node's view.
                 boolean isLast = state.uncertified().equals(List.of(node));
                 yield _ -> isLast;
             }
@@ -133,7 +133,8 @@ public final class Views {
                 isPublished(service) ? _ -> true : among(state.nodesIn(service.network()));
             case UpdateService _ -> _ -> true;
             case RemoveService(var service) -> ofService(state, service);
-            default -> _ -> true; // Recomputing an unchanged view is slower, but never wrong.
+            // Conservatively treat all nodes as affected: recomputing an unchanged view is slower, but always correct.
+            default -> _ -> true;
         };
     }
 

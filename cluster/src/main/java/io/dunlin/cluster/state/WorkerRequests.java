@@ -13,18 +13,23 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Authorizes and bounds a worker's request before it enters the Raft log. These rules are stricter than those of {@link
- * ClusterState#apply}, which cannot change: an old log must replay to the same state.
+ * Authorizes a worker's request and enforces size limits on it before it is appended to the Raft log. These rules are
+ * stricter than those of {@link ClusterState#apply}, which cannot be tightened because an old log must replay to the
+ * same state.
  */
 public final class WorkerRequests {
-    /** The maximum length of a name, well above the 63 characters of an endpoint name and the 25 of an id. */
+    /**
+     * The maximum length of a name in a request. It is well above the length of an endpoint name (63 characters) or an
+     * ID (25 characters).
+     */
     private static final int MAX_NAME = 255;
 
     private static final int MAX_ADDRESSES = 16;
     private static final int MAX_TASK_KINDS = 32;
 
     /**
-     * The maximum number of one node's endpoints in a network. An IPv6 subnet imposes no practical limit of its own.
+     * The maximum number of endpoints that one node may have in a network. An explicit limit is needed because an IPv6
+     * subnet is practically inexhaustible.
      */
     private static final int MAX_ENDPOINTS_PER_NETWORK = 16_384;
 
@@ -40,7 +45,7 @@ public final class WorkerRequests {
         return Permissions.isOwn(request.sender(), request.command());
     }
 
-    /** Runs the checks that do not depend on the state, which any manager can do. Returns the refusal, if any. */
+    /** Runs the stateless checks, which any manager can perform, and returns a rejection if one fails. */
     public static Optional<Outcome> checkForm(Request request) {
         if (!isOwn(request)) {
             return Optional.of(Permissions.notAManager());
@@ -73,8 +78,8 @@ public final class WorkerRequests {
     }
 
     /**
-     * Runs the checks that depend on the state, and returns the refusal, if any. Only the leader's state is certain to
-     * include the worker's latest task.
+     * Runs the checks that depend on the cluster state, and returns a rejection if one fails. Only the leader's state
+     * is guaranteed to include the worker's latest task.
      */
     public static Optional<Outcome> checkAgainst(ClusterState state, Request request) {
         if (!(request.command() instanceof Attach attach)) {
@@ -103,8 +108,8 @@ public final class WorkerRequests {
     }
 
     /**
-     * Returns whether an endpoint is the node's own ingress endpoint in a network that needs one. A port in host mode
-     * needs one only on nodes that have a task in the network.
+     * Returns whether an endpoint is the node's own ingress endpoint, in a network with published ports. For host-mode
+     * ports, only nodes that have a task in the network need an ingress endpoint.
      */
     private static boolean isOwnIngress(ClusterState state, Attach attach) {
         String name = ClusterState.INGRESS_PREFIX
@@ -122,8 +127,8 @@ public final class WorkerRequests {
     }
 
     /**
-     * Removes from a report what the state would ignore: other nodes' tasks, duplicates and excess text. Refusing the
-     * report instead would make the worker retry it forever.
+     * Strips the parts of a task report that the state machine would ignore: other nodes' tasks, duplicates and
+     * overlong status messages. Rejecting the report instead would make the worker retry it forever.
      */
     public static Request trimmed(ClusterState state, Request request) {
         if (!(request.command() instanceof ReportTasks(var node, var reports))) {

@@ -1,6 +1,6 @@
 /**
  * The replicated state machine of a swarm. {@link io.dunlin.cluster.state.ClusterState} applies requests one at a time,
- * and each outcome depends only on the earlier requests. It uses no clock, randomness or I/O: timestamps and new ids
+ * and each outcome depends only on the earlier requests. It uses no clock, randomness or I/O: timestamps and new IDs
  * arrive with the requests.
  */
 @NullMarked

@@ -25,9 +25,9 @@ class BackupTest {
         for (int bit = 0; bit < BACKUP.length * Byte.SIZE; bit++) {
             byte[] flipped = BACKUP.clone();
             flipped[bit / Byte.SIZE] ^= (byte) (1 << bit % Byte.SIZE);
-            assertThatThrownBy(() -> Backup.read(flipped)).hasMessageContaining("damaged");
+            assertThatThrownBy(() -> Backup.read(flipped)).hasMessageContaining("corrupt");
             byte[] cut = Arrays.copyOf(BACKUP, bit / Byte.SIZE);
-            assertThatThrownBy(() -> Backup.read(cut)).hasMessageContaining("damaged");
+            assertThatThrownBy(() -> Backup.read(cut)).hasMessageContaining("corrupt");
         }
     }
 

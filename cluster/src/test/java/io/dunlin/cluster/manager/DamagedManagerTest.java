@@ -93,7 +93,7 @@ class DamagedManagerTest {
         Membership again = resumeWithEmpty(first, "host", 1, name);
         assertThat(again.assignments()).isPresent();
         assertThat(again.manager()).isEmpty();
-        assertThat(again.problem()).contains(file("host", name) + " is damaged", "swarm restore FILE");
+        assertThat(again.problem()).contains(file("host", name) + " is corrupt", "swarm restore FILE");
         assertThatThrownBy(again::requireManagerLog).hasMessage(again.problem());
 
         again.leave(true);
@@ -103,7 +103,7 @@ class DamagedManagerTest {
     @Test
     void theOnlyManagerReplacesADamagedVoteByForcingANewCluster() throws IOException {
         Membership again = resumeWithEmpty(first, "host", 1, "vote");
-        assertThat(again.problem()).contains(file("host", "vote") + " is damaged", "--force-new-cluster");
+        assertThat(again.problem()).contains(file("host", "vote") + " is corrupt", "--force-new-cluster");
         again.requireManagerLog();
         again.close();
         assertManages(hosts.put(Memberships.forceNewCluster(hosts.setup("host", 1), hosts.at(1))));
@@ -113,7 +113,7 @@ class DamagedManagerTest {
     void aManagerReplacesItsDamagedCertificateAndReportsIt() throws IOException {
         Membership again = resumeWithEmpty(first, "host", 1, "credentials.pem");
         assertManages(again);
-        assertThat(again.problem()).contains(file("host", "credentials.pem") + " was damaged");
+        assertThat(again.problem()).contains(file("host", "credentials.pem") + " was corrupt");
         assertThat(again.network("stored").id()).isEqualTo("stored"); // over TLS
     }
 

@@ -167,7 +167,7 @@ class MembershipTest {
         await(() -> worker.assignments()
                 .filter(news -> news.view().endpoints().size() == 2)
                 .isPresent());
-        assertThatThrownBy(() -> Backup.read(Arrays.copyOf(kept, 100))).hasMessageContaining("damaged");
+        assertThatThrownBy(() -> Backup.read(Arrays.copyOf(kept, 100))).hasMessageContaining("corrupt");
     }
 
     @Test

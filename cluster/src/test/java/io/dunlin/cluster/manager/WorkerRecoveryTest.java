@@ -141,9 +141,9 @@ class WorkerRecoveryTest {
         Path ofManager = Files.writeString(directory.resolve("m1/node/credentials.pem"), "garbage");
         Path spare = directory.resolve("m1/manager/credentials.pem");
 
-        assertThatThrownBy(() -> hosts.resume("w", 2)).hasMessageContainingAll(ofWorker + " is damaged", "join again");
+        assertThatThrownBy(() -> hosts.resume("w", 2)).hasMessageContainingAll(ofWorker + " is corrupt", "join again");
         assertThatThrownBy(() -> hosts.resume("m1", 1))
-                .hasMessageContainingAll(ofManager + " is damaged", "copy " + spare);
+                .hasMessageContainingAll(ofManager + " is corrupt", "copy " + spare);
 
         Files.copy(spare, ofManager, StandardCopyOption.REPLACE_EXISTING);
         attach(hosts.resume("m1", 1), "web");

@@ -22,7 +22,7 @@ class JournalFuzzTest {
             new WriteAheadLog(disk, "log").scan((_, record) -> again.writeBytes(WriteAheadLog.record(record)));
             assertThat(again.toByteArray()).isEqualTo(Arrays.copyOf(file, again.size()));
         } catch (DamagedLog e) {
-            assertThat(e).hasMessageStartingWith("log is damaged at byte ");
+            assertThat(e).hasMessageStartingWith("log is corrupt at byte ");
         } catch (IOException e) {
             throw new AssertionError("only damage is to be told of a file in memory", e);
         }

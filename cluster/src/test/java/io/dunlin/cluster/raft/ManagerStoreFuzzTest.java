@@ -35,7 +35,7 @@ class ManagerStoreFuzzTest {
             assertThat(log.end()).isEqualTo(files.size(StoredLog.LOG));
             assertThat(log.entriesAfter(0)).allMatch(entry -> entry.getIndex() == log.lastIndex());
         } catch (DamagedLog e) {
-            assertThat(e.getMessage()).contains("damaged");
+            assertThat(e.getMessage()).contains("corrupt");
         }
     }
 }

@@ -60,7 +60,7 @@ class WriteAheadLogTest {
             file[at] ^= 4;
             assertThatThrownBy(() -> read(file))
                     .isInstanceOf(DamagedLog.class)
-                    .hasMessageStartingWith("log is damaged at byte 0, and intact again from byte 15");
+                    .hasMessageStartingWith("log is corrupt at byte 0, and intact again from byte 15");
         }
     }
 }

@@ -44,7 +44,8 @@ final class AcceptedServices {
         var reasons = new LinkedHashMap<Key, String>();
         try {
             apply(desired);
-        } catch (RejectedStateException _) { // bisection hits the same error and identifies the service that causes it
+            // Ignored: the bisection below triggers the same error again and identifies the service that causes it.
+        } catch (RejectedStateException _) {
             var remaining = new LinkedHashMap<>(applied);
             remaining.keySet().retainAll(desired.keySet());
             apply(remaining);
@@ -83,7 +84,10 @@ final class AcceptedServices {
         applied = services;
     }
 
-    /** Returns the services with each refused one replaced by the version that the node has, if it has one. Thread-safe. */
+    /**
+     * Returns the given services, with each rejected service replaced by its last applied version, or omitted if it was
+     * never applied. Thread-safe.
+     */
     Map<String, List<OfferedService>> withoutRefused(Map<String, List<OfferedService>> all) {
         Map<Key, OfferedService> services = byKey(all);
         refused.forEach(key -> services.computeIfPresent(key, (_, _) -> applied.get(key)));

@@ -16,7 +16,7 @@ public final class Credentials {
         this.membership = membership;
     }
 
-    /** Returns the token with which a node joins in the given role. */
+    /** Returns the join token for the given role. */
     public String joinToken(SwarmRole role) throws IOException {
         return membership.requireManager().token(Role.valueOf(role.name())).text();
     }
@@ -29,17 +29,17 @@ public final class Credentials {
                 .text();
     }
 
-    /** Returns the root certificates in PEM format: one, or two during a rotation. */
+    /** Returns the root CA certificates in PEM format: one, or two during a CA rotation. */
     public List<String> rootCertificates() throws IOException {
         return membership.requireManager().read(ClusterState::roots);
     }
 
-    /** Starts a rotation of the root certificate. */
+    /** Starts a rotation of the root CA. */
     public void rotateRoot() throws IOException {
         membership.requireManager().rotateRootCa();
     }
 
-    /** Returns the names of the nodes that do not have a certificate from the new root yet. */
+    /** Returns the names of the nodes that do not have a certificate from the new root CA yet. */
     public List<String> uncertified() throws IOException {
         return membership.requireManager().uncertified();
     }

@@ -14,7 +14,10 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
-/** An overlay node, its reconciler and its agent, which an application starts and closes together. Thread-safe. */
+/**
+ * Bundles an overlay node with its network reconciler and its swarm agent, so that an application can start and close
+ * them together. Thread-safe.
+ */
 public final class EmbeddedNode implements Closeable {
     private final OverlayNode node;
     private final SwarmAgent.Settings settings;
@@ -24,13 +27,13 @@ public final class EmbeddedNode implements Closeable {
     /** The resources to close, most recently started first. Guarded by {@code this}. */
     private final Deque<Closeable> resources = new ArrayDeque<>();
 
-    /** Starts the agent of a node. */
+    /** Creates and starts the swarm agent of a node. */
     public interface AgentFactory {
         SwarmAgent start(OverlayNode node, NetworkReconciler reconciler, SwarmAgent.Settings settings);
     }
 
     /**
-     * Starts the agent, and takes ownership of the node and the membership.
+     * Starts the swarm agent, and takes ownership of the node and the membership.
      *
      * @param membership the node's connection to its swarm, which is closed last
      */
@@ -52,7 +55,7 @@ public final class EmbeddedNode implements Closeable {
         }
     }
 
-    /** Starts the {@linkplain NodeExtension components} that the task runners need. */
+    /** Starts the {@linkplain NodeExtension node extensions} that the task runners require. */
     public synchronized void startExtensions(Path directory) throws IOException {
         for (TaskRunner runner : settings.runners()) {
             if (runner instanceof NodeExtension extension) {
@@ -74,7 +77,7 @@ public final class EmbeddedNode implements Closeable {
         return reconciler.claim(name);
     }
 
-    /** Stops the tasks and closes everything, even if a step fails. Idempotent. */
+    /** Stops the tasks and closes all resources, even if one of the steps fails. Idempotent. */
     @Override
     public synchronized void close() throws IOException {
         if (resources.isEmpty()) {

@@ -4,7 +4,7 @@ import io.dunlin.gossip.transport.HostPort;
 import java.util.List;
 
 /**
- * A node's standing in its swarm, as last reported by the managers.
+ * A node's swarm membership status, as last reported by the managers.
  *
  * @param swarmId the ID of the swarm
  * @param nodeId the ID of the node

@@ -17,8 +17,8 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * Feeds the swarm's services and published ports into a node's reconciler. The node is in a swarm network while it has an endpoint, a task or a published
- * port there. Thread-safe.
+ * Applies the swarm's services and published ports to a node's network reconciler. The node stays attached to a swarm
+ * network as long as it has an endpoint, a task or a published port in that network. Thread-safe.
  */
 public final class NetworkAgent implements JoinPolicy, TaskNetworks, AutoCloseable {
     private static final String HOLDER = "tasks";
@@ -46,7 +46,7 @@ public final class NetworkAgent implements JoinPolicy, TaskNetworks, AutoCloseab
         this.services = new SwarmServices(part, all -> accepted.offer(applicable(all)), log);
     }
 
-    /** Removes the published ports unless this node opens them. */
+    /** Returns the services without their published ports if this node is configured not to open published ports. */
     private Map<String, List<OfferedService>> applicable(Map<String, List<OfferedService>> all) {
         if (publishesPorts) {
             return all;
@@ -63,12 +63,15 @@ public final class NetworkAgent implements JoinPolicy, TaskNetworks, AutoCloseab
         return services.current();
     }
 
-    /** Returns the state with the swarm's current services, so that a newly added network need not wait for the next update. */
+    /**
+     * Returns the desired state with the swarm's current services added, so that a newly added network does not have to
+     * wait for the next update from the managers.
+     */
     public DesiredState withServices(DesiredState state) {
         return state.withSwarmServices(accepted.withoutRefused(applicable(services())));
     }
 
-    /** Returns one line for each current reason why this node does not offer a service. */
+    /** Returns the current errors that prevent this node from applying a swarm service, one line per error. */
     public List<String> failures() {
         return services.failures();
     }

@@ -38,7 +38,8 @@ record NetworkImporter(ClusterMember membership, Host host, Consumer<String> log
     }
 
     /**
-     * Returns the network's ID, or empty if the swarm does not have the network yet. Its endpoints then wait for it.
+     * Returns the network's ID, or empty if the swarm does not have the network yet. In that case, the network's
+     * endpoints wait until it is created.
      */
     private Optional<String> idOf(String network) throws IOException {
         try {
@@ -79,7 +80,10 @@ record NetworkImporter(ClusterMember membership, Host host, Consumer<String> log
                                 .toList())));
     }
 
-    /** Logs a rejection and continues. The node waits for a missing network, and an endpoint gets new addresses. */
+    /**
+     * Logs a rejected import. A rejection is not fatal: the node waits for a missing network to be created, and an
+     * endpoint is allocated new addresses.
+     */
     private void logRejection(String what, Outcome outcome) {
         if (outcome instanceof Outcome.Refused(var reason, var text) && reason != Outcome.Reason.EXISTS) {
             log.accept(what + " could not be imported into the swarm: " + text);

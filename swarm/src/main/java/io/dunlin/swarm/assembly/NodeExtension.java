@@ -11,9 +11,9 @@ import java.util.function.Consumer;
 /** Implemented by a {@link io.dunlin.swarm.TaskRunner} that needs a component on the embedded node, such as Docker's network driver. */
 public interface NodeExtension {
     /**
-     * Starts the component. The node closes it after its tasks have stopped.
+     * Starts the extension. The node closes the extension after its tasks have stopped.
      *
-     * @param participation adds and removes the swarm's networks in the desired state
+     * @param participation the policy that adds swarm networks to the desired state and removes them from it
      * @param directory the node's state directory
      */
     Closeable startOn(

@@ -37,9 +37,9 @@ public final class SwarmAgent implements AutoCloseable {
     private final Orchestrator orchestrator;
 
     /**
-     * Selects the work that the node takes on.
+     * The settings of a swarm agent.
      *
-     * @param runners one runner for each kind of task that the node runs
+     * @param runners one task runner for each kind of task that the node runs
      * @param publishesPorts whether to open the swarm's published ports on this host
      * @param log receives log lines, on any thread
      */
@@ -63,7 +63,10 @@ public final class SwarmAgent implements AutoCloseable {
         node.health().include(() -> FailureLog.asProblems(orchestrator.failures()));
     }
 
-    /** Throws what {@link Swarm#updateTasks} would throw for an invalid update, without changing anything. */
+    /**
+     * Validates a service update without applying it, and throws the same exceptions as {@link Swarm#updateTasks} if it
+     * is invalid.
+     */
     public static void checkUpdate(TaskSpec oldSpec, Replicas oldReplicas, TaskSpec newSpec, Replicas newReplicas) {
         TaskRules.check(TaskSettings.of(oldSpec, oldReplicas), TaskSettings.of(newSpec, newReplicas));
     }

@@ -54,13 +54,13 @@ public final class SwarmMembership implements Closeable {
     private final Host host;
     private final Membership membership;
 
-    /** Null until {@link #activate} has succeeded. */
+    /** The components that run while the membership is active, or null until {@link #activate} has succeeded. */
     private volatile @Nullable Active active;
 
     private record Active(SwarmGossip gossip, ManagerContactMonitor monitor) {}
 
     /**
-     * Describes the member.
+     * The settings of a swarm member.
      *
      * @param name the configured name of the node
      * @param directory the directory for the membership's files
@@ -70,7 +70,7 @@ public final class SwarmMembership implements Closeable {
      */
     public record Settings(String name, Path directory, HostPort listen, String advertise, Consumer<String> log) {}
 
-    /** Thrown if no manager of the node's swarm answers, as opposed to one that answers with a refusal. */
+    /** Thrown if no manager of the node's swarm responds. It is not thrown if a manager responds with a rejection. */
     public static final class UnreachableException extends IOException {
         private static final long serialVersionUID = 1;
 
@@ -104,12 +104,12 @@ public final class SwarmMembership implements Closeable {
                 settings, (setup, advertise) -> Memberships.init(setup, advertise, pools, dataPathPort));
     }
 
-    /** Throws {@link IllegalArgumentException} if the text is not a join token. */
+    /** Throws {@link IllegalArgumentException} if the string is not a well-formed join token. */
     public static void checkToken(String token) {
         var _ = JoinToken.parse(token);
     }
 
-    /** Joins a swarm through the first of the managers that answers. */
+    /** Joins a swarm through the first manager that responds. */
     public static SwarmMembership join(Settings settings, String token, List<InetSocketAddress> managers)
             throws IOException {
         JoinToken parsed = JoinToken.parse(token);
@@ -122,7 +122,10 @@ public final class SwarmMembership implements Closeable {
         return new SwarmMembership(settings, Memberships::resume);
     }
 
-    /** Resumes the stored membership as the only manager, after the swarm has lost its quorum for good. */
+    /**
+     * Forces a new cluster from the stored state, with this node as its only manager, after the swarm has permanently
+     * lost its quorum.
+     */
     public static SwarmMembership forceNewCluster(Settings settings) throws IOException {
         return new SwarmMembership(settings, Memberships::forceNewCluster);
     }
@@ -134,7 +137,8 @@ public final class SwarmMembership implements Closeable {
     }
 
     /**
-     * Registers the networks and endpoint addresses of a node that ran outside the swarm, so that its workloads keep them. Refusals are logged.
+     * Imports the networks and endpoint addresses of a formerly standalone node into the swarm, so that its workloads
+     * keep their addresses. Rejected imports are logged.
      */
     public void importNetworks(OverlayNode node) throws IOException {
         new NetworkImporter(membership, host, settings.log()).importState(node);
@@ -145,14 +149,17 @@ public final class SwarmMembership implements Closeable {
         Ingress.create(membership.requireManager(), host);
     }
 
-    /** Waits without a timeout for the managers to send the assignments again, if the stored copy has been lost. */
+    /**
+     * If the node's stored task and network assignments have been lost, waits indefinitely for the managers to resend
+     * them.
+     */
     public void awaitLostAssignments() throws IOException {
         if (membership.assignments().isEmpty()) {
             settings.log()
                     .accept("node " + settings.name()
                             + " is waiting for its assignments from the swarm's managers: "
                             + settings.directory().resolve("node/news")
-                            + " is missing or damaged, so they must resend it");
+                            + " is missing or corrupt, so they must resend it");
         }
         while (membership.assignments().isEmpty()) {
             host.pause(POLL_INTERVAL);
@@ -160,7 +167,8 @@ public final class SwarmMembership implements Closeable {
     }
 
     /**
-     * Waits for the first assignments, and starts tracking the gossip keys and the connection to the managers. Call it once.
+     * Waits for the first assignments from the managers, and then starts tracking the gossip keys and monitoring the
+     * connection to the managers. Must be called only once.
      *
      * @throws IOException if no assignments are stored and none arrive within the timeout
      */
@@ -177,10 +185,11 @@ public final class SwarmMembership implements Closeable {
     }
 
     /**
-     * Starts an overlay node in the swarm. Its workloads cannot reach the manager's port.
+     * Starts an overlay node in the swarm. The node's workloads are blocked from reaching the manager port.
      *
      * @param config the node's configuration; its name and gossip settings are replaced by those of the swarm
-     * @param advertise the IP address at which other nodes reach this host now; the managers are told if it has changed
+     * @param advertise the IP address at which other nodes currently reach this host; the managers are notified if it
+     *     has changed
      */
     public OverlayNode startNode(NodeConfig config, NodeOptions options, String advertise) throws IOException {
         membership.updateAddress(advertise);
@@ -215,14 +224,17 @@ public final class SwarmMembership implements Closeable {
         return view().dataPathPort();
     }
 
-    /** Returns whether the swarm is known to have the network. Returns false if only the managers could tell and they do not answer. */
+    /**
+     * Returns whether the swarm has the network. Also returns false if the network is not known locally and the
+     * managers are unreachable.
+     */
     public boolean hasNetwork(String name) {
         try {
             return view().networks().stream().map(NetworkEntry::name).anyMatch(name::equalsIgnoreCase)
                     || !membership.network(name).id().isEmpty();
         } catch (IOException _) {
             return false; // The network does not exist, or the managers are unreachable.
-            // The node's health report covers the second case.
+            // Unreachable managers are listed in the node's health report.
         }
     }
 
@@ -244,8 +256,8 @@ public final class SwarmMembership implements Closeable {
      * Looks for the managers of this swarm at new addresses. The node keeps its identity, role and labels.
      *
      * @return whether the addresses of the managers have changed
-     * @throws UnreachableException if no manager of this swarm answers there
-     * @throws IOException if a manager refuses this node
+     * @throws UnreachableException if no manager of this swarm responds at the given addresses
+     * @throws IOException if a manager rejects this node
      */
     public boolean findManagers(List<InetSocketAddress> addresses) throws IOException {
         List<InetSocketAddress> before = membership.managers();
@@ -263,9 +275,10 @@ public final class SwarmMembership implements Closeable {
     }
 
     /**
-     * Leaves the swarm and deletes the node's identity. The caller then stops the tasks, and calls {@link #close} and {@link #deleteKeyRing}.
+     * Leaves the swarm and deletes the node's identity. The caller then stops the tasks, and calls {@link #close} and
+     * {@link #deleteKeyRing}.
      *
-     * @param isForced whether to leave even as a manager, or if no manager can be told
+     * @param isForced whether to leave even if this node is a manager or no manager can be notified
      */
     public void leave(boolean isForced) throws IOException {
         membership.leave(isForced);

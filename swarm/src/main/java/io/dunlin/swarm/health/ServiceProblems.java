@@ -23,7 +23,7 @@ import java.util.stream.Collectors;
  * task's failure message, which may contain the task's output; it refers to {@code service ps} instead.
  */
 final class ServiceProblems {
-    /** A new task that has not started after this long holds up its rolling update. */
+    /** The time after which a new task that has not started is reported as blocking its rolling update. */
     private static final Duration STUCK = Duration.ofMinutes(1);
 
     private ServiceProblems() {}
@@ -31,7 +31,8 @@ final class ServiceProblems {
     /**
      * Returns the problems of all services.
      *
-     * @param down the ids of the nodes that are down. Their tasks do not count as running, whatever they last reported
+     * @param down the IDs of the nodes that are down. Their tasks do not count as running, regardless of their last
+     *     reported status
      */
     static List<Problem> of(ClusterState state, Set<String> down, long nowMillis) {
         Map<String, List<TaskEntry>> tasks =
@@ -72,7 +73,7 @@ final class ServiceProblems {
         long running = slots(tasks.stream()
                 .filter(task -> task.isRunning() && !down.contains(task.node()))
                 .toList());
-        // A global service that no node accepts is not running anywhere.
+        // Expect at least one task, so that a global service with no eligible node is reported as not running.
         long replicas = desired.isGlobal() ? Math.max(1, slots(tasks)) : desired.replicas();
         return running < replicas
                 ? Optional.of(running + " of " + replicas + " replicas are running")
@@ -89,8 +90,8 @@ final class ServiceProblems {
     }
 
     /**
-     * Counts the distinct slots of tasks. An old task and its replacement share a slot, or a node if the service is
-     * global.
+     * Counts the distinct replica slots that the tasks occupy. An old task and its replacement count once, because they
+     * share a slot, or a node if the service is global.
      */
     private static long slots(List<TaskEntry> tasks) {
         return tasks.stream()

@@ -20,8 +20,8 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * Lists the problems of a swarm as one of its nodes sees them. A worker knows only whether it is in contact with the
- * others; a manager also checks the quorum, all nodes and all services.
+ * Reports the health problems of a swarm from the perspective of one node. A worker checks only its own connectivity to
+ * the other nodes; a manager also checks the quorum, all nodes and all services.
  */
 public record SwarmProblems(ClusterMember member, Host host, OverlayNode node) implements Supplier<List<Problem>> {
     private static final String SELF = "this node";
@@ -63,7 +63,9 @@ public record SwarmProblems(ClusterMember member, Host host, OverlayNode node) i
     }
 
     private List<Problem> managerProblems(ClusterStore manager, Set<String> peers) {
-        if (manager.isStopped()) { // Its copy of the state is out of date, and the cause has already been listed.
+        // A stopped manager's copy of the cluster state is stale, so skip the remaining checks. The cause has already
+        // been reported.
+        if (manager.isStopped()) {
             return List.of(new Problem(Problem.MANAGER, SELF, "its manager is stopped"));
         }
         Collection<String> unreachable = manager.unreachableManagers();
@@ -83,9 +85,9 @@ public record SwarmProblems(ClusterMember member, Host host, OverlayNode node) i
     }
 
     /**
-     * Returns the problems of the quorum.
+     * Returns the problems that affect the Raft quorum.
      *
-     * @param unreachable the ids of the managers that this manager cannot reach
+     * @param unreachable the IDs of the managers that this manager cannot reach
      */
     private static List<Problem> quorumProblems(ClusterState state, Collection<String> unreachable, boolean hasLeader) {
         List<NodeEntry> managers = state.nodes().stream()

@@ -15,7 +15,7 @@ public final class BackupFile {
     private BackupFile() {}
 
     /**
-     * Writes the complete backup, or leaves no file.
+     * Writes the backup to a new file. If writing fails, the partial file is deleted.
      *
      * @throws java.nio.file.FileAlreadyExistsException if the file exists
      */
@@ -28,7 +28,8 @@ public final class BackupFile {
                     out.write(rest);
                 }
                 out.force(true);
-            } catch (IOException e) { // For example a full disk. A partial backup could be mistaken for a complete one.
+                // The disk may be full. Delete the partial backup, which could be mistaken for a complete one.
+            } catch (IOException e) {
                 Files.delete(file);
                 throw e;
             }

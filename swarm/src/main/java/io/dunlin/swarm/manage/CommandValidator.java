@@ -20,7 +20,7 @@ import java.util.stream.Collectors;
 final class CommandValidator {
     private CommandValidator() {}
 
-    /** Returns why a command does not survive being written to the log and read again. */
+    /** Returns an error message if the command does not survive a serialization round trip, or empty if it does. */
     static Optional<String> unreadable(Command command) {
         var request = new Request("", 0, 0, 0, command);
         try {
@@ -32,7 +32,7 @@ final class CommandValidator {
         }
     }
 
-    /** Returns why a command must not be proposed in this state. */
+    /** Returns why the command must not be proposed in the given cluster state, or empty if it is valid. */
     static Optional<String> violation(ClusterState state, Command command) {
         return content(state, command).or(() -> StateSize.violation(state, command));
     }
@@ -67,7 +67,7 @@ final class CommandValidator {
         return hasSamePorts ? Optional.empty() : ports(state, service);
     }
 
-    /** Rejects the ports that the managers would accept but no node could open. */
+    /** Returns an error message for a published port that the managers would accept but no node could open. */
     private static Optional<String> ports(ClusterState state, ServiceEntry service) {
         // A node identifies a dynamically assigned port by the service name, the target port and the protocol.
         Set<PublishedPort> unnumbered = state.services().stream()

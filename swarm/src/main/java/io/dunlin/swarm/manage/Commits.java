@@ -12,11 +12,11 @@ final class Commits {
     private Commits() {}
 
     /**
-     * Validates a command and commits it. If the command needs a higher format level, the swarm's level is raised
-     * first.
+     * Validates a command and commits it. If the command requires a higher state format level, the swarm's format
+     * version is raised first.
      *
-     * @throws IllegalArgumentException if the command breaks a rule of {@link CommandValidator}; nothing has entered the Raft
-     *     log in that case
+     * @throws IllegalArgumentException if {@link CommandValidator} rejects the command; nothing has been appended to
+     *     the Raft log in that case
      * @throws IllegalStateException if the managers rejected the command
      */
     static void commit(ClusterStore manager, Command command) throws IOException {

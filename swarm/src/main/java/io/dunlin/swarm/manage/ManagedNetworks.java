@@ -120,7 +120,7 @@ record ManagedNetworks(ClusterMember member, Host host, OverlayNode node) {
                 : network.subnets().stream().anyMatch(plan -> plan.subnet().family() == Family.IPV6);
     }
 
-    /** Refuses an underlay MTU with which no node could join the network. */
+    /** Rejects an underlay MTU that is out of range, because no node could join such a network. */
     private void checkMtu(NetworkEntry network, boolean hasIpv6) {
         IpAddress dataPath = node.config().dataPath();
         boolean isUnderlayIpv4 = dataPath == null || dataPath.isIpv4();
@@ -151,7 +151,7 @@ record ManagedNetworks(ClusterMember member, Host host, OverlayNode node) {
                 new TreeMap<>(spec.labels()));
     }
 
-    /** Assigns each range to the subnet that contains it. */
+    /** Assigns each IP range to the subnet that contains it. */
     private static List<AddressPlan> plans(List<Cidr> subnets, List<Cidr> ranges) {
         List<Subnet> left = new ArrayList<>(
                 ranges.stream().map(range -> Subnet.parse(range.toString())).toList());

@@ -22,8 +22,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Lists, updates and removes the nodes of a swarm. The cluster state says which nodes exist, and gossip says which are
- * up.
+ * Lists, updates and removes the nodes of a swarm. Membership comes from the cluster state, and liveness from gossip.
  */
 record ManagedNodes(ClusterMember member, OverlayNode node) {
     /** An immutable snapshot of a node. */
@@ -54,7 +53,7 @@ record ManagedNodes(ClusterMember member, OverlayNode node) {
     /**
      * Finds a node.
      *
-     * @param text the node's name, its id or a prefix of its id; {@code self} for the local node
+     * @param text the node's name, its ID or a prefix of its ID; {@code self} for the local node
      */
     private NodeEntry find(ClusterStore manager, String text) throws IOException {
         return manager.read(state -> find(state, text, member.node()));
@@ -150,7 +149,7 @@ record ManagedNodes(ClusterMember member, OverlayNode node) {
                 after -> after.labels().equals(labels));
     }
 
-    /** Builds the command that updates a node from the node's current entry. */
+    /** Builds a node update command from the node's current record in the cluster state. */
     private interface Change {
         Command of(NodeEntry before);
     }

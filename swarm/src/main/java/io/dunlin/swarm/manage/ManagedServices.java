@@ -107,7 +107,7 @@ record ManagedServices(ClusterMember member, Host host, OverlayNode node, Manage
     /**
      * Creates a service that runs tasks.
      *
-     * @param network the network's name or id; null selects the only user-defined network, or the ingress network if
+     * @param network the network's name or ID; null selects the only user-defined network, or the ingress network if
      *     there is none
      */
     SwarmService create(@Nullable String network, ServiceSpec spec, List<PublishedPort> published, ServiceTasks tasks)
@@ -124,8 +124,8 @@ record ManagedServices(ClusterMember member, Host host, OverlayNode node, Manage
     }
 
     /**
-     * Selects the network of a new service. It runs on the caller's thread, so that an exception reaches the caller
-     * unchanged.
+     * Selects the network of a new service. The selector runs on the caller's thread, so that its exceptions reach the
+     * caller unwrapped.
      */
     private interface NetworkSelector {
         NetworkEntry network(List<NetworkEntry> networks);

@@ -33,9 +33,9 @@ public final class ManagedSwarm implements Swarm {
     private final ManagedSecrets secrets;
 
     /**
-     * Creates the view for one node.
+     * Creates the swarm management interface for one node.
      *
-     * @param member the node's membership, which must already have received its assignments
+     * @param member the node's membership, which must already have received its assignments from the managers
      */
     public ManagedSwarm(ClusterMember member, Host host, OverlayNode node) {
         this.member = member;

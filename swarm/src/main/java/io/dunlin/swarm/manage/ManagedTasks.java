@@ -36,9 +36,9 @@ record ManagedTasks(ClusterMember member, Host host) {
             String id, String name, String service, String node, TaskSpec spec, State state, Instant since, String why)
             implements SwarmTask {}
 
-    /** The number of running tasks of a service, and the reason why others are pending. */
+    /** The number of running tasks of a service, and the reason why its remaining tasks are pending. */
     record Summary(int running, String waitsFor) {
-        /** The summary of a service without tasks, and of every service on a worker. */
+        /** The empty summary, used for services without tasks and for all services on a worker. */
         static final Summary NONE = new Summary(0, "");
     }
 
@@ -72,8 +72,8 @@ record ManagedTasks(ClusterMember member, Host host) {
     }
 
     /**
-     * Summarizes the tasks of all services, by service id. All services are planned together, because they compete for
-     * the same capacity.
+     * Returns the task summary of each service, keyed by service ID. The scheduler is run for all services together,
+     * because they compete for the same node capacity.
      */
     Map<String, Summary> summaries() throws IOException {
         Optional<? extends ClusterStore> manager = member.manager();

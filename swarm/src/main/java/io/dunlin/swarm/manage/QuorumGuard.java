@@ -18,16 +18,20 @@ import java.util.stream.Collectors;
  * node as up for seconds after a crash, and as down for a moment after it has joined.
  */
 final class QuorumGuard {
-    /** The number of probes, each of which takes a quarter of a second. A busy node may miss one. */
+    /**
+     * The maximum number of liveness probes, each of which takes 250 ms. Several are needed because a busy node may
+     * miss one.
+     */
     private static final int PROBES = 8;
 
     private QuorumGuard() {}
 
     /**
-     * Explains how the swarm would lose its quorum if a node took this role. Removing a manager counts as demoting it.
+     * Returns why the swarm would lose its quorum if the node were given this role. Removing a manager counts as
+     * demoting it.
      *
-     * @param self the id of the node whose manager is asked
-     * @return empty if the change is safe
+     * @param self the ID of the node that runs {@code manager}
+     * @return the reason, or empty if the change is safe
      */
     static Optional<String> objection(ClusterStore manager, String self, NodeEntry node, Role role) throws IOException {
         List<NodeEntry> after = new ArrayList<>(manager.read(state -> state.nodes().stream()
@@ -37,7 +41,7 @@ final class QuorumGuard {
             after.add(node);
         }
         if (node.role() == role || after.isEmpty()) {
-            return Optional.empty(); // The state machine itself refuses to demote or remove the last manager.
+            return Optional.empty(); // The state machine itself rejects demoting or removing the last manager.
         }
         Set<String> missing = after.stream().map(NodeEntry::id).collect(Collectors.toCollection(HashSet::new));
         missing.add(node.id());
@@ -46,10 +50,8 @@ final class QuorumGuard {
         List<String> unreachable = List.of();
         for (int probe = 0; probe < PROBES; probe++) {
             Set<String> heard = new HashSet<>(manager.probe(Set.copyOf(missing)));
-            heard.removeAll(
-                    manager
-                            .unreachableManagers()); // These nodes are up, but their managers do not participate in
-                                                     // Raft.
+            // Exclude nodes that are up but whose managers are not participating in Raft.
+            heard.removeAll(manager.unreachableManagers());
             missing.removeAll(heard);
             unreachable = after.stream()
                     .filter(each -> missing.contains(each.id()))
@@ -60,7 +62,7 @@ final class QuorumGuard {
                 return Optional.empty();
             }
         }
-        // Adding a reachable manager, or dropping an unreachable one, is a step towards a quorum.
+        // Allow adding a reachable manager or removing an unreachable manager, because both help to restore the quorum.
         boolean isImprovement = missing.contains(node.id()) == (role == Role.WORKER);
         return isImprovement
                 ? Optional.empty()

@@ -9,14 +9,15 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Bounds the total of everything in the cluster state whose size users choose: the settings of services, the copy of its specification that each task
- * holds, and labels. Secrets have a total of their own. A change that does not increase the total is always accepted, so that a swarm above the limit
- * can shrink.
+ * Limits the total size of the user-supplied data in the cluster state: service settings, each task's copy of its
+ * specification, and labels. Secrets have a separate limit. A change that does not increase the total is always
+ * accepted, so that a swarm that is over the limit can shrink.
  */
 final class StateSize {
     /**
-     * A twentieth of the heap, because snapshots, backups and the views of nodes each copy the state: a manager with the default heap of 128 MB runs out of
-     * memory at 16 MiB. The upper bound keeps a snapshot within one RPC frame.
+     * The size limit in bytes: 5% of the maximum heap, because snapshots, backups and per-node views each copy the
+     * cluster state. A manager with the default heap of 128 MB runs out of memory at a state size of 16 MiB. The upper
+     * bound keeps a snapshot within one RPC frame.
      */
     private static final long MAX_BYTES = (long) Math.clamp(Runtime.getRuntime().maxMemory() / 20 >> 20, 6, 32) << 20;
 
@@ -27,7 +28,7 @@ final class StateSize {
 
     private StateSize() {}
 
-    /** Returns why a command would make the state too large. */
+    /** Returns an error message if the command would make the cluster state exceed its size limit. */
     static Optional<String> violation(ClusterState state, Command command) {
         long growth = growth(state, command);
         long total = growth <= 0 ? 0 : growth + total(state);
@@ -64,8 +65,9 @@ final class StateSize {
     }
 
     /**
-     * Returns the size of a service with its tasks. The specification always counts twice, to cover the copy for a
-     * rollback: otherwise an update that shrinks it could be rejected.
+     * Returns the size of a service and its tasks, in bytes. The task specification is always counted at least twice,
+     * to reserve space for the copy that is kept for rollback. Otherwise an update that shrinks the specification could
+     * be rejected.
      */
     private static long size(ClusterState state, ServiceEntry service) {
         Map<String, String> settings = service.settings();

@@ -12,26 +12,36 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * Refuses task settings that the scheduler, the kernel or a container engine would fail on later. The rules apply before a proposal and never during
- * replay, so that logs of earlier releases keep their meaning.
+ * Rejects task settings that would later cause the scheduler, the kernel or a container engine to fail. The rules are
+ * checked before a command is proposed and never during Raft log replay, so that logs written by earlier releases keep
+ * their meaning.
  */
 public final class TaskRules {
     private static final int MAX_CPUS = 100_000;
     private static final int MILLI = 1000;
 
-    /** 256 TiB: the reservations of {@link ServiceTasks#MAX_REPLICAS} tasks still add up without overflow. */
+    /**
+     * The maximum memory limit or reservation, 256 TiB. At this size, the reservations of
+     * {@link ServiceTasks#MAX_REPLICAS} tasks can be summed without overflow.
+     */
     private static final long MAX_MEMORY = 1L << 48;
 
-    /** Linux refuses a longer argument or variable: MAX_ARG_STRLEN in execve(2), which counts the final NUL. */
+    /**
+     * The maximum length of a program argument or environment variable on Linux: MAX_ARG_STRLEN in execve(2), minus the
+     * terminating NUL.
+     */
     private static final int MAX_ARGUMENT_BYTES = (128 << 10) - 1;
 
     /**
-     * The maximum total length of all constraints and preferences, in characters. The scheduler parses them in every
-     * round.
+     * The maximum total length of all placement constraints and preferences, in characters. It is limited because the
+     * scheduler parses them on every pass.
      */
     private static final int MAX_PLACEMENT = 8 << 10;
 
-    /** The characters of an image reference. Its exact grammar is left to the engine, because Docker and Podman differ. */
+    /**
+     * Matches the characters allowed in an image reference. The exact grammar is checked by the container engine,
+     * because Docker and Podman differ.
+     */
     private static final Pattern IMAGE = Pattern.compile("[A-Za-z0-9\\[][A-Za-z0-9._:/@+\\[\\]-]*");
 
     private final List<String> violations = new ArrayList<>();
@@ -53,19 +63,19 @@ public final class TaskRules {
     }
 
     /**
-     * Checks the tasks of a new service.
+     * Validates the task settings of a new service.
      *
-     * @throws IllegalArgumentException with the first violation
+     * @throws IllegalArgumentException describing the first violation
      */
     static void check(ServiceTasks tasks) {
         refuse(new TaskRules(tasks).violations);
     }
 
     /**
-     * Checks an update. A violation that an earlier release accepted and the update leaves unchanged is tolerated, so
-     * that such a service can still be scaled.
+     * Validates the task settings of a service update. Existing violations that an earlier release accepted are
+     * tolerated if the update does not change them, so that the service can still be scaled.
      *
-     * @throws IllegalArgumentException with the first new violation
+     * @throws IllegalArgumentException describing the first new violation
      */
     public static void check(ServiceTasks before, ServiceTasks after) {
         List<String> violations = new TaskRules(after).violations;

@@ -19,7 +19,10 @@ final class TextRules {
         return find(what, text, c -> Character.isISOControl(c) || c == 0x2028 || c == 0x2029);
     }
 
-    /** Checks an argument or the value of a variable, which may contain anything that execve(2) can pass. */
+    /**
+     * Validates a program argument or an environment variable value, which may contain any character that execve(2) can
+     * pass.
+     */
     static Optional<String> argument(String what, String text) {
         return find(what, text, c -> c == 0);
     }
@@ -27,8 +30,8 @@ final class TextRules {
     private static Optional<String> find(String what, String text, IntPredicate isForbidden) {
         for (int i = 0; i < text.length(); i = text.offsetByCodePoints(i, 1)) {
             int c = text.codePointAt(i);
-            // UTF-8 cannot encode an unpaired surrogate, so the log would hold a different string from the one that was
-            // checked.
+            // UTF-8 cannot encode an unpaired surrogate, so the string stored in the Raft log would differ from the
+            // validated string.
             boolean isUnpaired = Character.getType(c) == Character.SURROGATE;
             if (isUnpaired || isForbidden.test(c)) {
                 String kind = isUnpaired
@@ -41,8 +44,8 @@ final class TextRules {
     }
 
     /**
-     * Checks the labels that are new or changed. An invalid label that an earlier release accepted does not block
-     * changes to the others.
+     * Validates only new and changed labels, so that an invalid label accepted by an earlier release does not block
+     * changes to other labels.
      */
     static Optional<String> labels(Map<String, String> before, Map<String, String> after) {
         if (size(after) > Math.max(MAX_LABELS, size(before))) {

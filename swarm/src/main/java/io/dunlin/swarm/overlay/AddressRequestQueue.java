@@ -27,7 +27,7 @@ final class AddressRequestQueue {
     private final Map<Endpoint, List<Address>> pending = new LinkedHashMap<>(); // guarded by this
     private @Nullable Endpoint inFlight; // guarded by this
 
-    /** Identifies an endpoint by the ID of its network and its name. */
+    /** Identifies an endpoint by network ID and endpoint name. */
     record Endpoint(String network, String name) {}
 
     /** Notified when the managers reject an endpoint's address claim. */
@@ -50,7 +50,7 @@ final class AddressRequestQueue {
         notifyAll();
     }
 
-    /** Cancels the endpoint's queued request, and waits for a request in flight to finish. */
+    /** Cancels the endpoint's queued request, and waits for its in-flight request, if any, to finish. */
     synchronized void drop(Endpoint endpoint) throws InterruptedException {
         pending.remove(endpoint);
         while (endpoint.equals(inFlight)) {
@@ -93,7 +93,7 @@ final class AddressRequestQueue {
             if (outcome instanceof Outcome.Refused refused) {
                 refusals.refused(endpoint, addresses, refused.text());
             }
-            return true; // do not retry: a rejected claim fails again when the endpoint is attached
+            return true; // Do not retry a rejected claim: the error is reported again when the endpoint is attached.
         } catch (Refused e) {
             return false; // the managers cannot commit changes at the moment
         } catch (IOException e) {

@@ -11,11 +11,11 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * The current failures of a background loop. A failure is logged when it first occurs, however often the loop retries, and is listed until the same
- * activity succeeds. Thread-safe.
+ * Tracks the current failures of a background loop. Each failure is logged only once, no matter how often the loop
+ * retries, and remains listed until the failed operation succeeds. Thread-safe.
  */
 public final class FailureLog {
-    /** The maximum number of listed failures, and of lines remembered as already logged. */
+    /** The maximum number of listed failures, and also the maximum number of log lines kept for deduplication. */
     private static final int MAX_ENTRIES = 1000;
 
     private final Consumer<String> log;
@@ -27,8 +27,8 @@ public final class FailureLog {
     }
 
     /**
-     * Describes a failure. An expected exception is described by its message; any other also by its type and origin,
-     * for bug reports.
+     * Formats an exception for the log. Expected exceptions are shown by message only; unexpected exceptions also
+     * include their type and top stack frame, for bug reports.
      */
     public static String describe(Throwable failure) {
         boolean isExpected = failure instanceof IOException
@@ -68,7 +68,8 @@ public final class FailureLog {
 
     private synchronized boolean remember(String activity, String line) {
         if (byActivity.size() == MAX_ENTRIES && !byActivity.containsKey(activity)) {
-            return false; // the list is full; this failure is recorded after another one is cleared
+            // The list is full. This failure will be recorded on a later retry, after another failure has been cleared.
+            return false;
         }
         boolean isNew = !line.equals(byActivity.put(activity, line)) && logged.add(line);
         if (logged.size() > MAX_ENTRIES) {
@@ -92,7 +93,7 @@ public final class FailureLog {
         byActivity.keySet().retainAll(activities);
     }
 
-    /** Returns one line for each activity that is failing now. */
+    /** Returns one line for each activity that is currently failing. */
     public synchronized List<String> all() {
         return List.copyOf(byActivity.values());
     }

@@ -19,7 +19,7 @@ public record HealthCheckOptions(
         @Nullable Duration timeout,
         @Nullable Integer retries) {
     /**
-     * Returns the service with this health check, or unchanged if there is none.
+     * Returns a copy of the service with this health check, or the service unchanged if no check is configured.
      *
      * @throws IllegalArgumentException if a setting is invalid, or is given without a check
      */

@@ -49,7 +49,10 @@ final class HeldAddresses {
         held.keySet().removeIf(endpoint -> endpoint.network().equals(network));
     }
 
-    /** Claims the addresses that are missing from the view, once each time they disappear. */
+    /**
+     * Claims the in-use addresses that are missing from the managers' allocations for this node. A claim is sent only
+     * once each time an allocation disappears.
+     */
     synchronized void reconcile(NodeView view) {
         Map<Endpoint, Set<Address>> allocated = new HashMap<>();
         view.endpoints()
@@ -66,7 +69,7 @@ final class HeldAddresses {
         });
     }
 
-    /** Records that the managers have refused a claim. */
+    /** Records that the managers have rejected an address claim. */
     synchronized void refused(Endpoint endpoint, List<Address> addresses, String reason) {
         Held each = held.get(endpoint);
         if (each != null && each.addresses.equals(addresses)) {

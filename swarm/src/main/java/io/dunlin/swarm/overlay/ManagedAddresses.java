@@ -35,14 +35,14 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * Obtains networks and addresses from the swarm's managers. Existing allocations are stored on disk, so the node
- * recovers them without a manager. Only new allocations require one.
+ * Obtains networks and addresses from the swarm's managers. Existing allocations are stored on disk, so the node can
+ * recover them while no manager is reachable. Only new allocations require a manager.
  */
 final class ManagedAddresses implements AddressAuthority {
     /** The maximum time to wait for a committed change to appear in this node's assignments. */
     private static final Duration ASSIGNMENT_TIMEOUT = Duration.ofSeconds(10);
 
-    /** The time that workloads have to return after a node restart before their addresses are released. */
+    /** The grace period for workloads to reattach after a node restart, before their addresses are released. */
     static final Duration RELEASE_DELAY = Duration.ofHours(1);
 
     private final ClusterMember membership;
@@ -52,7 +52,7 @@ final class ManagedAddresses implements AddressAuthority {
     private final HeldAddresses held = new HeldAddresses(this::claim);
     private final Consumer<Assignments> listener = this::onAssignments;
 
-    /** The endpoints that are attached to this node or are expected to be. */
+    /** The endpoints that are attached to this node or are expected to attach. */
     private final Set<AddressRequestQueue.Endpoint> expected = ConcurrentHashMap.newKeySet();
 
     private final Thread cleaner;
@@ -60,7 +60,7 @@ final class ManagedAddresses implements AddressAuthority {
     /** The networks that the node has joined, keyed by the name used to open them. */
     private final Map<String, NetworkEntry> open = new ConcurrentHashMap<>();
 
-    /** @param knowsCluster reports whether the node has, as far as it can tell, discovered all other nodes */
+    /** @param knowsCluster returns whether the node believes that it has discovered all other nodes */
     ManagedAddresses(ClusterMember membership, Host host, IpAddress dataPath, BooleanSupplier knowsCluster) {
         this.membership = membership;
         this.isUnderlayIpv4 = dataPath.isIpv4();
@@ -135,9 +135,9 @@ final class ManagedAddresses implements AddressAuthority {
     }
 
     /**
-     * Fills in the requested specification from the swarm's network.
+     * Completes the requested network specification with the settings of the swarm's network.
      *
-     * @throws IllegalStateException if the two conflict
+     * @throws IllegalStateException if the requested settings conflict with those of the swarm's network
      */
     private NetworkSpec complete(NetworkSpec requested, NetworkEntry entry) {
         List<Cidr> subnets = entry.subnets().stream()

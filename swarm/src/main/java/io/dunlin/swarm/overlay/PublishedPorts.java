@@ -18,10 +18,16 @@ import java.util.stream.IntStream;
  * numbers. Each port's host address and options are stored as opaque settings for the nodes.
  */
 public final class PublishedPorts {
-    /** The key of the comma-separated host addresses, in port order. An empty element means all addresses. */
+    /**
+     * The settings key for the comma-separated host addresses, one per published port. An empty element means all
+     * addresses.
+     */
     private static final String ADDRESSES = "publishedAt";
 
-    /** The key of the semicolon-separated {@link PortOptions}, in port order. An empty element means no options. */
+    /**
+     * The settings key for the semicolon-separated {@link PortOptions}, one per published port. An empty element means
+     * no options.
+     */
     private static final String OPTIONS = "publishedWith";
 
     private PublishedPorts() {}

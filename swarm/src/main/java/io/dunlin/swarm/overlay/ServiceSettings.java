@@ -24,7 +24,7 @@ public final class ServiceSettings {
     private ServiceSettings() {}
 
     /**
-     * Returns the entry for a new service.
+     * Returns the cluster state entry for a new service.
      *
      * @param id the new service's ID
      * @param network the ID of the service's network
@@ -45,7 +45,7 @@ public final class ServiceSettings {
     }
 
     /**
-     * Returns the specification stored in an entry.
+     * Returns the service specification stored in a cluster state entry.
      *
      * @throws IllegalStateException if this version cannot read the settings
      */
@@ -55,7 +55,8 @@ public final class ServiceSettings {
             if (JSON.readTree(service.settings().getOrDefault(SPEC, "{}")) instanceof ObjectNode stored) {
                 json.setAll(stored);
             }
-            // The entry's own fields are authoritative: the managers allocate virtual IPs after the JSON is written.
+            // The fields of the ServiceEntry override the stored JSON, because the managers allocate virtual IPs after
+            // the JSON is written.
             json.put("name", service.name())
                     .put("mode", (service.hasVip() ? Service.Mode.VIP : Service.Mode.DNS_ROUND_ROBIN).text());
             service.vips().stream().map(Address::toString).forEach(json.putArray("vips")::add);

@@ -19,7 +19,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Validates what swarm nodes announce against the allocations that this node last received. Immutable. */
+/**
+ * Validates the gossip announcements of other nodes against the latest address and service allocations received from
+ * the managers. Immutable.
+ */
 final class SwarmAllocations implements Allocations {
     private final Map<Integer, Network> byVni = new HashMap<>();
 
@@ -29,7 +32,10 @@ final class SwarmAllocations implements Allocations {
         final Map<IpAddress, String> owners = new HashMap<>();
         final Set<IpAddress> vips = new HashSet<>();
 
-        /** The services that each node has tasks for. Every node with an address in the network has an entry. */
+        /**
+         * The names of the services that have tasks on each node, keyed by node. Every node with an address in the
+         * network has an entry.
+         */
         final Map<String, Set<String>> servicesByNode = new HashMap<>();
 
         /** The services by name. A value is empty if this version cannot read the service's settings. */
@@ -95,7 +101,10 @@ final class SwarmAllocations implements Allocations {
         return network == null || node.equals(network.owners.get(address));
     }
 
-    /** In an attachable network, any endpoint may join any service: {@code endpoint attach --service} does that. */
+    /**
+     * Returns whether the node may announce backends of the service. In an attachable network any node may, because
+     * {@code endpoint attach --service} can add any endpoint to any service.
+     */
     @Override
     public boolean mayServe(String node, Vni vni, String service) {
         Network network = byVni.get(vni.value());
@@ -106,8 +115,9 @@ final class SwarmAllocations implements Allocations {
     }
 
     /**
-     * Any node may announce a service exactly as the managers define it. A service unknown to them, such as one from a
-     * configuration file, is accepted only from a node in the network, and only with unallocated virtual IPs.
+     * Returns whether the node may announce this service definition. Any node may announce a definition that exactly
+     * matches the managers' definition. A service unknown to the managers, such as one from a configuration file, is
+     * accepted only from a node in the network, and only if its virtual IPs are unallocated.
      */
     @Override
     public boolean mayDefine(String node, Vni vni, ServiceSpec service) {

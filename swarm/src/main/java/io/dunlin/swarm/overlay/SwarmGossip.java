@@ -50,7 +50,7 @@ public final class SwarmGossip implements AutoCloseable {
     }
 
     /**
-     * Returns the configuration with which to start gossip.
+     * Returns the gossip configuration for this node.
      *
      * @param dataPath the node's local underlay address
      * @param advertise the address at which other nodes reach this host

@@ -20,7 +20,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Connects an overlay node to the managers of its swarm. */
 public final class SwarmManagers implements Managers {
-    /** The time for gossip to reach all nodes. A node that has discovered no peer by then assumes that it has none. */
+    /**
+     * The time allowed for peer discovery through gossip. A node that has discovered no peers by then assumes that it
+     * is the only node.
+     */
     private static final Duration DISCOVERY_TIME = Duration.ofSeconds(2);
 
     private static final long NEVER = Long.MAX_VALUE;

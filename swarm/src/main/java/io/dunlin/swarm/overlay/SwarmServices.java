@@ -83,7 +83,9 @@ public final class SwarmServices implements AutoCloseable {
         }
     }
 
-    /** Returns one line for each current reason why this node does not offer a service. Thread-safe. */
+    /**
+     * Returns the current errors that prevent this node from applying a swarm service, one line per error. Thread-safe.
+     */
     public List<String> failures() {
         return Stream.concat(failures.all().stream(), unreadable.all().stream()).toList();
     }

@@ -24,8 +24,8 @@ public final class SwarmSettings {
     }
 
     /**
-     * Returns the same file as {@link #ring}, after deleting it if it is corrupt. A swarm node does not depend on the
-     * file: the managers supply the gossip key, and the other nodes supply the data-path keys.
+     * Returns the default key ring file, first deleting it if it is corrupt. Deleting it is safe for a swarm node,
+     * because the managers supply the gossip key and the other nodes supply the data-path keys.
      *
      * @param log receives a log line if the file is deleted
      */
@@ -36,16 +36,16 @@ public final class SwarmSettings {
         } catch (KeyRingException e) {
             Files.delete(ring);
             log.accept(
-                    "discarded the damaged " + e.getMessage() + ". The node will fetch the keys from the swarm again");
+                    "discarded the corrupt " + e.getMessage() + ". The node will fetch the keys from the swarm again");
         }
         return ring;
     }
 
     /**
-     * Returns the node's configuration with the name and gossip settings of the swarm.
+     * Returns the node's configuration with the node name and gossip settings assigned by the swarm.
      *
-     * @param part the node's membership, which must have received assignments. Its name has a suffix if another node
-     *     already had the configured name
+     * @param part the node's membership, which must have received its assignments. The assigned name has a suffix if
+     *     another node already had the configured name
      * @param gossip the swarm's gossip configuration
      */
     public static NodeConfig complete(NodeConfig config, ClusterMember part, GossipConfig gossip) {

@@ -24,7 +24,7 @@ public final class TaskSettings {
     private TaskSettings() {}
 
     /**
-     * Returns the form that the managers store.
+     * Converts a task specification and its scheduling settings to their cluster state representation.
      *
      * @throws IllegalArgumentException if a placement constraint is invalid, or the replica count is too high
      */

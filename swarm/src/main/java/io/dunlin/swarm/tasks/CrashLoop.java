@@ -5,8 +5,9 @@ import io.dunlin.cluster.state.TaskPhase;
 import java.time.Duration;
 
 /**
- * Counts the consecutive short runs of one task. Managers store only a task's current phase, so a task that keeps crashing would look healthy between two crashes.
- * Its node therefore reports the count together with the phase. Not thread-safe.
+ * Detects a crash loop by counting a task's consecutive failures shortly after startup. Managers store only a task's
+ * current phase, so a task that keeps crashing would look healthy between crashes. The node therefore reports the
+ * failure count together with the phase. Not thread-safe.
  */
 public final class CrashLoop {
     /** A task that has run for this long is no longer in a crash loop. */
@@ -25,7 +26,10 @@ public final class CrashLoop {
         lastCause = cause;
     }
 
-    /** Returns the text to report when the task runs again; empty unless it has failed repeatedly. */
+    /**
+     * Returns the status message to report after the task is restarted, or an empty string unless the task has failed
+     * repeatedly.
+     */
     String describe() {
         return failures < 2 ? "" : PREFIX + failures + " times in a row; last: " + lastCause;
     }

@@ -18,16 +18,16 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * Detects the nodes whose tasks must be rescheduled. A node is lost only if gossip reports it down and no manager has
- * contact with it either: one of the two signals may be a partial network failure, during which the node's tasks keep
- * working. Runs on its own thread, because a probe blocks.
+ * Detects the nodes whose tasks must be rescheduled. A node is considered lost only if gossip reports it down and no
+ * manager has contact with it. Either signal alone may indicate a partial network failure, during which the node's
+ * tasks keep working. Runs on its own thread, because probes block.
  */
 final class LostNodes implements AutoCloseable {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
     /**
-     * The interval at which a node that gossip reports down is probed again once it has been found alive or lost, in
-     * nanoseconds.
+     * The interval between liveness probes, in nanoseconds, for a node that gossip reports down and that an earlier
+     * probe has already classified as alive or lost.
      */
     private static final long REPROBE_NANOS = Duration.ofSeconds(2).toNanos();
 
@@ -35,12 +35,15 @@ final class LostNodes implements AutoCloseable {
     private static final int MAX_MISSES = 6;
 
     /**
-     * The weight of a missed probe in which all managers took part. While a manager is unreachable, a live node may
-     * still be waiting for that manager, so more probes are needed.
+     * The number of misses counted for a failed probe when all managers are reachable. If a manager is unreachable, a
+     * failed probe counts only once, because a live node may still be waiting for that manager.
      */
     private static final int FULL_PROBE_WEIGHT = 3;
 
-    /** The number of consecutive failed rounds before the failure is reported. A leader election causes fewer. */
+    /**
+     * The number of consecutive failed probe rounds before an error is reported. It is high enough to tolerate a leader
+     * election.
+     */
     private static final int FAILURES_BEFORE_REPORT = 25;
 
     private static final String PROBING = "cannot determine which nodes are down";
@@ -52,7 +55,7 @@ final class LostNodes implements AutoCloseable {
     private final Thread thread;
     private volatile Set<String> lost = Set.of();
 
-    /** The probe state of each node that gossip reports down, by node id. Confined to the detector's thread. */
+    /** The probe state of each node that gossip reports down, keyed by node ID. Confined to the detector's thread. */
     private final Map<String, Probe> probes = new HashMap<>();
 
     private int failures; // confined to the detector's thread
@@ -60,7 +63,7 @@ final class LostNodes implements AutoCloseable {
     private record Probe(long at, int misses) {}
 
     /**
-     * Creates the detector, which does nothing before {@link #start}.
+     * Creates the detector, which does nothing until {@link #start} is called.
      *
      * @param gossipMembers supplies the names of the nodes that gossip reports up
      */
@@ -76,7 +79,7 @@ final class LostNodes implements AutoCloseable {
         thread.start();
     }
 
-    /** Returns the ids of the lost nodes. */
+    /** Returns the IDs of the lost nodes. */
     Set<String> now() {
         return lost;
     }
@@ -105,7 +108,7 @@ final class LostNodes implements AutoCloseable {
             failures = 0;
             failureLog.clear(PROBING);
         } catch (IOException | RuntimeException | Error e) {
-            // The previous result stays valid until the next round.
+            // Keep the previous probe results until the next round.
             if (++failures >= FAILURES_BEFORE_REPORT && !Thread.currentThread().isInterrupted()) {
                 failureLog.raise(PROBING, e);
             }
@@ -138,8 +141,8 @@ final class LostNodes implements AutoCloseable {
     }
 
     /**
-     * Returns whether a node is due for a probe. After a miss it is probed in every round, until it answers or counts
-     * as lost.
+     * Returns whether a node is due for a probe. After a missed probe, the node is probed in every round until it
+     * responds or is declared lost.
      */
     private boolean isDue(String id, long now) {
         Probe probe = probes.get(id);

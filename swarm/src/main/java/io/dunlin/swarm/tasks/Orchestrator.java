@@ -59,22 +59,25 @@ import java.util.stream.Stream;
  * the cause is gone.
  */
 public final class Orchestrator implements AutoCloseable {
-    /** The interval between two rounds. A round over an unchanged state costs almost nothing. */
+    /** The interval between reconciliation rounds. A round is very cheap if the cluster state has not changed. */
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
-    /** The interval between two rounds on a node that is not the leader. */
+    /** The interval between reconciliation rounds on a node that is not the leader. */
     private static final Duration IDLE_POLL_INTERVAL = Duration.ofMillis(500);
 
     /**
-     * How long a new leader, or the first service with tasks, waits for all nodes to report their capacity. Without
-     * this wait the first node to report would get every task.
+     * How long the scheduler waits for all nodes to report their capacity, after a leader change or after the first
+     * service with tasks is created. Without this wait, the first node to report would be assigned every task.
      */
     private static final Duration CAPACITY_TIMEOUT = Duration.ofSeconds(1);
 
-    /** Requests fail for less than this time during a leader election, so shorter outages are not reported. */
+    /** How long requests may fail before an error is reported. It is long enough to tolerate a leader election. */
     private static final Duration ELECTION_GRACE = Duration.ofSeconds(5);
 
-    /** The delay before a service whose planning or rollback has failed is planned again, if nothing else changes. */
+    /**
+     * The delay before scheduling is retried for a service whose scheduling or rollback has failed, unless the cluster
+     * state changes first.
+     */
     private static final Duration ERROR_RETRY = Duration.ofSeconds(5);
 
     private static final String SCHEDULING = "cannot schedule tasks";
@@ -95,7 +98,7 @@ public final class Orchestrator implements AutoCloseable {
     private long lastSuccess;
     private Map<String, String> waiting = new HashMap<>();
 
-    /** The inputs of the latest plan. Planning is skipped while they are unchanged. */
+    /** The inputs of the latest scheduling pass. Scheduling is skipped while they are unchanged. */
     private record PlanInputs(long changes, Set<String> lost, Set<String> unresponsive) {
         static final PlanInputs UNKNOWN = new PlanInputs(-1, Set.of(), Set.of());
     }
@@ -157,7 +160,10 @@ public final class Orchestrator implements AutoCloseable {
         }
     }
 
-    /** Runs one round. Returns whether the next round is due after the short interval. */
+    /**
+     * Runs one reconciliation round. Returns true to run the next round after {@link #POLL_INTERVAL}, or false to wait
+     * for {@link #IDLE_POLL_INTERVAL}.
+     */
     boolean runRound() {
         try {
             Optional<? extends ClusterStore> manager = member.manager();
@@ -214,7 +220,7 @@ public final class Orchestrator implements AutoCloseable {
         boolean hasTasks =
                 !step.command().started().isEmpty() || !step.command().stopped().isEmpty();
         if (hasTasks) {
-            seen = PlanInputs.UNKNOWN; // Forces a new plan in the next round.
+            seen = PlanInputs.UNKNOWN; // Forces another scheduling pass in the next round.
             commit(manager, step.command());
         }
         for (Map.Entry<String, String> failing : step.failing().entrySet()) {
@@ -235,8 +241,8 @@ public final class Orchestrator implements AutoCloseable {
     }
 
     /**
-     * Commits a command. A stale plan is not a failure: another plan was committed in the meantime, and the next round
-     * starts from it.
+     * Commits a command. A scheduling plan that is rejected as stale is not an error: another plan was committed in the
+     * meantime, and the next round works from the updated state.
      */
     private static void commit(ClusterStore manager, Command command) throws IOException {
         if (manager.change(command) instanceof Outcome.Refused refused && refused.reason() != Outcome.Reason.STALE) {
@@ -244,7 +250,7 @@ public final class Orchestrator implements AutoCloseable {
         }
     }
 
-    /** Returns whether every live node has reported its capacity, or the time for that has expired. */
+    /** Returns whether every live node has reported its capacity, or {@link #CAPACITY_TIMEOUT} has elapsed. */
     private boolean haveNodesReported(ClusterStore manager, Set<String> missing) throws IOException {
         return host.nanoClock().getAsLong() - activeSince > CAPACITY_TIMEOUT.toNanos()
                 || manager.read(state -> state.nodes().stream()

@@ -8,7 +8,7 @@ import java.io.IOException;
 /**
  * A manager's request to a node for the output of one of its tasks. It is sent as JSON.
  *
- * @param task the task's id
+ * @param task the task's ID
  * @param position the {@link TaskOutput} position to continue from; empty to get the last lines
  * @param lines the number of lines to return if there is no position
  * @param mostBytes the maximum size of the returned text, in bytes

@@ -10,8 +10,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 
 /**
- * Tracks which of a node's runners can start tasks. A runner that was ready once stays ready, because the restart of a
- * container engine is no reason to reschedule its containers. Thread-safe.
+ * Tracks which of a node's task runners can start tasks. Once a runner has become ready it stays ready, so that a
+ * container engine restart does not cause its containers to be rescheduled. Thread-safe.
  */
 final class ReadyRunners {
     private final List<TaskRunner> waiting;

@@ -43,14 +43,17 @@ import org.jspecify.annotations.Nullable;
  * and each task has a {@link TaskSupervisor} with its own thread. {@link Orchestrator} describes the whole flow.
  */
 public final class TaskAgent implements AutoCloseable {
-    /** The interval at which the agent reconciles without new assignments, to retry whatever has failed. */
+    /**
+     * The interval at which the agent reconciles when no new assignments arrive, in order to retry failed operations.
+     */
     private static final Duration RETRY_INTERVAL = Duration.ofSeconds(5);
 
     /** How long a shutdown waits for the managers to accept this node's reports. */
     private static final Duration SHUTDOWN_REPORT_TIMEOUT = Duration.ofSeconds(2);
 
     /**
-     * The maximum size of task output in one response, in bytes. Managers accept at most 1 MiB from a worker at once.
+     * The maximum size of task output in one response, in bytes. Managers accept at most 1 MiB in one request from a
+     * worker.
      */
     private static final int MAX_OUTPUT_BYTES = 256 << 10;
 
@@ -67,17 +70,18 @@ public final class TaskAgent implements AutoCloseable {
     private final TaskReports reports;
 
     /**
-     * The runners that have yet to stop the tasks left from an earlier run of the node. Confined to the agent's thread.
+     * The task runners that have not yet cleaned up orphaned tasks from before the node restarted. Confined to the
+     * agent's thread.
      */
     private final List<TaskRunner> unswept = new ArrayList<>();
 
     /**
-     * The reason why a task could not be started, by task id, so that each reason is reported once. Confined to the
+     * The last start error of each task, keyed by task ID, so that each error is reported only once. Confined to the
      * agent's thread.
      */
     private final Map<String, String> refused = new HashMap<>();
 
-    private final Map<String, TaskSupervisor> supervisors = new HashMap<>(); // by task id; guarded by this
+    private final Map<String, TaskSupervisor> supervisors = new HashMap<>(); // keyed by task ID; guarded by this
     private final BlockingQueue<Assignments> latest = new ArrayBlockingQueue<>(1);
     private final Consumer<Assignments> listener = this::onAssignments;
     private final Thread thread;
@@ -185,7 +189,7 @@ public final class TaskAgent implements AutoCloseable {
         unswept.removeIf(runner -> sweep(runner, desired));
         synchronized (this) {
             if (isClosed) {
-                return; // The agent was closed during the sweep.
+                return; // The agent was closed while orphaned tasks were being cleaned up.
             }
             supervisors.forEach((id, task) -> {
                 if (!desired.contains(id)) {
@@ -196,7 +200,7 @@ public final class TaskAgent implements AutoCloseable {
                 if (!supervisors.containsKey(task.id())) {
                     if (!task.isWanted()) {
                         ready.all().forEach(runner -> forget(runner, task.id()));
-                        // The task belongs to an earlier run of this node.
+                        // The task was started before this node restarted.
                         reports.report(task.id(), TaskPhase.ENDED, "");
                     } else if (!task.isComplete()) {
                         startTask(view, task);
@@ -208,8 +212,9 @@ public final class TaskAgent implements AutoCloseable {
     }
 
     /**
-     * Reports the kinds of tasks that this node can run. The kinds of its current tasks are included, so that a node
-     * that starts before its container engine keeps containers that may still be running.
+     * Reports the node's capacity and the kinds of tasks that it can run. The kinds of its current tasks are always
+     * included. Otherwise, a node that starts before its container engine would lose containers that may still be
+     * running.
      */
     private void reportCapacity() {
         List<String> kinds = Stream.concat(
@@ -283,8 +288,8 @@ public final class TaskAgent implements AutoCloseable {
     }
 
     /**
-     * Rejects a NUL in an environment variable. Earlier releases accepted one, and the JDK and container engines reject
-     * it with a message that reveals the value.
+     * Rejects a NUL character in an environment variable. Earlier releases accepted NUL, and the JDK and container
+     * engines reject it with an error message that reveals the variable's value.
      */
     private static void rejectNul(TaskSpec spec) {
         boolean isProcess = spec.kind().equals(TaskSpec.PROGRAM) || spec.kind().equals(TaskSpec.IMAGE);
@@ -313,8 +318,8 @@ public final class TaskAgent implements AutoCloseable {
     }
 
     /**
-     * Returns the TCP ports on which a task must listen before it receives traffic: the targets of the service's ports
-     * and of its published ports.
+     * Returns the TCP ports on which a task must listen before it receives traffic: the target ports of the service's
+     * ports and published ports.
      */
     private static Set<Integer> ports(ServiceEntry service) {
         ServiceSpec spec = ServiceSettings.spec(service);
@@ -350,7 +355,7 @@ public final class TaskAgent implements AutoCloseable {
     }
 
     private void stopTasks() throws InterruptedException {
-        // Otherwise the managers would reschedule the tasks on this node.
+        // Report that this node runs no tasks, so that the managers do not reschedule the stopped tasks on it.
         reports.offer(new NodeCapacity(List.of(), capacity));
         reports.flush(SHUTDOWN_REPORT_TIMEOUT);
         Set<TaskSupervisor> all;

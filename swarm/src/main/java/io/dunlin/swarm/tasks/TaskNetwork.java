@@ -4,7 +4,8 @@ import io.dunlin.node.OverlayNetwork;
 import java.io.IOException;
 
 /**
- * One task's reference to its network. The node stays in the network while the task is assigned to it. Not thread-safe.
+ * One task's reference to its network. The node stays attached to the network as long as the task is assigned to the
+ * node. Not thread-safe.
  */
 final class TaskNetwork {
     private final TaskNetworks networks;

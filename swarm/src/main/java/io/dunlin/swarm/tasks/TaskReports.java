@@ -20,12 +20,15 @@ import org.jspecify.annotations.Nullable;
  * and only the latest state of each task is sent. Thread-safe.
  */
 final class TaskReports implements AutoCloseable {
-    /** The maximum length of a status message, which is the length that managers store. */
+    /** The maximum length of a task status message. Managers do not store longer messages. */
     private static final int MAX_MESSAGE_LENGTH = 500;
 
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(500);
 
-    /** Keeps one command below the 1 MiB that managers accept from a worker, even if every text has its full length. */
+    /**
+     * The maximum number of task reports per command. This keeps a command below the 1 MiB that managers accept from a
+     * worker, even if every status message has the maximum length.
+     */
     private static final int MAX_REPORTS = 500;
 
     private static final String REPORTING = "cannot report the state of this node's tasks";
@@ -97,15 +100,15 @@ final class TaskReports implements AutoCloseable {
             failures.clear(REPORTING);
             return true;
         } catch (IOException e) {
-            return false; // There is no manager or no quorum, which the node reports elsewhere.
-            // This includes a response that only later versions can parse.
+            return false; // No manager is reachable or there is no quorum; the node reports that separately.
+            // The manager may also have sent a response that only later versions can parse.
         } catch (RuntimeException | Error e) {
             failures.raise(REPORTING, e);
             return false;
         }
     }
 
-    /** Completes a send. A report that was not accepted is queued again, unless a newer one has replaced it. */
+    /** Finishes a send attempt. A report that was not accepted is requeued, unless a newer report has replaced it. */
     private synchronized void completeSend(Command command, boolean isHeard) {
         isSending = false;
         notifyAll();

@@ -47,22 +47,22 @@ record TaskRun(
     private static final Duration SLOW_POLL_INTERVAL = Duration.ofMillis(250);
     private static final Duration NETWORK_POLL_INTERVAL = Duration.ofSeconds(2);
 
-    /** A task that takes longer to start reports what it is waiting for. */
+    /** The startup time after which a task's status reports what the task is waiting for. */
     private static final Duration SLOW_START = Duration.ofSeconds(5);
 
-    /** A task that takes longer to start is reported as failed, although it may still become ready. */
+    /** The startup time after which a task is reported as failed, although it may still become ready. */
     private static final Duration START_TIMEOUT = Duration.ofMinutes(1);
 
     /** The time that all nodes need to learn that a task is draining. */
     private static final Duration PROPAGATION_DELAY = Duration.ofSeconds(1);
 
-    /** The longest drain that a network accepts. */
+    /** The maximum drain timeout that a network accepts. */
     private static final Duration MAX_DRAIN = Duration.ofHours(24);
 
     private static final int NO_SUCH_PROGRAM = 127;
 
     /**
-     * The result of one run.
+     * The result of one execution of a task.
      *
      * @param isFinal whether the task is finished and must not be restarted
      * @param text a human-readable reason
@@ -147,7 +147,7 @@ record TaskRun(
 
     /**
      * Reattaches the task if the node has left and rejoined its network, which happens when the network's settings
-     * change. Returns why that failed; empty on success.
+     * change. Returns an error message, or an empty string on success.
      */
     private String reattach() {
         try {
@@ -187,8 +187,8 @@ record TaskRun(
     }
 
     /**
-     * Returns whether the task has passed its health check. A backend counts as healthy until its first check fails, so
-     * its state is ignored until that check has had time to complete.
+     * Returns whether the task has passed its health check. A new backend is assumed healthy until its first check
+     * fails, so this method returns false until the first check has had time to complete.
      */
     private boolean isHealthy(long registeredAt) throws IOException {
         Duration first = network.get().services().status(order.service()).stream()

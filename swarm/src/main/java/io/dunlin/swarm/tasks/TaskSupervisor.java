@@ -20,7 +20,7 @@ final class TaskSupervisor {
     private static final Duration INITIAL_BACKOFF = Duration.ofMillis(500);
     private static final Duration MAX_BACKOFF = Duration.ofSeconds(30);
 
-    /** A run that lasts longer than this resets the backoff. */
+    /** The restart backoff is reset if the task ran for longer than this duration. */
     private static final Duration BACKOFF_RESET = Duration.ofSeconds(10);
 
     /** The number of attempts to stop a task while the host shuts down. */
@@ -49,9 +49,9 @@ final class TaskSupervisor {
     record Assignment(String id, String service, int slot, TaskSpec spec, Set<Integer> ports, SecretCache secrets) {}
 
     /**
-     * Creates the supervisor, which does nothing before {@link #start}.
+     * Creates the supervisor, which does nothing until {@link #start} is called.
      *
-     * @param onStopped runs once the task has stopped and has been cleaned up
+     * @param onStopped called after the task has stopped and has been cleaned up
      */
     TaskSupervisor(
             Assignment assignment,
@@ -125,7 +125,7 @@ final class TaskSupervisor {
 
     // ------------------------------------------------------------------ the supervisor's thread
 
-    /** Supervises the task. Returns whether it has stopped permanently and can be forgotten. */
+    /** Supervises the task. Returns whether the task has stopped permanently, so that its state can be discarded. */
     private boolean run() {
         Duration backoff = INITIAL_BACKOFF;
         var crashes = new CrashLoop();
@@ -159,7 +159,7 @@ final class TaskSupervisor {
             reports.report(assignment.id(), TaskPhase.ENDED, "");
             return true;
         } catch (InterruptedException e) {
-            return false; // The task was released, or could not be stopped.
+            return false; // The supervisor was closed without stopping the task, or the task could not be stopped.
         } catch (ExecutionException e) {
             throw new IllegalStateException("the stop request never completes exceptionally", e);
         }
@@ -186,7 +186,7 @@ final class TaskSupervisor {
         }
     }
 
-    /** Lets a stop request interrupt this thread. Returns false if the request has already arrived. */
+    /** Allows a stop request to interrupt this thread. Returns false if a stop has already been requested. */
     private synchronized boolean beginInterruptible() {
         isInterruptible = !stopRequested.isDone();
         return isInterruptible;
@@ -195,12 +195,12 @@ final class TaskSupervisor {
     private synchronized void endInterruptible() {
         isInterruptible = false;
         if (!isReleased) {
-            // Clears the interrupt of a stop request, which has been recorded by now.
+            // Clear the interrupt caused by a stop request; the request itself is already recorded in stopRequested.
             var _ = Thread.interrupted();
         }
     }
 
-    /** Runs the task once, and returns after that run has been stopped and cleaned up. */
+    /** Runs the task once, and returns after it has been stopped and cleaned up. */
     private TaskRun.Outcome runOnce(String restarts) throws InterruptedException {
         reports.report(assignment.id(), TaskPhase.STARTING, "");
         @Nullable RunningTask task = null;
@@ -243,8 +243,8 @@ final class TaskSupervisor {
     }
 
     /**
-     * Stops a task, and retries until that succeeds: once the managers learn that it has stopped, they start it
-     * elsewhere.
+     * Stops a task, retrying until that succeeds. The task must really have stopped before it is reported as stopped,
+     * because the managers then start it on another node.
      */
     private void stop(RunningTask task) throws InterruptedException {
         for (int tries = 1; ; tries++) {

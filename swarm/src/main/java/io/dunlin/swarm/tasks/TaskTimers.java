@@ -44,7 +44,7 @@ final class TaskTimers {
         }
     }
 
-    /** Returns the ids of the nodes that have not acknowledged an assignment or a stop request in time. */
+    /** Returns the IDs of the nodes that have not acknowledged a task assignment or a stop request in time. */
     Set<String> unresponsiveNodes() {
         long time = nanoClock.getAsLong();
         return tasks.values().stream()
@@ -53,7 +53,7 @@ final class TaskTimers {
                 .collect(Collectors.toSet());
     }
 
-    /** Returns how long each running task has been running, by task id. */
+    /** Returns the uptime of each running task, keyed by task ID. */
     Map<String, Duration> running() {
         long time = nanoClock.getAsLong();
         return tasks.entrySet().stream()
