@@ -11,13 +11,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * The command-line arguments of {@code benchmarks/run}.
  *
- * @param form the length of the run
+ * @param runLength the length of the run
  * @param json the file for JMH's JSON results, or null to write none
  * @param jvm additional arguments for the forked JVMs
  * @param benchmarks regular expressions that select benchmarks by name; if empty, all are run
  * @param showsHelp whether to print only the help text
  */
-record Arguments(RunLength form, @Nullable Path json, List<String> jvm, List<String> benchmarks, boolean showsHelp) {
+record Arguments(
+        RunLength runLength, @Nullable Path json, List<String> jvm, List<String> benchmarks, boolean showsHelp) {
     static final String HELP = """
             benchmarks/run [--short | --long] [--json FILE] [--jvm ARGUMENT]... [REGEX]...
             Run the JMH benchmarks of the data path. Fails if a benchmark fails or allocates unexpectedly.
@@ -58,22 +59,22 @@ record Arguments(RunLength form, @Nullable Path json, List<String> jvm, List<Str
      * @throws IllegalArgumentException if it is invalid, with a one-line message
      */
     static Arguments of(String... args) {
-        RunLength form = RunLength.SHORT;
+        RunLength runLength = RunLength.SHORT;
         Path json = null;
         var jvm = new ArrayList<String>();
         var benchmarks = new ArrayList<String>();
         boolean showsHelp = false;
         for (int i = 0; i < args.length; i++) {
             switch (args[i]) {
-                case "--short" -> form = RunLength.SHORT;
-                case "--long" -> form = RunLength.LONG;
+                case "--short" -> runLength = RunLength.SHORT;
+                case "--long" -> runLength = RunLength.LONG;
                 case "--json" -> json = writable(valueOf(args, i++));
                 case "--jvm" -> jvm.add(valueOf(args, i++));
                 case "--help", "-h" -> showsHelp = true;
                 default -> benchmarks.add(regex(args[i]));
             }
         }
-        return new Arguments(form, json, List.copyOf(jvm), List.copyOf(benchmarks), showsHelp);
+        return new Arguments(runLength, json, List.copyOf(jvm), List.copyOf(benchmarks), showsHelp);
     }
 
     private static String valueOf(String[] args, int option) {

@@ -31,16 +31,16 @@ public class ChecksumBenchmark {
     public static class Packet {
         private PacketBatch batch;
         private Memory memory;
-        private int at;
+        private int offset;
 
         @Setup
         public void fill() {
             batch = new PacketBatch(1, 65_535);
             memory = batch.memory();
-            at = batch.nextStart();
+            offset = batch.nextStart();
             var bytes = new byte[65_535];
             new Random(1).nextBytes(bytes);
-            memory.put(at, bytes);
+            memory.put(offset, bytes);
         }
 
         @TearDown
@@ -58,13 +58,14 @@ public class ChecksumBenchmark {
 
     @Benchmark
     public long sum(Packet on, Length length) {
-        return InternetChecksum.sum(on.memory, on.at, length.bytes);
+        return InternetChecksum.sum(on.memory, on.offset, length.bytes);
     }
 
     /** Checksums one segment of a TCP GSO packet: the IPv4 header, a TCP header with timestamps, and the payload. */
     @Benchmark
     public long segment(Packet on) {
-        return InternetChecksum.sum(on.memory, on.at, 20)
-                ^ InternetChecksum.sum(on.memory, on.at + 20, 32) + InternetChecksum.sum(on.memory, on.at + 52, 1448);
+        return InternetChecksum.sum(on.memory, on.offset, 20)
+                ^ InternetChecksum.sum(on.memory, on.offset + 20, 32)
+                        + InternetChecksum.sum(on.memory, on.offset + 52, 1448);
     }
 }

@@ -31,7 +31,7 @@ import org.openjdk.jmh.annotations.TearDown;
 public class HeaderBenchmark {
     private PacketBatch batch;
     private Memory memory;
-    private int at;
+    private int offset;
 
     // These fields are not final, to prevent constant folding.
     private int vni = 4096;
@@ -45,7 +45,7 @@ public class HeaderBenchmark {
     public void fill() {
         batch = new PacketBatch(1, 65_535);
         memory = batch.memory();
-        at = batch.start(Batches.add(
+        offset = batch.start(Batches.add(
                 batch,
                 Ipv4Packet.of("10.0.0.2", "10.0.0.3")
                         .carrying(Transport.udp(1, 2, new byte[1400]))
@@ -59,22 +59,22 @@ public class HeaderBenchmark {
 
     @Benchmark
     public void ethernet() {
-        EthernetHeader.write(memory, at, destinationMac, sourceMac, EthernetHeader.TYPE_IPV4);
+        EthernetHeader.write(memory, offset, destinationMac, sourceMac, EthernetHeader.TYPE_IPV4);
     }
 
     @Benchmark
     public void vxlan() {
-        VxlanHeader.write(memory, at, vni);
+        VxlanHeader.write(memory, offset, vni);
     }
 
     @Benchmark
     public void ipv4() {
-        Ipv4Header.write(memory, at, 1428, 64, IpProtocol.UDP, source, destination);
+        Ipv4Header.write(memory, offset, 1428, 64, IpProtocol.UDP, source, destination);
     }
 
     @Benchmark
     public void ipv6() {
-        Ipv6Header.write(memory, at, 1408, IpProtocol.UDP, 64, sourceHigh, source, sourceHigh, destination);
+        Ipv6Header.write(memory, offset, 1408, IpProtocol.UDP, 64, sourceHigh, source, sourceHigh, destination);
     }
 
     /** Prepends the Ethernet and VXLAN headers to a packet, and strips them again. */

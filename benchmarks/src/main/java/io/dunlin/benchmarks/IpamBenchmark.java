@@ -44,7 +44,7 @@ public class IpamBenchmark {
 
         int grant() {
             for (int slot = first; slot < first + BATCH; slot++) {
-                pools.grantAgain(slot);
+                pools.reallocate(slot);
             }
             return first;
         }
@@ -55,7 +55,7 @@ public class IpamBenchmark {
     public Object releaseAndGrant(IpamPools pools) {
         int slot = pools.randomSlot(1);
         Object released = pools.release(slot);
-        pools.grantAgain(slot);
+        pools.reallocate(slot);
         return released;
     }
 

@@ -59,7 +59,7 @@ public class IpamPools {
     private IpamState state;
     private Subnet net;
     /** A random sample of the allocated addresses or subnets. */
-    private int[] granted;
+    private int[] allocated;
 
     private Requester[] requesters;
 
@@ -87,7 +87,7 @@ public class IpamPools {
             requesters[i] = requesters.length == 1 ? Requester.ANONYMOUS : new Requester("node-01/endpoint-" + i);
         }
         for (int i = 0; i < size; i++) {
-            numbers[i] = grant(i);
+            numbers[i] = allocate(i);
         }
         for (int left = size; left > size / 100 * percent; left--) {
             int victim = random.nextInt(left);
@@ -99,8 +99,8 @@ public class IpamPools {
         }
         // The sample has the same size at every utilization level, so that the cost of reading it does not vary between
         // runs.
-        granted = Arrays.copyOf(numbers, size / 100);
-        requesters = Arrays.copyOf(requesters, Math.min(requesters.length, granted.length));
+        allocated = Arrays.copyOf(numbers, size / 100);
+        requesters = Arrays.copyOf(requesters, Math.min(requesters.length, allocated.length));
     }
 
     private void swap(int[] numbers, int a, int b) {
@@ -118,7 +118,7 @@ public class IpamPools {
         return requesters[Math.min(slot, requesters.length - 1)];
     }
 
-    private int grant(int slot) {
+    private int allocate(int slot) {
         return switch (what) {
             case SUBNETS ->
                 (int) state.apply(new Command.RequestSubnet(requester(slot), Family.IPV4, 0))
@@ -155,18 +155,18 @@ public class IpamPools {
 
     /** Returns a random start index for {@code count} consecutive elements of the sample of allocated values. */
     int randomSlot(int count) {
-        return random.nextInt(granted.length - count + 1);
+        return random.nextInt(allocated.length - count + 1);
     }
 
     Object release(int slot) {
-        return release(granted[slot], slot);
+        return release(allocated[slot], slot);
     }
 
     /**
      * Allocates a new address or subnet to replace the released one at the given sample index, using the same
      * requester. The new value most likely differs from the old one.
      */
-    void grantAgain(int slot) {
-        granted[slot] = grant(slot);
+    void reallocate(int slot) {
+        allocated[slot] = allocate(slot);
     }
 }

@@ -68,7 +68,7 @@ public final class Suite {
     }
 
     private static ChainedOptionsBuilder options(Arguments arguments) {
-        Arguments.RunLength form = arguments.form();
+        Arguments.RunLength form = arguments.runLength();
         ChainedOptionsBuilder options = new OptionsBuilder()
                 .shouldFailOnError(true)
                 .addProfiler(GCProfiler.class)

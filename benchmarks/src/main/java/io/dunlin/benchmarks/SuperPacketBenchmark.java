@@ -58,15 +58,15 @@ public class SuperPacketBenchmark {
     @Param
     private Version version;
 
-    private PacketBatch whole;
+    private PacketBatch gsoBatch;
     private int wholeBytes;
     private int checksumFrom;
 
-    private PacketBatch cut;
+    private PacketBatch segmentBatch;
     private int cutBytes;
     private int cutSize;
     /** A copy of the first segment's headers, which coalescing modifies. */
-    private final byte[] head = new byte[MAX_HEADERS];
+    private final byte[] firstHeaders = new byte[MAX_HEADERS];
 
     private GroCoalescer coalescer;
 
@@ -74,23 +74,23 @@ public class SuperPacketBenchmark {
     public void fill() {
         byte[] packet = version.packet(Frames.payload(SEGMENTS * SEGMENT));
         wholeBytes = packet.length;
-        whole = new PacketBatch(1, 65_535);
-        Batches.add(whole, packet);
-        checksumFrom = whole.start(0) + version.header;
+        gsoBatch = new PacketBatch(1, 65_535);
+        Batches.add(gsoBatch, packet);
+        checksumFrom = gsoBatch.start(0) + version.header;
         if (segment() != SEGMENTS) {
-            throw new IllegalStateException("segmentation failed: " + whole.dropReason(0));
+            throw new IllegalStateException("segmentation failed: " + gsoBatch.dropReason(0));
         }
-        cut = new PacketBatch(1, 65_535);
-        coalescer = new GroCoalescer(cut.capacity());
-        int headers = whole.headLength(0) - ENCAPSULATION;
+        segmentBatch = new PacketBatch(1, 65_535);
+        coalescer = new GroCoalescer(segmentBatch.capacity());
+        int headers = gsoBatch.headLength(0) - ENCAPSULATION;
         cutSize = headers + SEGMENT;
         for (int k = 0; k < SEGMENTS; k++) {
-            int at = cut.nextStart() + cutBytes;
-            whole.memory().copyTo(cut.memory(), whole.head(0, k) + ENCAPSULATION, at, headers);
-            whole.memory().copyTo(cut.memory(), whole.body(0, k), at + headers, SEGMENT);
+            int offset = segmentBatch.nextStart() + cutBytes;
+            gsoBatch.memory().copyTo(segmentBatch.memory(), gsoBatch.head(0, k) + ENCAPSULATION, offset, headers);
+            gsoBatch.memory().copyTo(segmentBatch.memory(), gsoBatch.body(0, k), offset + headers, SEGMENT);
             cutBytes += cutSize;
         }
-        cut.memory().get(cut.nextStart(), head, 0, head.length);
+        segmentBatch.memory().get(segmentBatch.nextStart(), firstHeaders, 0, firstHeaders.length);
         if (join() != SEGMENTS) {
             throw new IllegalStateException("unexpected number of coalesced segments: " + coalescer.joinedSegments());
         }
@@ -98,33 +98,33 @@ public class SuperPacketBenchmark {
 
     @TearDown
     public void free() {
-        whole.close();
-        cut.close();
+        gsoBatch.close();
+        segmentBatch.close();
     }
 
     @Benchmark
     public int segment() {
-        whole.clear();
-        int index = whole.append(wholeBytes);
-        whole.setSegmentSize(index, SEGMENT);
-        whole.setChecksumPartial(index, checksumFrom, checksumFrom + 16);
-        IpCheck.check(whole, index);
-        Segmenter.check(whole, index);
-        Segmenter.cut(whole, index, ENCAPSULATION);
-        return whole.segments(index);
+        gsoBatch.clear();
+        int index = gsoBatch.append(wholeBytes);
+        gsoBatch.setSegmentSize(index, SEGMENT);
+        gsoBatch.setChecksumPartial(index, checksumFrom, checksumFrom + 16);
+        IpCheck.check(gsoBatch, index);
+        Segmenter.check(gsoBatch, index);
+        Segmenter.cut(gsoBatch, index, ENCAPSULATION);
+        return gsoBatch.segments(index);
     }
 
     @Benchmark
     public long join() {
-        cut.clear();
-        cut.memory().put(cut.nextStart(), head);
-        cut.append(cutBytes, cutSize);
+        segmentBatch.clear();
+        segmentBatch.memory().put(segmentBatch.nextStart(), firstHeaders);
+        segmentBatch.append(cutBytes, cutSize);
         coalescer.begin();
         for (int i = 0; i < SEGMENTS; i++) {
-            IpCheck.check(cut, i);
-            coalescer.add(cut, i, VNI);
+            IpCheck.check(segmentBatch, i);
+            coalescer.add(segmentBatch, i, VNI);
         }
-        coalescer.finish(cut);
+        coalescer.finish(segmentBatch);
         return coalescer.joinedSegments();
     }
 }

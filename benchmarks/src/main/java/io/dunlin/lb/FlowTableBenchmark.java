@@ -197,7 +197,7 @@ public class FlowTableBenchmark {
     }
 
     private int stamp(FlowShard shard, int record) {
-        FlowRecord.setLastSeen(shard.records(), FlowShard.at(record), next);
+        FlowRecord.setLastSeen(shard.records(), FlowShard.offset(record), next);
         return record;
     }
 

@@ -11,7 +11,7 @@ class ArgumentsTest {
     @Test
     void measuresEverythingShortlyIfNothingIsAsked() {
         assertThat(Arguments.of()).satisfies(arguments -> {
-            assertThat(arguments.form()).isEqualTo(Arguments.RunLength.SHORT);
+            assertThat(arguments.runLength()).isEqualTo(Arguments.RunLength.SHORT);
             assertThat(arguments.json()).isNull();
             assertThat(arguments.benchmarks()).isEmpty();
         });
@@ -30,7 +30,7 @@ class ArgumentsTest {
                 "Header",
                 "--json",
                 file.toString());
-        assertThat(arguments.form()).isEqualTo(Arguments.RunLength.LONG);
+        assertThat(arguments.runLength()).isEqualTo(Arguments.RunLength.LONG);
         assertThat(arguments.json()).isEqualTo(file);
         assertThat(arguments.jvm()).containsExactly("-Xint");
         assertThat(arguments.benchmarks()).containsExactly("Path", "Header");

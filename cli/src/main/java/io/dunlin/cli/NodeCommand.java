@@ -66,7 +66,7 @@ final class NodeCommand extends CommandGroup {
         abstract List<String> lines(NodesReply.Node node);
 
         /** Returns whether this command revoked the manager role of the given node. */
-        boolean endsManagerRole(NodesReply.Node node) {
+        boolean revokesManagerRole(NodesReply.Node node) {
             return false;
         }
 
@@ -76,7 +76,7 @@ final class NodeCommand extends CommandGroup {
             for (String each : nodes) {
                 for (NodesReply.Node node : control.sendAndWait(request(each)).nodes()) {
                     all.add(node);
-                    if (endsManagerRole(node)) {
+                    if (revokesManagerRole(node)) {
                         printNotice(node.name()
                                 + " may still have the swarm's root CA key. To lock it out as a manager, run"
                                 + " \"overlay-node swarm ca --rotate\" on a remaining manager.");
@@ -157,7 +157,7 @@ final class NodeCommand extends CommandGroup {
         }
 
         @Override
-        boolean endsManagerRole(NodesReply.Node node) {
+        boolean revokesManagerRole(NodesReply.Node node) {
             return true;
         }
 
@@ -202,7 +202,7 @@ final class NodeCommand extends CommandGroup {
         }
 
         @Override
-        boolean endsManagerRole(NodesReply.Node node) {
+        boolean revokesManagerRole(NodesReply.Node node) {
             return "worker".equalsIgnoreCase(role);
         }
 
@@ -236,7 +236,7 @@ final class NodeCommand extends CommandGroup {
         }
 
         @Override
-        boolean endsManagerRole(NodesReply.Node node) {
+        boolean revokesManagerRole(NodesReply.Node node) {
             return node.role().equals("manager");
         }
 

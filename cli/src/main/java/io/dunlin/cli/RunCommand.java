@@ -193,7 +193,7 @@ final class RunCommand implements Callable<Integer> {
         plan.ifPresent(each -> UnsatisfiableSettings.ofFile(each).forEach(line -> printNotice("warning: " + line)));
         checkOptions(plan);
         NodeHost host = host(plan, progress);
-        MonitoringPorts ports = watchPorts(plan);
+        MonitoringPorts ports = monitoringPorts(plan);
         FileWatcher changes = watch && config != null ? new FileWatcher(config) : null;
         var stopped = new CountDownLatch(1);
         // The hook runs on a signal, even during startup; the JVM then exits with 128 plus the signal number.
@@ -227,7 +227,7 @@ final class RunCommand implements Callable<Integer> {
                 notifier.ready(); // The node is ready for "swarm init" or "swarm join".
             }
         } catch (Exception e) {
-            abandon(host, onSignal, changes);
+            cleanUpFailedStart(host, onSignal, changes);
             throw e;
         }
         stopped.await();
@@ -235,7 +235,7 @@ final class RunCommand implements Callable<Integer> {
     }
 
     /** Cleans up after a failed start before the caller prints the reason, so that the reason is the last line of the output. */
-    private void abandon(NodeHost host, Thread onSignal, @Nullable FileWatcher changes) {
+    private void cleanUpFailedStart(NodeHost host, Thread onSignal, @Nullable FileWatcher changes) {
         try {
             Runtime.getRuntime().removeShutdownHook(onSignal);
         } catch (IllegalStateException _) {
@@ -285,7 +285,7 @@ final class RunCommand implements Callable<Integer> {
         ListenerCheck.check(metrics(plan), ui(plan), plan);
     }
 
-    private MonitoringPorts watchPorts(Optional<NodePlan> plan) {
+    private MonitoringPorts monitoringPorts(Optional<NodePlan> plan) {
         return new MonitoringPorts(metrics(plan), ui(plan));
     }
 
@@ -370,12 +370,12 @@ final class RunCommand implements Callable<Integer> {
      * file.
      */
     private NodePlan withOverrides(NodePlan plan) {
-        NodePlan served = withServers(plan);
+        NodePlan served = withDnsServers(plan);
         return docker == null ? served : served.docker(docker.toAbsolutePath());
     }
 
     /** Replaces the configured upstream DNS servers with those of {@code --dns}, if any. */
-    private NodePlan withServers(NodePlan plan) {
+    private NodePlan withDnsServers(NodePlan plan) {
         if (dns.isEmpty()) {
             return plan;
         }

@@ -266,7 +266,7 @@ final class ServiceCommand extends CommandGroup {
 
         @Override
         Output execute(ControlClient node) throws IOException {
-            return answer(
+            return toOutput(
                     node.sendAndWait(
                             CreateService.of(network(), serviceSpec, PublishedChange.parse(published), running),
                             () -> printNotice(
@@ -309,7 +309,7 @@ final class ServiceCommand extends CommandGroup {
 
         @Override
         Output execute(ControlClient node) throws IOException {
-            return answer(node.send(new InspectService(network(), service())));
+            return toOutput(node.send(new InspectService(network(), service())));
         }
     }
 
@@ -380,7 +380,7 @@ final class ServiceCommand extends CommandGroup {
 
         @Override
         Output execute(ControlClient node) throws IOException {
-            return answer(node.send(
+            return toOutput(node.send(
                     new DrainBackend(network(), service(), backend, resume ? null : time.toMillis(), resume)));
         }
     }
@@ -393,7 +393,7 @@ final class ServiceCommand extends CommandGroup {
         }
     }
 
-    static ClientCommand.Output answer(ServicesReply one) {
+    static ClientCommand.Output toOutput(ServicesReply one) {
         return new ClientCommand.Output(
                 one, one.services(), ServiceText.details(one.services().getFirst()));
     }

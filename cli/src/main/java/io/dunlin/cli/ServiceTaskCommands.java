@@ -96,7 +96,7 @@ final class ServiceTaskCommands {
     static final class Rollback extends ServiceCommand.SingleServiceCommand {
         @Override
         Output execute(ControlClient node) throws IOException {
-            return ServiceCommand.answer(node.send(UpdateService.rollBack(network(), service())));
+            return ServiceCommand.toOutput(node.send(UpdateService.rollBack(network(), service())));
         }
     }
 }

@@ -131,6 +131,6 @@ final class ServiceUpdateCommand extends ServiceCommand.SingleServiceCommand {
     @Override
     Output execute(ControlClient node) throws IOException {
         TaskChange changed = taskChange.equals(TaskChange.NONE) ? null : taskChange;
-        return ServiceCommand.answer(node.send(UpdateService.of(network(), service(), portChange, changed)));
+        return ServiceCommand.toOutput(node.send(UpdateService.of(network(), service(), portChange, changed)));
     }
 }

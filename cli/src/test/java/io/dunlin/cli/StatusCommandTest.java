@@ -21,8 +21,9 @@ class StatusCommandTest {
                 true,
                 false,
                 List.of(
-                        new StatusReply.Place("web.1", "host1", List.of("10.0.0.2"), "eth0 in /run/netns/web1"),
-                        new StatusReply.Place("db", "host2", List.of("10.0.0.13"), "")));
+                        new StatusReply.EndpointLocation(
+                                "web.1", "host1", List.of("10.0.0.2"), "eth0 in /run/netns/web1"),
+                        new StatusReply.EndpointLocation("db", "host2", List.of("10.0.0.13"), "")));
         var web = new ServicesReply.Service(
                 "backend",
                 "web",
@@ -69,8 +70,8 @@ class StatusCommandTest {
 
     @Test
     void aLargeNetworkIsNotListedInFull() {
-        List<StatusReply.Place> many = IntStream.range(0, 300)
-                .mapToObj(i -> new StatusReply.Place("e" + i, "host1", List.of(), "in memory"))
+        List<StatusReply.EndpointLocation> many = IntStream.range(0, 300)
+                .mapToObj(i -> new StatusReply.EndpointLocation("e" + i, "host1", List.of(), "in memory"))
                 .toList();
         var network = new StatusReply.Network("n", 1, List.of(), 1450, false, false, many);
         var status = new StatusReply("host1", "", List.of(), List.of(network), List.of(), null, List.of(), List.of());

@@ -106,7 +106,7 @@ public final class Daemon implements AutoCloseable {
             startOrClose(host, plan);
             return new Daemon(host);
         } catch (BadInput e) {
-            throw exported(e);
+            throw translateException(e);
         }
     }
 
@@ -137,7 +137,7 @@ public final class Daemon implements AutoCloseable {
      * Translates an internal {@link BadInput} into an exception of the public API. Throws {@link IOException} if the
      * cause was an I/O error; otherwise returns an {@link IllegalArgumentException} for the caller to throw.
      */
-    private static IllegalArgumentException exported(BadInput failure) throws IOException {
+    private static IllegalArgumentException translateException(BadInput failure) throws IOException {
         for (Throwable cause = failure.getCause(); cause != null; cause = cause.getCause()) {
             if (cause instanceof IOException && !(cause instanceof JacksonException)) {
                 throw new IOException(failure.getMessage(), failure);
@@ -173,7 +173,7 @@ public final class Daemon implements AutoCloseable {
         try {
             return host.reload().needsRestart();
         } catch (BadInput e) {
-            throw exported(e);
+            throw translateException(e);
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("interrupted while waiting for the reloaded configuration to take effect");

@@ -47,7 +47,7 @@ record AddressPool(String id) {
     }
 
     /** Returns the subnet to report to Docker. */
-    String text() {
+    String cidr() {
         return subnet().map(Cidr::toString).orElse(ANY);
     }
 

@@ -26,10 +26,10 @@ final class AliasServices {
      * A service and the local containers that use it. Containers are identified by the names of their address
      * reservations.
      */
-    private record Used(OverlayService service, Set<String> users) {}
+    private record ServiceUsage(OverlayService service, Set<String> users) {}
 
     // guarded by this
-    private final Map<Name, Used> used = new HashMap<>();
+    private final Map<Name, ServiceUsage> used = new HashMap<>();
 
     /**
      * Registers a container as a user of a service, creating the service if necessary. A service created elsewhere is
@@ -37,7 +37,7 @@ final class AliasServices {
      */
     synchronized void use(OverlayNetwork network, ServiceSpec service, String user) throws IOException {
         Name name = Name.of(network, service.name());
-        Used existing = used.get(name);
+        ServiceUsage existing = used.get(name);
         if (existing != null) {
             existing.users().add(user);
             return;
@@ -46,7 +46,7 @@ final class AliasServices {
             return; // the service is managed by the configuration file or by a command
         }
         try {
-            used.put(name, new Used(create(network, service), new HashSet<>(Set.of(user))));
+            used.put(name, new ServiceUsage(create(network, service), new HashSet<>(Set.of(user))));
         } catch (IllegalStateException e) {
             boolean isConflicting = network.services()
                     .status(service.name())
@@ -80,7 +80,7 @@ final class AliasServices {
     synchronized void release(OverlayNetwork network, List<String> services, String user) {
         for (String service : services) {
             Name name = Name.of(network, service);
-            Used existing = used.get(name);
+            ServiceUsage existing = used.get(name);
             if (existing != null
                     && existing.users().remove(user)
                     && existing.users().isEmpty()) {

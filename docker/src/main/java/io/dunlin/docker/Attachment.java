@@ -51,7 +51,7 @@ record Attachment(
                 reservation, network, addresses, endpoint, container, path, interfaceName, services, ports);
     }
 
-    Attachment settled(String interfaceName, List<String> names) {
+    Attachment withSetupComplete(String interfaceName, List<String> names) {
         return new Attachment(reservation, network, addresses, endpoint, name, sandbox, interfaceName, names, ports);
     }
 

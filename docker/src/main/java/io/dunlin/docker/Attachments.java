@@ -26,9 +26,9 @@ final class Attachments {
     }
 
     /** Reserves addresses cluster-wide for an endpoint that is about to be created. */
-    Attachment reserve(String network, List<IpAddress> wanted) throws IOException {
+    Attachment reserve(String network, List<IpAddress> requested) throws IOException {
         String name = "docker-" + HexFormat.of().toHexDigits(random.nextLong());
-        List<IpAddress> addresses = networks.overlay(network).reserveAddresses(name, wanted);
+        List<IpAddress> addresses = networks.overlay(network).reserveAddresses(name, requested);
         var reserved = Attachment.reserved(name, network, addresses);
         state.put(reserved);
         return reserved;

@@ -52,7 +52,7 @@ final class ContainerRestorer {
                             .thenComparing(this::networkName))
                     .toList();
             // Reserve all addresses first, so that none of them is allocated to another endpoint in the meantime.
-            before.forEach(this::claim);
+            before.forEach(this::reserveAddresses);
             restoreAll(before);
         });
     }
@@ -84,7 +84,7 @@ final class ContainerRestorer {
         return state.network(joined.network()).map(DockerNetwork::name).orElse("");
     }
 
-    private void claim(Attachment joined) {
+    private void reserveAddresses(Attachment joined) {
         try {
             var _ = networks.overlay(joined.network()).reserveAddresses(joined.reservation(), joined.addresses());
         } catch (IOException | RuntimeException e) {
@@ -105,7 +105,7 @@ final class ContainerRestorer {
         while (!isClosed && !waiting.isEmpty()) {
             for (Attachment each : List.copyOf(waiting)) {
                 try {
-                    Optional<EndpointSpec> spec = state.attachments().contains(each) ? place(each) : Optional.empty();
+                    Optional<EndpointSpec> spec = state.attachments().contains(each) ? locate(each) : Optional.empty();
                     if (spec.isPresent()) {
                         containers.reattach(each, spec.get());
                     }
@@ -130,7 +130,7 @@ final class ContainerRestorer {
      *
      * @return the endpoint to attach, or empty if the container has stopped
      */
-    private Optional<EndpointSpec> place(Attachment joined) throws IOException {
+    private Optional<EndpointSpec> locate(Attachment joined) throws IOException {
         Path sandbox = Path.of(joined.sandbox());
         boolean isNamespace = Files.exists(sandbox)
                 && !Files.getFileStore(sandbox).equals(Files.getFileStore(sandbox.resolveSibling(".")));

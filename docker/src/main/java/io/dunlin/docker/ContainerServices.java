@@ -47,7 +47,8 @@ final class ContainerServices {
      * @param isAttached tests whether the container is still attached. The container can stop at any time, and services
      *     added after {@link #remove} would leak
      */
-    synchronized void serve(OverlayNetwork network, Attachment container, boolean isMesh, BooleanSupplier isAttached)
+    synchronized void reconcile(
+            OverlayNetwork network, Attachment container, boolean isMesh, BooleanSupplier isAttached)
             throws IOException {
         if (!isAttached.getAsBoolean()) {
             return;
@@ -76,11 +77,11 @@ final class ContainerServices {
                 before.ports().put(port, open(network, PORTS + user, port));
             }
         }
-        List<String> gone = before.services().stream()
+        List<String> obsolete = before.services().stream()
                 .filter(service -> !serviceNames.contains(service))
                 .toList();
-        names.release(network, gone, user);
-        before.services().removeAll(gone);
+        names.release(network, obsolete, user);
+        before.services().removeAll(obsolete);
     }
 
     /**
@@ -121,12 +122,12 @@ final class ContainerServices {
     }
 
     private interface PortFilter {
-        boolean isGone(PortMapping port);
+        boolean shouldClose(PortMapping port);
     }
 
     private static void close(Serving container, PortFilter filter) throws IOException {
         for (PortMapping port : List.copyOf(container.ports().keySet())) {
-            if (filter.isGone(port)) {
+            if (filter.shouldClose(port)) {
                 OpenPort open = container.ports().remove(port);
                 if (open != null) {
                     open.close();
@@ -137,12 +138,12 @@ final class ContainerServices {
 
     /** Closes the ports and releases the services of a container that is stopping. */
     synchronized void remove(String reservation) throws IOException {
-        Serving ended = serving.remove(reservation);
-        if (ended != null) {
+        Serving removed = serving.remove(reservation);
+        if (removed != null) {
             try {
-                close(ended, _ -> true);
+                close(removed, _ -> true);
             } finally {
-                names.release(ended.network(), ended.services(), reservation);
+                names.release(removed.network(), removed.services(), reservation);
             }
         }
     }

@@ -150,9 +150,11 @@ final class Containers {
             String device = endpoint.interfaceName();
             state.change(
                     joined.reservation(),
-                    now -> now.sandbox().equals(joined.sandbox()) ? now.settled(device, aliases) : now);
+                    current -> current.sandbox().equals(joined.sandbox())
+                            ? current.withSetupComplete(device, aliases)
+                            : current);
             state.save();
-            serve(joined.reservation());
+            updateServices(joined.reservation());
         } catch (IOException | RuntimeException e) {
             if (attached.containsKey(joined.reservation())) {
                 recordIncomplete(joined, e, () -> finishSetup(container, joined));
@@ -204,13 +206,13 @@ final class Containers {
     }
 
     /** Registers a container as a backend of the services for its aliases and published ports. */
-    private void serve(String reservation) throws IOException {
-        Optional<Attachment> now = state.find(each -> each.reservation().equals(reservation));
-        if (now.isPresent() && now.get().isJoined()) {
-            services.serve(
-                    networks.overlay(now.get().network()),
-                    now.get(),
-                    networks.require(now.get().network()).isMesh(),
+    private void updateServices(String reservation) throws IOException {
+        Optional<Attachment> current = state.find(each -> each.reservation().equals(reservation));
+        if (current.isPresent() && current.get().isJoined()) {
+            services.reconcile(
+                    networks.overlay(current.get().network()),
+                    current.get(),
+                    networks.require(current.get().network()).isMesh(),
                     () -> attached.containsKey(reservation));
         }
         incomplete.remove(reservation);
@@ -222,9 +224,9 @@ final class Containers {
      * @throws IOException if another program is using one of the ports
      */
     void publish(Attachment joined, List<PortMapping> ports) throws IOException {
-        state.change(joined.reservation(), now -> now.ports(ports));
+        state.change(joined.reservation(), current -> current.ports(ports));
         state.save();
-        serve(joined.reservation());
+        updateServices(joined.reservation());
     }
 
     /** Detaches a container from its network. Does nothing if it is not attached. */
@@ -278,14 +280,14 @@ final class Containers {
             Thread.ofVirtual().name("docker-settle").start(() -> finishSetup(joined.name(), joined));
             return;
         }
-        serveAgain(joined);
+        retryServices(joined);
     }
 
-    private void serveAgain(Attachment joined) {
+    private void retryServices(Attachment joined) {
         try {
-            serve(joined.reservation());
+            updateServices(joined.reservation());
         } catch (IOException | RuntimeException e) {
-            recordIncomplete(joined, e, () -> serveAgain(joined));
+            recordIncomplete(joined, e, () -> retryServices(joined));
         }
     }
 }

@@ -83,7 +83,7 @@ public final class DockerPlugin implements AutoCloseable {
             return Optional.of(drivers);
         }
         if (call.startsWith(NETWORK)) {
-            return network.answer(call.substring(NETWORK.length()), request);
+            return network.handle(call.substring(NETWORK.length()), request);
         }
         return call.startsWith(IPAM) ? ipam.handle(call.substring(IPAM.length()), request) : Optional.empty();
     }

@@ -69,7 +69,7 @@ final class IpamDriver {
         }
         String subnet = request.path("Pool").asText();
         AddressPool pool = subnet.isEmpty() ? AddressPool.any(random) : AddressPool.of(Cidr.parse(subnet));
-        ObjectNode response = object().put("PoolID", pool.id()).put("Pool", pool.text());
+        ObjectNode response = object().put("PoolID", pool.id()).put("Pool", pool.cidr());
         response.putObject("Data").put(GATEWAY, pool.gateway());
         return response;
     }

@@ -30,7 +30,7 @@ final class NetworkDriver {
      *
      * @return the response, or empty if the method is unknown
      */
-    Optional<ObjectNode> answer(String call, JsonNode request) throws IOException {
+    Optional<ObjectNode> handle(String call, JsonNode request) throws IOException {
         String network = request.path("NetworkID").asText();
         String endpoint = request.path("EndpointID").asText();
         return switch (call) {

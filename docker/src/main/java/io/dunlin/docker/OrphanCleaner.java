@@ -67,7 +67,7 @@ final class OrphanCleaner {
             for (DockerNetwork network : state.networks()) {
                 Optional<Engine.Network> existing = engine.network(network.id());
                 reconcile(network, existing.map(Engine.Network::attached).orElse(Map.of()), missing);
-                if (existing.isEmpty() && isGone(network.id(), missing)) {
+                if (existing.isEmpty() && isConfirmedMissing(network.id(), missing)) {
                     networks.delete(network.id());
                     log.accept("removed network " + network.name() + ", which Docker has deleted");
                 }
@@ -94,14 +94,14 @@ final class OrphanCleaner {
             throws IOException {
         for (Attachment each : state.attachments()) {
             boolean isUnknown = each.network().equals(network.id()) && !existing.containsKey(each.endpoint());
-            if (isUnknown && isGone(each.reservation(), missing)) {
+            if (isUnknown && isConfirmedMissing(each.reservation(), missing)) {
                 attachments.remove(each);
                 log.accept("released addresses " + each.addresses() + ": Docker has no container that uses them");
             }
         }
     }
 
-    private boolean isGone(String id, Set<String> missing) {
+    private boolean isConfirmedMissing(String id, Set<String> missing) {
         missing.add(id);
         return previouslyMissing.contains(id);
     }

@@ -42,7 +42,7 @@ final class PluginServer implements AutoCloseable {
          * @param name the method, such as {@code NetworkDriver.Join}
          * @return the response, or empty if the method is unknown
          */
-        Optional<ObjectNode> answer(String name, JsonNode request) throws IOException;
+        Optional<ObjectNode> respond(String name, JsonNode request) throws IOException;
     }
 
     PluginServer(Path socket, RequestHandler handler, RandomGenerator random) throws IOException {
@@ -58,38 +58,38 @@ final class PluginServer implements AutoCloseable {
 
     private static void serve(LocalServer server, SocketChannel connection, RequestHandler handler) throws IOException {
         try (var lines = new LineChannel(connection, MAX_REQUEST_SIZE)) {
-            Optional<String> first = server.within(connection, lines::read);
+            Optional<String> first = server.withTimeout(connection, lines::read);
             if (first.isEmpty()) {
                 return;
             }
             String response;
             try {
                 HttpRequest request =
-                        server.within(connection, () -> HttpRequest.read(first.get(), lines, MAX_REQUEST_SIZE));
-                response = answer(request, handler);
+                        server.withTimeout(connection, () -> HttpRequest.read(first.get(), lines, MAX_REQUEST_SIZE));
+                response = respond(request, handler);
             } catch (IllegalArgumentException e) { // malformed HTTP request
-                response = answer("400 Bad Request", error(e));
+                response = respond("400 Bad Request", error(e));
             }
             String whole = response;
-            server.within(connection, () -> {
+            server.withTimeout(connection, () -> {
                 lines.write(whole);
                 return true;
             });
         }
     }
 
-    private static String answer(HttpRequest request, RequestHandler handler) {
+    private static String respond(HttpRequest request, RequestHandler handler) {
         try {
             JsonNode body = request.body().isBlank() ? JSON.createObjectNode() : JSON.readTree(request.body());
-            return handler.answer(request.target().substring(1), body)
-                    .map(result -> answer("200 OK", result))
-                    .orElseGet(() -> answer(
+            return handler.respond(request.target().substring(1), body)
+                    .map(result -> respond("200 OK", result))
+                    .orElseGet(() -> respond(
                             "404 Not Found", JSON.createObjectNode().put("Err", "no such call: " + request.target())));
         } catch (JacksonException e) {
-            return answer("400 Bad Request", error(e));
+            return respond("400 Bad Request", error(e));
             // Always send an error response. Without one, Docker would keep retrying for half a minute.
         } catch (IOException | RuntimeException e) {
-            return answer("200 OK", error(e));
+            return respond("200 OK", error(e));
         }
     }
 
@@ -102,7 +102,7 @@ final class PluginServer implements AutoCloseable {
         return JSON.createObjectNode().put("Err", reason).put("Error", reason);
     }
 
-    private static String answer(String status, ObjectNode body) {
+    private static String respond(String status, ObjectNode body) {
         String text = body.toString();
         // The extra byte is for the newline that the channel appends.
         int length = text.getBytes(StandardCharsets.UTF_8).length + 1;

@@ -32,7 +32,7 @@ class ContainerServicesTest {
         web = Attachment.reserved("r1", "n1", endpoint.spec().addresses())
                 .endpoint("e1")
                 .joined("web", "/run/docker/netns/1", "eth0")
-                .settled("eth0", List.of("shop"));
+                .withSetupComplete("eth0", List.of("shop"));
     }
 
     @AfterEach
@@ -46,11 +46,11 @@ class ContainerServicesTest {
 
     @Test
     void servicesAreRemovedWithTheirContainerAndNotRecreated() throws IOException {
-        services.serve(network, web, false, () -> true);
+        services.reconcile(network, web, false, () -> true);
         assertThat(known()).containsExactly("shop");
 
         services.remove("r1");
-        services.serve(network, web, false, () -> false); // its aliases were looked up while it was stopping
+        services.reconcile(network, web, false, () -> false); // its aliases were looked up while it was stopping
         assertThat(known()).isEmpty();
     }
 
@@ -60,17 +60,17 @@ class ContainerServicesTest {
 
     @Test
     void meshPublishesSupportedPortsAndRejectsInvalidOnes() throws IOException {
-        services.serve(network, web.ports(List.of(port(IpProtocol.UDP, 5353))), true, () -> true);
+        services.reconcile(network, web.ports(List.of(port(IpProtocol.UDP, 5353))), true, () -> true);
         assertThat(known()).containsExactlyInAnyOrder("shop", "published-5353-udp");
 
         assertThat(MeshPorts.isShared(port(IpProtocol.SCTP, 5000))).isFalse();
         assertThatThrownBy(() ->
-                        services.serve(network, web.ports(List.of(port(IpProtocol.TCP, 7946))), true, () -> true))
+                        services.reconcile(network, web.ports(List.of(port(IpProtocol.TCP, 7946))), true, () -> true))
                 .hasMessageContaining("7946/tcp is reserved for traffic between nodes");
         List<PortMapping> many = IntStream.range(8000, 8010)
                 .mapToObj(number -> port(IpProtocol.TCP, number))
                 .toList();
-        assertThatThrownBy(() -> services.serve(network, web.ports(many), true, () -> true))
+        assertThatThrownBy(() -> services.reconcile(network, web.ports(many), true, () -> true))
                 .hasMessageContaining("publishes 10 ports: the maximum is 8");
     }
 }

@@ -21,9 +21,9 @@ final class BlockedTransportDetector {
      */
     private static final int FAILED_STREAMS = 2;
 
-    private static final int MAX_WATCHED = 1000;
+    private static final int MAX_TRACKED_MEMBERS = 1000;
 
-    private static final class Watched {
+    private static final class FailureHistory {
         int lostProbes;
         int failedStreams;
         boolean hasAnswered;
@@ -31,15 +31,15 @@ final class BlockedTransportDetector {
     }
 
     private final Observer observer;
-    private final Map<InetSocketAddress, Watched> members = new HashMap<>(); // only members with recent failures
+    private final Map<InetSocketAddress, FailureHistory> members = new HashMap<>(); // only members with recent failures
 
     BlockedTransportDetector(Observer observer) {
         this.observer = observer;
     }
 
     /** Records that a probe was answered over UDP within the probe timeout. */
-    void answeredByPacket(InetSocketAddress address) {
-        Watched member = members.get(address);
+    void ackedOverUdp(InetSocketAddress address) {
+        FailureHistory member = members.get(address);
         if (member == null) {
             return;
         }
@@ -54,8 +54,8 @@ final class BlockedTransportDetector {
     }
 
     /** Records that a probe was answered over TCP but not over UDP. */
-    void answeredByStream(InetSocketAddress address) {
-        Watched member = watched(address);
+    void ackedOverTcp(InetSocketAddress address) {
+        FailureHistory member = historyOf(address);
         member.failedStreams = 0;
         member.lostProbes++;
         if (member.lostProbes >= LOST_PROBES && !member.isReported) {
@@ -65,13 +65,13 @@ final class BlockedTransportDetector {
     }
 
     /** Returns whether UDP to a member is considered blocked, so that messages must be sent over TCP. */
-    boolean losesPackets(InetSocketAddress address) {
-        Watched member = members.get(address);
+    boolean isUdpBlocked(InetSocketAddress address) {
+        FailureHistory member = members.get(address);
         return member != null && member.lostProbes >= LOST_PROBES;
     }
 
     void streamFailed(InetSocketAddress address) {
-        Watched member = watched(address);
+        FailureHistory member = historyOf(address);
         if (member.failedStreams == 0 || member.hasAnswered) {
             member.failedStreams++;
             member.hasAnswered = false;
@@ -79,7 +79,7 @@ final class BlockedTransportDetector {
     }
 
     void streamSucceeded(InetSocketAddress address) {
-        Watched member = members.get(address);
+        FailureHistory member = members.get(address);
         if (member != null) {
             member.failedStreams = 0;
             if (member.lostProbes == 0) {
@@ -88,11 +88,11 @@ final class BlockedTransportDetector {
         }
     }
 
-    private Watched watched(InetSocketAddress address) {
-        if (members.size() >= MAX_WATCHED && !members.containsKey(address)) {
+    private FailureHistory historyOf(InetSocketAddress address) {
+        if (members.size() >= MAX_TRACKED_MEMBERS && !members.containsKey(address)) {
             // bound the map: failures of this many members are not caused by a firewall, so discard the history
             members.clear();
         }
-        return members.computeIfAbsent(address, _ -> new Watched());
+        return members.computeIfAbsent(address, _ -> new FailureHistory());
     }
 }

@@ -95,7 +95,7 @@ final class ConflictResolver {
             this.known = known;
             this.announcement = announcement;
             this.accept = accept;
-            this.sequence = acks.expect(this);
+            this.sequence = acks.register(this);
         }
 
         void start() {
@@ -119,7 +119,7 @@ final class ConflictResolver {
         }
 
         private void end(long due) {
-            acks.forget(sequence);
+            acks.unregister(sequence);
             pendingChecks.remove(known.name());
             InetSocketAddress there = announcement.address();
             if (isAnswered) {

@@ -9,7 +9,7 @@ import java.time.Instant;
  * 1 and learns its previous incarnation from its peers.
  *
  * <p>A forged incarnation near 2^32 would leave the victim unable to refute it. Therefore every member, including the
- * victim, ignores an incarnation that is more than {@link #ALLOWANCE} ahead of the clock, unless it is at most a few
+ * victim, ignores an incarnation that is more than {@link #MAX_CLOCK_LEAD} ahead of the clock, unless it is at most a few
  * steps above the known one. Any accepted incarnation can thus be refuted, and the refutation is accepted too. The
  * allowance tolerates clocks that are wrong by decades, as on machines that boot in 1970 because they have no battery.
  * memberlist agents accept any incarnation, so they lock a victim out until they purge it.
@@ -21,14 +21,14 @@ final class Incarnations {
      * The maximum amount by which an incarnation number may exceed the value derived from the wall clock, in seconds
      * (34 years).
      */
-    static final long ALLOWANCE = 1L << 30;
+    static final long MAX_CLOCK_LEAD = 1L << 30;
     /**
      * The amount by which the incarnation number in an alive message may always exceed the known one, regardless of the
      * wall clock. Each refutation increments the number, so this margin covers a few refutations that the receiver
      * missed. If the receiver missed more, it accepts the message once its clock has caught up, which takes one second
      * per additional increment.
      */
-    static final int STEPS = 16;
+    static final int MAX_INCREMENT = 16;
 
     private static final long EPOCH_SECONDS =
             Instant.parse("2020-01-01T00:00:00Z").getEpochSecond();
@@ -38,24 +38,24 @@ final class Incarnations {
     /**
      * Returns the initial incarnation for a member that starts at the given time. Never returns 0, which means unknown.
      */
-    static long atStart(long wallMillis) {
+    static long initial(long wallMillis) {
         return Math.clamp(wallMillis / 1000 - EPOCH_SECONDS, 1, MAX);
     }
 
     /** Returns the next incarnation number after {@code said}, saturating at {@link #MAX}. */
-    static long after(long said) {
-        return Math.min(said + 1, MAX);
+    static long next(long incarnation) {
+        return Math.min(incarnation + 1, MAX);
     }
 
     /**
      * Returns whether an alive message with {@code incarnation} is plausible. {@code known} is 0 for an unknown member.
      */
     static boolean plausibleAlive(long incarnation, long known, long wallMillis) {
-        return incarnation <= Math.max(known + STEPS, atStart(wallMillis) + ALLOWANCE);
+        return incarnation <= Math.max(known + MAX_INCREMENT, initial(wallMillis) + MAX_CLOCK_LEAD);
     }
 
     /** Returns whether a suspect or dead message with {@code incarnation} is plausible. */
     static boolean plausibleAccusation(long incarnation, long known, long wallMillis) {
-        return incarnation <= Math.max(known, atStart(wallMillis) + ALLOWANCE);
+        return incarnation <= Math.max(known, initial(wallMillis) + MAX_CLOCK_LEAD);
     }
 }

@@ -50,7 +50,7 @@ interface Layer {
     void updated(Member member);
 
     /** Called when a member fails ({@link Member.State#DEAD}) or leaves ({@link Member.State#LEFT}). */
-    void gone(Member member);
+    void departed(Member member);
 
     /** The membership operations available to a layer. Confined to the protocol thread. */
     interface Membership {

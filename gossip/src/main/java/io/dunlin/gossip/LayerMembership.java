@@ -76,7 +76,7 @@ final class LayerMembership implements Layer.Membership {
 
     @Override
     public void send(Member to, byte[] data) {
-        if (blockedTransports.losesPackets(to.address())) {
+        if (blockedTransports.isUdpBlocked(to.address())) {
             sendReliably(to, data, _ -> {});
         } else {
             sender.sendWithoutGossip(to.name(), to.address(), new User(Bytes.wrap(data)));

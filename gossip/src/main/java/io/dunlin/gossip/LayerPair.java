@@ -52,7 +52,7 @@ record LayerPair(Layer tables, UserMessages messages) implements Layer {
     }
 
     @Override
-    public void gone(Member member) {
-        tables.gone(member);
+    public void departed(Member member) {
+        tables.departed(member);
     }
 }

@@ -41,7 +41,7 @@ final class ListenerDispatcher implements Observer {
     }
 
     @Override
-    public void gone(Member member) {
+    public void departed(Member member) {
         dispatch(() -> {
             if (member.state() == Member.State.LEFT) {
                 listener.left(member);

@@ -54,7 +54,7 @@ final class MemberTable {
     private int cursor;
     private int live;
     /** The time at which each departed member died or left, in nanoseconds, oldest first. */
-    private final Map<String, Long> goneSince = new LinkedHashMap<>();
+    private final Map<String, Long> departedSince = new LinkedHashMap<>();
 
     private volatile @Nullable Snapshot snapshot;
 
@@ -107,8 +107,8 @@ final class MemberTable {
      * Returns the time at which the named member failed or left, in nanoseconds, or {@code nowNanos} if it has not
      * departed.
      */
-    long goneSince(String name, long nowNanos) {
-        return goneSince.getOrDefault(name, nowNanos);
+    long departedSince(String name, long nowNanos) {
+        return departedSince.getOrDefault(name, nowNanos);
     }
 
     /** Adds a member at a random position in the probe order, or replaces its state. The table must not be full. */
@@ -136,9 +136,9 @@ final class MemberTable {
         boolean isLive = isLive(state);
         live += (isLive ? 1 : 0) - (wasLive ? 1 : 0);
         if (isLive) {
-            goneSince.remove(state.name());
+            departedSince.remove(state.name());
         } else {
-            goneSince.putIfAbsent(state.name(), nowNanos);
+            departedSince.putIfAbsent(state.name(), nowNanos);
         }
         snapshot = null;
     }
@@ -190,19 +190,20 @@ final class MemberTable {
 
     /** Purges members that died or left more than {@code keepNanos} ago. */
     void purgeDeparted(long nowNanos, long keepNanos) {
-        if (!goneSince.isEmpty() && nowNanos - goneSince.values().iterator().next() > keepNanos) {
-            removeGone(nowNanos, keepNanos);
+        if (!departedSince.isEmpty()
+                && nowNanos - departedSince.values().iterator().next() > keepNanos) {
+            removeDeparted(nowNanos, keepNanos);
         }
     }
 
-    private synchronized void removeGone(long nowNanos, long keepNanos) {
+    private synchronized void removeDeparted(long nowNanos, long keepNanos) {
         var moved = new int[size];
         int kept = 0;
         for (int index = 0; index < size; index++) {
             NodeState state = states[index];
-            Long since = goneSince.get(state.name());
+            Long since = departedSince.get(state.name());
             if (since != null && nowNanos - since > keepNanos) {
-                goneSince.remove(state.name());
+                departedSince.remove(state.name());
                 moved[index] = -1;
             } else {
                 moved[index] = kept;

@@ -16,13 +16,13 @@ interface Observer {
     default void updated(Member member) {}
 
     /**
-     * Called when a member becomes suspect, through a local probe or a peer's report. {@link #gone} is called later
+     * Called when a member becomes suspect, through a local probe or a peer's report. {@link #departed} is called later
      * unless the member refutes the suspicion in time.
      */
     default void suspected(Member member) {}
 
     /** Called when a member fails ({@link Member.State#DEAD}) or leaves ({@link Member.State#LEFT}). */
-    default void gone(Member member) {}
+    default void departed(Member member) {}
 
     /**
      * Called when a cluster with a disjoint member list has merged with this one, at most once a minute.

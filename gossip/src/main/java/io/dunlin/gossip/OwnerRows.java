@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * version ({@link #accepts}). Hence no row at or below {@link #version} is ever added, and a delayed message cannot
  * resurrect a removed row. A range omits updates that a later version has overwritten, so partway through a series of
  * ranges the rows match no single version. They are consistent again when the last range has arrived
- * ({@link #isSettled}).
+ * ({@link #isConsistent}).
  *
  * <p>Rows are indexed by key, and by version in a sorted list. The list costs 4 bytes per row and one memory move per
  * update (20 µs for 100,000 rows); a tree would cost 60 bytes per row and a sparse log 12. Confined to the protocol
@@ -53,7 +53,7 @@ final class OwnerRows {
     }
 
     /** A callback that is invoked for each table row that is added, replaced or removed. */
-    interface Changes {
+    interface ChangeListener {
         void changed(@Nullable Row before, @Nullable Row after);
     }
 
@@ -75,7 +75,7 @@ final class OwnerRows {
      * Returns whether the rows are a consistent state as of {@link #version}, rather than part of an incomplete
      * transfer.
      */
-    boolean isSettled() {
+    boolean isConsistent() {
         return version >= asOf;
     }
 
@@ -109,7 +109,7 @@ final class OwnerRows {
     }
 
     OwnerDigest digest() {
-        return new OwnerDigest(owner, generation, version, isSettled() ? Math.max(hash & Long.MAX_VALUE, 1) : 0);
+        return new OwnerDigest(owner, generation, version, isConsistent() ? Math.max(hash & Long.MAX_VALUE, 1) : 0);
     }
 
     /** Returns a fetch request for the row updates after the locally known version. */
@@ -118,7 +118,7 @@ final class OwnerRows {
     }
 
     /** Applies a local write, assigning it the next version. A null value removes the row. */
-    void write(String table, String key, @Nullable Bytes value, long nowNanos, Changes changes) {
+    void write(String table, String key, @Nullable Bytes value, long nowNanos, ChangeListener changes) {
         put(new Entry(table, key, version + 1, value), nowNanos, changes);
         version++;
         prune(nowNanos);
@@ -140,7 +140,7 @@ final class OwnerRows {
     }
 
     /** Applies a range of row updates received from a peer. {@link #accepts} must return true for the range. */
-    void apply(RowRange range, long nowNanos, Changes changes) {
+    void apply(RowRange range, long nowNanos, ChangeListener changes) {
         for (Entry entry : range.entries()) {
             if (entry.version() > version) {
                 put(entry, nowNanos, changes);
@@ -156,7 +156,7 @@ final class OwnerRows {
         prune(nowNanos);
     }
 
-    private void put(Entry entry, long nowNanos, Changes changes) {
+    private void put(Entry entry, long nowNanos, ChangeListener changes) {
         Row before = get(entry.table(), entry.key());
         if (before != null) {
             remove(before);
@@ -171,7 +171,7 @@ final class OwnerRows {
             }
         } else {
             if (tombstones != null) {
-                tombstones.forget(entry.table(), entry.key());
+                tombstones.remove(entry.table(), entry.key());
             }
             TableRows keyed = rows.computeIfAbsent(entry.table(), TableRows::new);
             var row = new Row(keyed.table, entry.key(), entry.value(), owner, generation, entry.version());
@@ -221,7 +221,7 @@ final class OwnerRows {
     @Nullable
     RowRange range(Want want, int space) {
         boolean known = want.generation() > generation || (want.generation() == generation && want.since() >= version);
-        if (known || !isSettled()) {
+        if (known || !isConsistent()) {
             return null;
         }
         boolean fresh = want.generation() < generation || want.removalsKnown() < horizon;
@@ -229,7 +229,7 @@ final class OwnerRows {
         var entries = new ArrayList<Entry>();
         long to = version;
         int left = space;
-        var changes = new Merged(from);
+        var changes = new VersionOrderIterator(from);
         for (Entry entry = changes.next(); entry != null; entry = changes.next()) {
             left -= TableCodec.entrySize(entry);
             if (left < 0 && !entries.isEmpty()) {
@@ -242,13 +242,13 @@ final class OwnerRows {
     }
 
     /** Iterates over rows and tombstones in version order. */
-    private final class Merged {
+    private final class VersionOrderIterator {
         private final Iterator<Tombstones.Tombstone> removals;
-        private int at;
+        private int index;
         private Tombstones.@Nullable Tombstone removal;
 
-        Merged(long from) {
-            at = firstAfter(from);
+        VersionOrderIterator(long from) {
+            index = firstAfter(from);
             removals = tombstones == null
                     ? List.<Tombstones.Tombstone>of().iterator()
                     : tombstones.after(from).iterator();
@@ -257,7 +257,7 @@ final class OwnerRows {
 
         @Nullable
         Entry next() {
-            Row row = at < byVersion.size() ? byVersion.get(at) : null;
+            Row row = index < byVersion.size() ? byVersion.get(index) : null;
             Tombstones.Tombstone gone = removal;
             if (gone != null && (row == null || gone.version() < row.version())) {
                 removal = removals.hasNext() ? removals.next() : null;
@@ -266,7 +266,7 @@ final class OwnerRows {
             if (row == null) {
                 return null;
             }
-            at++;
+            index++;
             return new Entry(row.table(), row.key(), row.version(), row.value());
         }
     }

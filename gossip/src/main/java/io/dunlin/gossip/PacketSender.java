@@ -61,7 +61,7 @@ final class PacketSender {
 
     /** Sends a message to a member, piggybacking pending updates. */
     void send(NodeState to, Message message) {
-        send(to.name(), to.address(), understandsCrc(to), keys.of(to), message);
+        send(to.name(), to.address(), supportsCrc(to), keys.of(to), message);
     }
 
     /**
@@ -73,7 +73,7 @@ final class PacketSender {
         for (Message message : messages) {
             parts.add(MessageCodec.encode(message));
         }
-        transport.send(to.address(), codec.encode(parts, understandsCrc(to), keys.of(to)));
+        transport.send(to.address(), codec.encode(parts, supportsCrc(to), keys.of(to)));
     }
 
     /**
@@ -116,13 +116,13 @@ final class PacketSender {
         var parts = new ArrayList<byte[]>();
         fill(to.name(), parts, space);
         if (!parts.isEmpty()) {
-            transport.send(to.address(), codec.encode(parts, understandsCrc(to), keys.of(to)));
+            transport.send(to.address(), codec.encode(parts, supportsCrc(to), keys.of(to)));
         }
         return !parts.isEmpty();
     }
 
     /** Returns whether a member supports packets with a CRC. */
-    private static boolean understandsCrc(NodeState member) {
+    private static boolean supportsCrc(NodeState member) {
         return member.versions().protocolMax() >= CRC_PROTOCOL;
     }
 

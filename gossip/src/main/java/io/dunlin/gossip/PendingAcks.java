@@ -39,13 +39,13 @@ final class PendingAcks {
     }
 
     /** Registers a waiter for the ack of a new ping, and returns the sequence number to use for that ping. */
-    long expect(Waiter waiter) {
+    long register(Waiter waiter) {
         long sequence = Integer.toUnsignedLong(++last);
         bySequence.put(sequence, waiter);
         return sequence;
     }
 
-    void forget(long sequence) {
+    void unregister(long sequence) {
         bySequence.remove(sequence);
     }
 

@@ -37,13 +37,13 @@ final class ProbeRelay {
         return Math.min(profile.probeTimeout().toNanos(), left * 4 / 5);
     }
 
-    void serve(IndirectPing request, Sender from) {
+    void handle(IndirectPing request, Sender from) {
         if (acks.isFull()) {
             drops.count(DropReason.TOO_MANY_RELAYS, request.node(), from.address());
             return;
         }
         var relayed = new Relayed(request, from.as(request.source()));
-        long sequence = acks.expect(relayed);
+        long sequence = acks.register(relayed);
         relayed.timeout = clock.schedule(timeoutNanos, () -> relayed.expire(sequence));
         sender.send(request.node(), request.target(), new Ping(sequence, request.node(), roster.source()));
     }
@@ -65,7 +65,7 @@ final class ProbeRelay {
         }
 
         void expire(long sequence) {
-            acks.forget(sequence);
+            acks.unregister(sequence);
             if (request.nack()) {
                 sender.reply(requester, new Nack(request.sequence()));
             }

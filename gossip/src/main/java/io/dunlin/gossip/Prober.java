@@ -96,7 +96,7 @@ final class Prober {
 
         Probe(NodeState target) {
             this.target = target;
-            this.sequence = acks.expect(this);
+            this.sequence = acks.register(this);
         }
 
         void begin() {
@@ -162,14 +162,14 @@ final class Prober {
         private void end(long dueNanos) {
             next();
             if (answeredByStream) {
-                blockedTransports.answeredByStream(target.address());
+                blockedTransports.ackedOverTcp(target.address());
             } else if (answered && !isLate) {
-                blockedTransports.answeredByPacket(target.address());
+                blockedTransports.ackedOverUdp(target.address());
             }
             if (answered) {
                 health.improve();
             } else if (interrupted || pauses.wasPaused(dueNanos)) {
-                acks.forget(sequence);
+                acks.unregister(sequence);
                 health.degrade(1);
             } else {
                 roster.accuse(target);
@@ -183,7 +183,7 @@ final class Prober {
          * ({@code handleIndirectPing} in net.go), so with its default timing the nack is sent just as the probe ends.
          */
         private void updateHealth() {
-            acks.forget(sequence);
+            acks.unregister(sequence);
             // If no nacks were expected, a local fault cannot be ruled out, so the health score worsens by one.
             health.degrade(nacksExpected > 0 ? Math.max(0, nacksExpected - nacks) : 1);
         }

@@ -171,10 +171,10 @@ final class Protocol {
         }
 
         @Override
-        public void gone(Member member) {
-            rejoin.gone(member);
-            clock.run(() -> layer.gone(member));
-            clock.run(() -> observer.gone(member));
+        public void departed(Member member) {
+            rejoin.departed(member);
+            clock.run(() -> layer.departed(member));
+            clock.run(() -> observer.departed(member));
         }
     }
 
@@ -351,7 +351,7 @@ final class Protocol {
     private void handle(Message message, Sender from) {
         switch (message) {
             case Ping ping -> answer(ping, from);
-            case IndirectPing request -> relay.serve(request, from);
+            case IndirectPing request -> relay.handle(request, from);
             case Ack ack -> expected(acks.ack(ack.sequence()), from.address());
             case Nack nack -> expected(acks.nack(nack.sequence()), from.address());
             case Alive alive -> roster.alive(alive, from.address());
@@ -379,7 +379,7 @@ final class Protocol {
 
     private byte @Nullable [] answer(Message message, Sender from) {
         return switch (message) {
-            case PushPull state -> pushPuller.answer(state, from);
+            case PushPull state -> pushPuller.respond(state, from);
             case Ping ping
             when roster.isSelf(ping.node()) -> streams.encodeReply(new Ack(ping.sequence(), Bytes.EMPTY), from.key());
             case Ping ping -> {

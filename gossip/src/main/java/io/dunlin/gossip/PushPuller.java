@@ -35,12 +35,12 @@ final class PushPuller {
     private static final int SCALE_FROM = 32;
     /**
      * The minimum number of membership updates in a burst that triggers back-to-back push/pull exchanges (epidemic
-     * mode). In a large cluster the threshold is the cluster size divided by {@link #BULK_DIVISOR}. Gossip alone
+     * mode). In a large cluster the threshold is the cluster size divided by {@link #BURST_DIVISOR}. Gossip alone
      * spreads smaller bursts within seconds.
      */
-    private static final int BULK = 32;
+    private static final int MIN_BURST_SIZE = 32;
 
-    private static final int BULK_DIVISOR = 32;
+    private static final int BURST_DIVISOR = 32;
     /**
      * The length of the window in which membership updates are counted to detect a burst, in gossip intervals. Gossip
      * can keep up with updates that arrive more slowly.
@@ -117,7 +117,7 @@ final class PushPuller {
 
     void start() {
         clock.schedule(random.nextLong(interval()), this::tick);
-        clock.schedule(random.nextLong(profile.gossipInterval().toNanos()), this::watch);
+        clock.schedule(random.nextLong(profile.gossipInterval().toNanos()), this::checkForBurst);
     }
 
     private void tick() {
@@ -133,9 +133,9 @@ final class PushPuller {
 
     // ---- back-to-back exchanges after a burst of updates (epidemic mode)
 
-    private void watch() {
-        clock.schedule(profile.gossipInterval().toNanos(), this::watch);
-        if (exchangesLeft == 0 && roster.changes() - changesSpread >= bulk()) {
+    private void checkForBurst() {
+        clock.schedule(profile.gossipInterval().toNanos(), this::checkForBurst);
+        if (exchangesLeft == 0 && roster.changes() - changesSpread >= burstThreshold()) {
             idleLeft = IDLE_EXCHANGES;
             exchangesLeft = MAX_EXCHANGES;
             spread();
@@ -158,8 +158,8 @@ final class PushPuller {
                 }));
     }
 
-    private int bulk() {
-        return Math.max(BULK, table.live() / BULK_DIVISOR);
+    private int burstThreshold() {
+        return Math.max(MIN_BURST_SIZE, table.live() / BURST_DIVISOR);
     }
 
     // ---- a single push/pull exchange
@@ -245,9 +245,9 @@ final class PushPuller {
      * Responds to a push/pull exchange started by a peer. The response contains the local state as it was before the
      * peer's state was merged.
      */
-    byte[] answer(PushPull state, Sender from) {
+    byte[] respond(PushPull state, Sender from) {
         roster.negotiateDelegateVersion(state.nodes());
-        byte[] reply = streams.encodeReply(localState(state.join(), callers(state, from)), from.key());
+        byte[] reply = streams.encodeReply(localState(state.join(), possibleSenders(state, from)), from.key());
         merge(state, state.join(), null);
         return reply;
     }
@@ -256,7 +256,7 @@ final class PushPuller {
      * Returns the members that may have sent a push/pull request: the alive members in the received list whose IP
      * address equals the request's source address.
      */
-    private static List<NodeState> callers(PushPull state, Sender from) {
+    private static List<NodeState> possibleSenders(PushPull state, Sender from) {
         InetAddress host = from.address().getAddress();
         return state.nodes().stream()
                 .filter(node -> node.state() == State.ALIVE

@@ -69,7 +69,7 @@ final class Rejoin implements Observer {
     }
 
     @Override
-    public void gone(Member member) {
+    public void departed(Member member) {
         if (member.state() == Member.State.DEAD) {
             failed.put(member.name(), new Failed(member.address(), clock.nanoTime()));
             if (failed.size() > MAX_REMEMBERED) {
@@ -84,7 +84,7 @@ final class Rejoin implements Observer {
 
     private void runRound() {
         clock.schedule(intervalNanos(), this::runRound);
-        forgetOld();
+        evictExpired();
         if (!failed.isEmpty() && shouldAttempt(Math.max(ATTEMPTS, failed.size()))) {
             var all = new ArrayList<>(failed.values());
             pushPuller.join(all.get(random.nextInt(all.size())).address(), exchange -> {});
@@ -111,7 +111,7 @@ final class Rejoin implements Observer {
         return missing;
     }
 
-    private void forgetOld() {
+    private void evictExpired() {
         long now = clock.nanoTime();
         failed.values().removeIf(member -> now - member.sinceNanos() > REMEMBERED_FOR.toNanos());
     }

@@ -14,14 +14,14 @@ import org.jspecify.annotations.Nullable;
  */
 final class Replica {
     /** The maximum number of buffered out-of-order updates. Further updates are dropped and must be fetched. */
-    static final int MAX_AHEAD = 64;
+    static final int MAX_OUT_OF_ORDER = 64;
 
     private final TableLimits limits;
     private OwnerRows rows;
     /** The staged rows that will replace {@link #rows}, or null if no full transfer is in progress. */
     private @Nullable OwnerRows next;
     /** The ranges of row updates that arrived out of order, keyed by start version, or null if there are none. */
-    private @Nullable TreeMap<Long, RowRange> ahead;
+    private @Nullable TreeMap<Long, RowRange> outOfOrder;
 
     Replica(OwnerRows rows, TableLimits limits) {
         this.rows = rows;
@@ -43,7 +43,7 @@ final class Replica {
     }
 
     /** Returns whether this replica is behind the given generation and version, or a full transfer is in progress. */
-    boolean lacks(long generation, long version) {
+    boolean isBehind(long generation, long version) {
         return next != null
                 || rows.generation() < generation
                 || (rows.generation() == generation && rows.version() < version);
@@ -83,7 +83,7 @@ final class Replica {
      * @param reset whether the peer sent a full transfer (from version 0) in response to an incremental request
      * @return whether the range contained any new updates
      */
-    boolean apply(RowRange range, boolean reset, long nowNanos, OwnerRows.Changes changes) {
+    boolean apply(RowRange range, boolean reset, long nowNanos, OwnerRows.ChangeListener changes) {
         OwnerRows latest = next != null ? next : rows;
         boolean isNewGeneration = range.generation() > latest.generation();
         boolean begins = isNewGeneration || (reset && range.generation() == latest.generation());
@@ -106,9 +106,9 @@ final class Replica {
      * Replaces the current rows with the staged rows if the full transfer is complete. Returns whether the rows were
      * replaced.
      */
-    private boolean replaceIfComplete(long nowNanos, OwnerRows.Changes changes) {
+    private boolean replaceIfComplete(long nowNanos, OwnerRows.ChangeListener changes) {
         OwnerRows staged = next;
-        if (staged == null || !staged.isSettled()) {
+        if (staged == null || !staged.isConsistent()) {
             return false;
         }
         OwnerRows old = rows;
@@ -130,7 +130,7 @@ final class Replica {
             }
         }
         if (isNewGeneration) {
-            ahead = null;
+            outOfOrder = null;
         }
         applyBuffered(nowNanos, changes);
         return true;
@@ -141,25 +141,25 @@ final class Replica {
         if (!isAhead || range.to() < range.asOf()) {
             return false;
         }
-        if (ahead == null) {
-            ahead = new TreeMap<>();
+        if (outOfOrder == null) {
+            outOfOrder = new TreeMap<>();
         }
-        RowRange known = ahead.get(range.from());
-        if (known == null ? ahead.size() == MAX_AHEAD : known.to() >= range.to()) {
+        RowRange known = outOfOrder.get(range.from());
+        if (known == null ? outOfOrder.size() == MAX_OUT_OF_ORDER : known.to() >= range.to()) {
             return false;
         }
-        ahead.put(range.from(), range);
+        outOfOrder.put(range.from(), range);
         return true;
     }
 
-    private void applyBuffered(long nowNanos, OwnerRows.Changes changes) {
-        while (ahead != null && ahead.firstKey() <= rows.version()) {
-            RowRange first = ahead.pollFirstEntry().getValue();
+    private void applyBuffered(long nowNanos, OwnerRows.ChangeListener changes) {
+        while (outOfOrder != null && outOfOrder.firstKey() <= rows.version()) {
+            RowRange first = outOfOrder.pollFirstEntry().getValue();
             if (rows.accepts(first)) {
                 rows.apply(first, nowNanos, changes);
             }
-            if (ahead.isEmpty()) {
-                ahead = null;
+            if (outOfOrder.isEmpty()) {
+                outOfOrder = null;
             }
         }
     }

@@ -75,7 +75,7 @@ final class RetransmitQueue {
         var taken = new ArrayList<Pending>(4);
         for (int times = 0; times < tiers.size() && left >= MIN_SPACE + overhead; times++) {
             Deque<Pending> level = tiers.get(times);
-            dropOld(level, nowNanos);
+            dropExpired(level, nowNanos);
             for (var all = level.iterator(); all.hasNext() && left >= MIN_SPACE + overhead; ) {
                 Pending pending = all.next();
                 int length = overhead + pending.message.length;
@@ -97,7 +97,7 @@ final class RetransmitQueue {
         return left;
     }
 
-    private void dropOld(Deque<Pending> level, long nowNanos) {
+    private void dropExpired(Deque<Pending> level, long nowNanos) {
         while (!level.isEmpty() && nowNanos - level.getLast().sinceNanos > MAX_AGE.toNanos()) {
             level.removeLast();
             size--;

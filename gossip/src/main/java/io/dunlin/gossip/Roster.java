@@ -60,7 +60,7 @@ final class Roster {
     /** Starts as a single-member cluster with the advertised address {@code address}. */
     void start(InetSocketAddress address) {
         source = new Source(address, config.name());
-        incarnation = Incarnations.atStart(clock.currentTimeMillis());
+        incarnation = Incarnations.initial(clock.currentTimeMillis());
         NodeState self = config.interner()
                 .apply(new NodeState(
                         config.name(), address, config.meta(), incarnation, State.ALIVE, config.versions()));
@@ -175,7 +175,7 @@ final class Roster {
                 store(state);
                 changes++;
                 broadcasts(name, MessageCodec.encode(dead));
-                observer.gone(MemberTable.member(state));
+                observer.departed(MemberTable.member(state));
             }
             case REFUTE -> refute(dead.incarnation());
             case IGNORE, ALIVE, SUSPECT, CONFIRM, CONFLICT -> {}
@@ -267,7 +267,7 @@ final class Roster {
         if (leaving) {
             return;
         }
-        incarnation = Incarnations.after(incarnation);
+        incarnation = Incarnations.next(incarnation);
         NodeState before = self();
         var state = new NodeState(before.name(), before.address(), meta, incarnation, before.state(), versions);
         store(state);
@@ -291,16 +291,16 @@ final class Roster {
         store(state);
         broadcasts.addOwn(
                 config.name(), MessageCodec.encode(new Dead(incarnation, config.name(), config.name())), onSent);
-        observer.gone(MemberTable.member(state));
+        observer.departed(MemberTable.member(state));
     }
 
     /**
      * Refutes an incorrect update about the local member by announcing a higher incarnation number. Also worsens the
      * local health score.
      */
-    private void refute(long said) {
+    private void refute(long claimedIncarnation) {
         health.degrade(1);
-        incarnation = Incarnations.after(Math.max(incarnation, said));
+        incarnation = Incarnations.next(Math.max(incarnation, claimedIncarnation));
         NodeState state = with(self(), incarnation, State.ALIVE);
         store(state);
         announceAlive(state);
@@ -364,7 +364,7 @@ final class Roster {
     private boolean reclaimable(@Nullable NodeState known) {
         long now = clock.nanoTime();
         return known != null
-                && now - table.goneSince(known.name(), now)
+                && now - table.departedSince(known.name(), now)
                         > config.reclaimAfter().toNanos();
     }
 

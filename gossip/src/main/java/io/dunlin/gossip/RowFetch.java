@@ -32,13 +32,13 @@ final class RowFetch {
     private static final int MAX_WANTS = 256;
 
     /** The maximum number of candidate members to track as sources for one pending fetch. */
-    private static final int MAX_HOLDERS = 4;
+    private static final int MAX_SOURCES = 4;
 
     /**
      * The number of unsuccessful requests after which a fetch is abandoned. It starts again when the rows are next
      * announced.
      */
-    private static final int MAX_TRIES = 4;
+    private static final int MAX_ATTEMPTS = 4;
 
     /** The time to wait for a response before trying another member. */
     private static final Duration RETRY_TIMEOUT = Duration.ofSeconds(1);
@@ -49,10 +49,10 @@ final class RowFetch {
     /** The maximum number of timed-out requests whose responses are still accepted. */
     private static final int MAX_LATE = 64;
 
-    private static final Duration BUSY_PAUSE = Duration.ofMillis(200);
+    private static final Duration BUSY_BACKOFF = Duration.ofMillis(200);
 
     /** How long to stop fetching a member's rows after they were rejected for exceeding the table limits. */
-    private static final Duration REFUSED_PAUSE = Duration.ofSeconds(30);
+    private static final Duration REJECTION_BACKOFF = Duration.ofSeconds(30);
 
     private final TablePeers peers;
     private final TableStore store;
@@ -60,21 +60,21 @@ final class RowFetch {
     private final Map<String, PendingFetch> pending = new LinkedHashMap<>();
     private final Map<Long, Request> requests = new HashMap<>();
     private final Map<Long, Request> late = new HashMap<>();
-    private final Map<String, Long> refusedUntil = new HashMap<>();
+    private final Map<String, Long> suspendedUntil = new HashMap<>();
     private long lastRequest;
     private boolean scheduled;
 
     /** Receives the results of fetches. */
     interface Listener {
         /** Applies a range of row updates from a fetch response. */
-        TableStore.Applied apply(RowRange range, boolean reset);
+        TableStore.ApplyResult apply(RowRange range, boolean reset);
 
         /** Called when all announced row updates written by the member {@code owner} have been fetched. */
         void caughtUp(String owner);
     }
 
     private static final class PendingFetch {
-        final Set<String> holders = new LinkedHashSet<>();
+        final Set<String> sources = new LinkedHashSet<>();
         long generation;
         long version;
         boolean announced;
@@ -83,7 +83,7 @@ final class RowFetch {
         int tries;
     }
 
-    private record Request(String holder, Map<String, Want> wants) {}
+    private record Request(String source, Map<String, Want> wants) {}
 
     RowFetch(TablePeers peers, TableStore store, Listener listener) {
         this.peers = peers;
@@ -94,19 +94,19 @@ final class RowFetch {
     /**
      * Schedules a fetch because a digest shows that the local replica of a member's rows is out of date.
      *
-     * @param holder a member that has the newer rows, or null if unknown
+     * @param source a member that has the newer rows, or null if unknown
      * @param announced whether the digest came in an announcement, in which case this member must also announce the
      *     rows after fetching them
      * @param grace the time to wait before fetching, in case gossip delivers the rows first
      */
-    void want(OwnerDigest digest, @Nullable String holder, boolean announced, Duration grace) {
+    void want(OwnerDigest digest, @Nullable String source, boolean announced, Duration grace) {
         long now = peers.nanoTime();
-        Long refused = refusedUntil.get(digest.owner());
+        Long refused = suspendedUntil.get(digest.owner());
         if (refused != null) {
             if (now - refused < 0) {
                 return;
             }
-            refusedUntil.remove(digest.owner());
+            suspendedUntil.remove(digest.owner());
         }
         PendingFetch want = pending.get(digest.owner());
         if (want == null) {
@@ -117,12 +117,12 @@ final class RowFetch {
         if (digest.generation() > want.generation) {
             want.generation = digest.generation();
             want.version = digest.version();
-            want.holders.clear();
+            want.sources.clear();
         } else if (digest.generation() == want.generation) {
             want.version = Math.max(want.version, digest.version());
         }
-        if (holder != null && want.holders.size() < MAX_HOLDERS) {
-            want.holders.add(holder);
+        if (source != null && want.sources.size() < MAX_SOURCES) {
+            want.sources.add(source);
         }
         want.announced |= announced;
         scheduleRequests(grace.toNanos());
@@ -148,18 +148,18 @@ final class RowFetch {
         pending.entrySet().removeIf(entry -> !entry.getValue().requested && isDone(entry.getKey(), entry.getValue()));
         while (requests.size() < MAX_REQUESTS) {
             var wants = new LinkedHashMap<String, Want>();
-            String holder = null;
+            String source = null;
             for (var entry : pending.entrySet()) {
                 PendingFetch want = entry.getValue();
                 if (want.requested || want.notBefore - now > 0) {
                     continue;
                 }
-                if (holder == null) {
-                    holder = pick(entry.getKey(), want);
-                    if (holder == null) {
+                if (source == null) {
+                    source = pick(entry.getKey(), want);
+                    if (source == null) {
                         continue;
                     }
-                } else if (!want.holders.contains(holder) && !want.holders.isEmpty()) {
+                } else if (!want.sources.contains(source) && !want.sources.isEmpty()) {
                     continue;
                 }
                 want.requested = true;
@@ -168,13 +168,13 @@ final class RowFetch {
                     break;
                 }
             }
-            if (holder == null) {
+            if (source == null) {
                 break;
             }
-            send(holder, wants);
+            send(source, wants);
         }
         if (pending.values().stream().anyMatch(want -> !want.requested)) {
-            scheduleRequests(BUSY_PAUSE.toNanos());
+            scheduleRequests(BUSY_BACKOFF.toNanos());
         }
     }
 
@@ -192,9 +192,9 @@ final class RowFetch {
         if (isOwnerLive && peers.nextInt(4) == 0) {
             return owner;
         }
-        var holders = want.holders.stream().filter(peers::isMember).toList();
-        if (!holders.isEmpty()) {
-            return holders.get(peers.nextInt(holders.size()));
+        var sources = want.sources.stream().filter(peers::isMember).toList();
+        if (!sources.isEmpty()) {
+            return sources.get(peers.nextInt(sources.size()));
         }
         Member any = peers.random();
         if (any != null) {
@@ -203,13 +203,13 @@ final class RowFetch {
         return isOwnerLive ? owner : null;
     }
 
-    private void send(String holder, Map<String, Want> wants) {
+    private void send(String source, Map<String, Want> wants) {
         long number = ++lastRequest;
-        var request = new Request(holder, wants);
+        var request = new Request(source, wants);
         requests.put(number, request);
         var fetch = new Fetch(peers.localName(), number, List.copyOf(wants.values()));
         peers.schedule(RETRY_TIMEOUT.toNanos(), () -> failed(number));
-        peers.send(holder, TableCodec.encode(fetch), sent -> {
+        peers.send(source, TableCodec.encode(fetch), sent -> {
             if (!sent) {
                 failed(number);
             }
@@ -220,7 +220,7 @@ final class RowFetch {
         Request request = requests.remove(number);
         if (request != null) {
             complete(request, false, 0);
-            scheduleRequests(BUSY_PAUSE.toNanos());
+            scheduleRequests(BUSY_BACKOFF.toNanos());
             if (late.size() < MAX_LATE) {
                 late.put(number, request);
                 peers.schedule(LATE_RESPONSE_TIMEOUT.toNanos(), () -> late.remove(number));
@@ -230,10 +230,10 @@ final class RowFetch {
 
     void busy(Busy busy) {
         Request request = requests.get(busy.request());
-        if (request != null && request.holder.equals(busy.sender())) {
+        if (request != null && request.source.equals(busy.sender())) {
             requests.remove(busy.request());
-            complete(request, true, peers.jitter(BUSY_PAUSE.toNanos()));
-            scheduleRequests(BUSY_PAUSE.toNanos());
+            complete(request, true, peers.jitter(BUSY_BACKOFF.toNanos()));
+            scheduleRequests(BUSY_BACKOFF.toNanos());
         }
     }
 
@@ -241,7 +241,7 @@ final class RowFetch {
     void rows(Rows rows) {
         boolean isLate = late.containsKey(rows.request());
         Request request = (isLate ? late : requests).get(rows.request());
-        if (request == null || !request.holder.equals(rows.sender())) {
+        if (request == null || !request.source.equals(rows.sender())) {
             return;
         }
         (isLate ? late : requests).remove(rows.request());
@@ -254,7 +254,7 @@ final class RowFetch {
                     case NEWS -> progress = true;
                     case KNOWN -> {}
                     case REFUSED -> {
-                        refusedUntil.put(range.owner(), peers.nanoTime() + REFUSED_PAUSE.toNanos());
+                        suspendedUntil.put(range.owner(), peers.nanoTime() + REJECTION_BACKOFF.toNanos());
                         pending.remove(range.owner());
                     }
                 }
@@ -286,9 +286,9 @@ final class RowFetch {
             } else if (progress) {
                 want.tries = 0;
             } else {
-                want.holders.remove(request.holder);
+                want.sources.remove(request.source);
                 want.tries++;
-                if (want.tries == MAX_TRIES) {
+                if (want.tries == MAX_ATTEMPTS) {
                     pending.remove(owner);
                 }
             }
@@ -296,6 +296,6 @@ final class RowFetch {
     }
 
     private boolean isDone(String owner, PendingFetch want) {
-        return !peers.isMember(owner) || !store.lacks(owner, want.generation, want.version);
+        return !peers.isMember(owner) || !store.isBehind(owner, want.generation, want.version);
     }
 }

@@ -18,14 +18,14 @@ final class RowServer {
      * The maximum number of fetch responses being sent concurrently. Further requests get a busy response, so that the
      * requester retries later or with another member.
      */
-    private static final int MAX_SERVED = 8;
+    private static final int MAX_IN_FLIGHT = 8;
 
     /** The space needed to encode the largest possible row update together with a range header, in bytes. */
     private static final int MIN_SPACE = TableCodec.MAX_VALUE + TableCodec.MAX_KEY + TableCodec.MAX_TABLE + 512;
 
     private final TablePeers peers;
     private final TableStore store;
-    private int served;
+    private int inFlight;
 
     RowServer(TablePeers peers, TableStore store) {
         this.peers = peers;
@@ -36,13 +36,13 @@ final class RowServer {
         if (!peers.isMember(fetch.sender())) {
             return;
         }
-        if (served == MAX_SERVED) {
+        if (inFlight == MAX_IN_FLIGHT) {
             peers.send(fetch.sender(), new Busy(peers.localName(), fetch.request()));
             return;
         }
-        served++;
+        inFlight++;
         byte[] answer = TableCodec.encode(answer(fetch));
-        peers.send(fetch.sender(), answer, _ -> served--);
+        peers.send(fetch.sender(), answer, _ -> inFlight--);
     }
 
     private Rows answer(Fetch fetch) {

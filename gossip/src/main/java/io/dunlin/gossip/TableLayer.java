@@ -128,7 +128,7 @@ final class TableLayer implements Layer {
         var gossip = new RowGossip(peers, store);
         var fetch = new RowFetch(peers, store, new RowFetch.Listener() {
             @Override
-            public TableStore.Applied apply(RowRange range, boolean reset) {
+            public TableStore.ApplyResult apply(RowRange range, boolean reset) {
                 return TableLayer.this.apply(range, reset);
             }
 
@@ -214,15 +214,15 @@ final class TableLayer implements Layer {
             }
             return;
         }
-        if (apply(range, false) == TableStore.Applied.NEWS) {
+        if (apply(range, false) == TableStore.ApplyResult.NEWS) {
             running().gossip.relay(data);
         }
         running().sync.updated(range);
     }
 
-    private TableStore.Applied apply(RowRange range, boolean reset) {
+    private TableStore.ApplyResult apply(RowRange range, boolean reset) {
         var applied = store.apply(range, reset, clock.nanoTime());
-        if (applied == TableStore.Applied.REFUSED) {
+        if (applied == TableStore.ApplyResult.REFUSED) {
             refused++;
         } else if (!store.isPresent(range.owner()) && running().peers.isMember(range.owner())) {
             store.joined(range.owner());
@@ -270,7 +270,7 @@ final class TableLayer implements Layer {
     public void updated(Member member) {}
 
     @Override
-    public void gone(Member member) {
+    public void departed(Member member) {
         if (member.state() == Member.State.LEFT) {
             store.left(member.name());
         } else {

@@ -45,7 +45,7 @@ final class TableStore {
         /**
          * The hash of this member's row digest, which is one term of the sum that forms its anti-entropy bucket's hash.
          */
-        long share;
+        long digestHash;
 
         OwnerState(Replica replica) {
             this.replica = replica;
@@ -57,7 +57,7 @@ final class TableStore {
     }
 
     /** The result of applying a range of row updates received from a peer. */
-    enum Applied {
+    enum ApplyResult {
         NEWS,
         KNOWN,
         /** The row updates were rejected because they would exceed the table limits. */
@@ -67,7 +67,7 @@ final class TableStore {
     TableStore(String localName, long generation, TableLimits limits) {
         this.localName = localName;
         this.limits = limits;
-        this.local = new OwnerState(fresh(localName, generation));
+        this.local = new OwnerState(emptyReplica(localName, generation));
         local.present = true;
         owners.put(localName, local);
         updateBucketHash(local);
@@ -94,12 +94,12 @@ final class TableStore {
      * Returns whether the local replica of the rows written by the member {@code owner} is behind the given generation
      * and version.
      */
-    boolean lacks(String owner, long generation, long version) {
+    boolean isBehind(String owner, long generation, long version) {
         OwnerState known = owners.get(owner);
-        return known == null || known.replica.lacks(generation, version);
+        return known == null || known.replica.isBehind(generation, version);
     }
 
-    private Replica fresh(String owner, long generation) {
+    private Replica emptyReplica(String owner, long generation) {
         return new Replica(new OwnerRows(owner, generation, limits), limits);
     }
 
@@ -178,7 +178,7 @@ final class TableStore {
      * when a peer reports a higher generation or version of this member's rows than this member has written.
      */
     void supersede(long generation, long nowNanos) {
-        Replica renewed = fresh(localName, generation);
+        Replica renewed = emptyReplica(localName, generation);
         for (Row row : local.rows().rows()) {
             renewed.rows()
                     .write(
@@ -193,20 +193,20 @@ final class TableStore {
     }
 
     /** Applies a range of row updates received from a peer. See {@link Replica#apply} for {@code reset}. */
-    Applied apply(RowRange range, boolean reset, long nowNanos) {
+    ApplyResult apply(RowRange range, boolean reset, long nowNanos) {
         if (range.owner().equals(localName)) {
-            return Applied.KNOWN;
+            return ApplyResult.KNOWN;
         }
         OwnerState known = owners.get(range.owner());
         if (known != null && range.generation() < known.rows().generation()) {
-            return Applied.KNOWN;
+            return ApplyResult.KNOWN;
         }
         if (!ensureCapacity(known, range)) {
-            return Applied.REFUSED;
+            return ApplyResult.REFUSED;
         }
         if (known == null) {
             // A new replica always starts at version 0, even if the first updates to arrive have later versions.
-            known = new OwnerState(fresh(range.owner(), range.generation()));
+            known = new OwnerState(emptyReplica(range.owner(), range.generation()));
             owners.put(range.owner(), known);
             markAbsent(known, nowNanos);
         }
@@ -220,7 +220,7 @@ final class TableStore {
         });
         count(owner.replica.size() - rowsBefore, owner.replica.bytes() - bytesBefore);
         updateBucketHash(owner);
-        return changed ? Applied.NEWS : Applied.KNOWN;
+        return changed ? ApplyResult.NEWS : ApplyResult.KNOWN;
     }
 
     /**
@@ -264,7 +264,7 @@ final class TableStore {
         OwnerState known = owners.get(name);
         if (known != null && known != local) {
             hide(known, Cause.OWNER_LEFT);
-            forget(name);
+            purge(name);
         }
     }
 
@@ -278,18 +278,18 @@ final class TableStore {
     private void markAbsent(OwnerState known, long nowNanos) {
         absent.put(known.rows().owner(), nowNanos);
         while (absent.size() > MAX_ABSENT) {
-            forget(absent.firstEntry().getKey());
+            purge(absent.firstEntry().getKey());
         }
     }
 
-    private void forget(String name) {
+    private void purge(String name) {
         OwnerState known = owners.remove(name);
         if (absent.remove(name) != null) {
             notifyForgotten(name);
         }
         if (known != null) {
             count(-known.replica.size(), -known.replica.bytes());
-            buckets[bucket(name)] -= known.share;
+            buckets[bucket(name)] -= known.digestHash;
         }
     }
 
@@ -312,7 +312,7 @@ final class TableStore {
         while (!absent.isEmpty()
                 && nowNanos - absent.firstEntry().getValue()
                         > limits.absentKept().toNanos()) {
-            forget(absent.firstEntry().getKey());
+            purge(absent.firstEntry().getKey());
         }
     }
 
@@ -340,7 +340,7 @@ final class TableStore {
             if (longestAbsent == null) {
                 return false;
             }
-            forget(longestAbsent);
+            purge(longestAbsent);
         }
         return true;
     }
@@ -374,14 +374,14 @@ final class TableStore {
 
     /** Updates the hash of a member's anti-entropy bucket after the member's rows or liveness have changed. */
     private void updateBucketHash(OwnerState known) {
-        long share = 0;
+        long digestHash = 0;
         if (known.present) {
             OwnerDigest digest = known.rows().digest();
-            share = OwnerRows.mix(digest.owner().hashCode() ^ OwnerRows.mix(digest.generation()));
-            share = OwnerRows.mix(share ^ OwnerRows.mix(digest.version()) ^ digest.hash());
+            digestHash = OwnerRows.mix(digest.owner().hashCode() ^ OwnerRows.mix(digest.generation()));
+            digestHash = OwnerRows.mix(digestHash ^ OwnerRows.mix(digest.version()) ^ digest.hash());
         }
-        buckets[bucket(known.rows().owner())] += share - known.share;
-        known.share = share;
+        buckets[bucket(known.rows().owner())] += digestHash - known.digestHash;
+        known.digestHash = digestHash;
     }
 
     /**

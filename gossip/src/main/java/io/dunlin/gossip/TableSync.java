@@ -211,7 +211,7 @@ final class TableSync {
 
     /** Schedules a fetch if a gossiped update reveals that earlier updates are missing. */
     void updated(RowRange range) {
-        if (store.lacks(range.owner(), range.generation(), range.to()) && peers.isMember(range.owner())) {
+        if (store.isBehind(range.owner(), range.generation(), range.to()) && peers.isMember(range.owner())) {
             fetch.want(new OwnerDigest(range.owner(), range.generation(), range.to(), 0), null, false, GRACE);
         }
     }

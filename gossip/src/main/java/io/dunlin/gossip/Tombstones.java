@@ -36,13 +36,13 @@ final class Tombstones {
 
     void add(String table, String key, long version, long nowNanos) {
         var tombstone = new Tombstone(new Key(table, key), version, nowNanos);
-        forget(table, key);
+        remove(table, key);
         byKey.put(tombstone.key, tombstone);
         byVersion.put(version, tombstone);
     }
 
     /** Discards the tombstone of a row that has been written again. */
-    void forget(String table, String key) {
+    void remove(String table, String key) {
         Tombstone known = byKey.remove(new Key(table, key));
         if (known != null) {
             byVersion.remove(known.version);
@@ -56,7 +56,7 @@ final class Tombstones {
      */
     long prune(long nowNanos) {
         long forgotten = 0;
-        for (Tombstone oldest = oldest(); oldest != null && isDue(oldest, nowNanos); oldest = oldest()) {
+        for (Tombstone oldest = oldest(); oldest != null && shouldDiscard(oldest, nowNanos); oldest = oldest()) {
             byVersion.pollFirstEntry();
             byKey.remove(oldest.key);
             forgotten = oldest.version;
@@ -64,7 +64,7 @@ final class Tombstones {
         return forgotten;
     }
 
-    private boolean isDue(Tombstone oldest, long nowNanos) {
+    private boolean shouldDiscard(Tombstone oldest, long nowNanos) {
         return size() > maxCount || nowNanos - oldest.sinceNanos > keptNanos;
     }
 

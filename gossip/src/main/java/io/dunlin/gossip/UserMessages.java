@@ -108,5 +108,5 @@ final class UserMessages implements Layer {
     public void updated(Member member) {}
 
     @Override
-    public void gone(Member member) {}
+    public void departed(Member member) {}
 }

@@ -123,7 +123,7 @@ final class BareMember implements AutoCloseable {
         }
 
         @Override
-        public void gone(Member member) {
+        public void departed(Member member) {
             events.add(member.state() + " " + member.name());
         }
     }

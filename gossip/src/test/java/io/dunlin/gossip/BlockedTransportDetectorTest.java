@@ -23,13 +23,13 @@ class BlockedTransportDetectorTest {
     @Test
     void blockedUdpIsReportedOnce() {
         for (int i = 0; i < 2; i++) {
-            watch.answeredByStream(PEER);
-            watch.answeredByStream(PEER);
-            watch.answeredByPacket(PEER);
+            watch.ackedOverTcp(PEER);
+            watch.ackedOverTcp(PEER);
+            watch.ackedOverUdp(PEER);
         }
         assertThat(reported).isEmpty();
         for (int i = 0; i < 10; i++) {
-            watch.answeredByStream(PEER);
+            watch.ackedOverTcp(PEER);
             watch.streamSucceeded(PEER);
         }
         assertThat(reported).containsExactly("UDP");
@@ -39,7 +39,7 @@ class BlockedTransportDetectorTest {
     void blockedTcpIsReportedOnce() {
         for (int i = 0; i < 5; i++) {
             watch.streamFailed(PEER);
-            watch.answeredByPacket(PEER);
+            watch.ackedOverUdp(PEER);
         }
         assertThat(reported).containsExactly("TCP");
     }
@@ -48,7 +48,7 @@ class BlockedTransportDetectorTest {
     void restartOrFailureIsNotReported() {
         watch.streamFailed(PEER);
         watch.streamFailed(PEER);
-        watch.answeredByPacket(PEER); // the member has returned
+        watch.ackedOverUdp(PEER); // the member has returned
         watch.streamSucceeded(PEER);
         watch.streamFailed(PEER);
         watch.streamFailed(PEER);
@@ -59,9 +59,9 @@ class BlockedTransportDetectorTest {
     void isReportedAgainAfterRecovery() {
         for (int i = 0; i < 2; i++) {
             for (int j = 0; j < 3; j++) {
-                watch.answeredByStream(PEER);
+                watch.ackedOverTcp(PEER);
             }
-            watch.answeredByPacket(PEER);
+            watch.ackedOverUdp(PEER);
         }
         assertThat(reported).containsExactly("UDP", "UDP");
     }

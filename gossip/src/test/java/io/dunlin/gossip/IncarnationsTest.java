@@ -11,20 +11,20 @@ class IncarnationsTest {
 
     @Test
     void beginWithTheSecondsSince2020() {
-        assertThat(Incarnations.atStart(NOW)).isEqualTo(CLOCK);
-        assertThat(Incarnations.atStart(NOW + 1000)).isEqualTo(CLOCK + 1);
+        assertThat(Incarnations.initial(NOW)).isEqualTo(CLOCK);
+        assertThat(Incarnations.initial(NOW + 1000)).isEqualTo(CLOCK + 1);
     }
 
     @Test
     void areNeverZeroNorMoreThan32Bits() {
-        assertThat(Incarnations.atStart(0)).isEqualTo(1);
-        assertThat(Incarnations.atStart(Long.MAX_VALUE)).isEqualTo(0xFFFF_FFFFL);
-        assertThat(Incarnations.after(0xFFFF_FFFFL)).isEqualTo(0xFFFF_FFFFL);
+        assertThat(Incarnations.initial(0)).isEqualTo(1);
+        assertThat(Incarnations.initial(Long.MAX_VALUE)).isEqualTo(0xFFFF_FFFFL);
+        assertThat(Incarnations.next(0xFFFF_FFFFL)).isEqualTo(0xFFFF_FFFFL);
     }
 
     @Test
     void incarnationFarAheadOfTheClockIsRejected() {
-        long limit = CLOCK + Incarnations.ALLOWANCE;
+        long limit = CLOCK + Incarnations.MAX_CLOCK_LEAD;
         assertThat(Incarnations.plausibleAlive(limit, 5, NOW)).isTrue();
         assertThat(Incarnations.plausibleAlive(limit + 1, 5, NOW)).isFalse();
         assertThat(Incarnations.plausibleAccusation(limit, 5, NOW)).isTrue();
@@ -33,11 +33,11 @@ class IncarnationsTest {
 
     @Test
     void everyAcceptedAccusationCanBeRefuted() {
-        for (long known : new long[] {1, CLOCK, CLOCK + Incarnations.ALLOWANCE, 0xFFFF_0000L}) {
-            for (long accused : new long[] {known, CLOCK + Incarnations.ALLOWANCE}) {
+        for (long known : new long[] {1, CLOCK, CLOCK + Incarnations.MAX_CLOCK_LEAD, 0xFFFF_0000L}) {
+            for (long accused : new long[] {known, CLOCK + Incarnations.MAX_CLOCK_LEAD}) {
                 assertThat(Incarnations.plausibleAccusation(accused, known, NOW))
                         .isTrue();
-                long answer = Incarnations.after(Math.max(accused, known));
+                long answer = Incarnations.next(Math.max(accused, known));
                 assertThat(Incarnations.plausibleAlive(answer, Math.max(accused, known), NOW))
                         .as("%d accused with %d", known, accused)
                         .isTrue();
@@ -47,7 +47,7 @@ class IncarnationsTest {
 
     @Test
     void memberBeyondTheLimitCanStillBeAccused() {
-        long known = CLOCK + Incarnations.ALLOWANCE + 3;
+        long known = CLOCK + Incarnations.MAX_CLOCK_LEAD + 3;
         assertThat(Incarnations.plausibleAccusation(known, known, NOW)).isTrue();
         assertThat(Incarnations.plausibleAccusation(known + 1, known, NOW)).isFalse();
     }

@@ -31,5 +31,5 @@ class NoLayer implements Layer {
     public void updated(Member member) {}
 
     @Override
-    public void gone(Member member) {}
+    public void departed(Member member) {}
 }

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * duplicated and fragmented. The model is the owner's rows at each version.
  */
 class ReplicaPropertyTest {
-    private static final OwnerRows.Changes IGNORE_CHANGES = (before, after) -> {};
+    private static final OwnerRows.ChangeListener IGNORE_CHANGES = (before, after) -> {};
 
     private final List<Map<String, Long>> asOf = new ArrayList<>();
 
@@ -43,7 +43,7 @@ class ReplicaPropertyTest {
         for (int now = 1; now < 300; now++) {
             int which = 1 + random.nextInt(3);
             Replica replica = all.get(which);
-            OwnerRows.Changes watcher = (before, after) -> change(seen.get(which), before, after);
+            OwnerRows.ChangeListener watcher = (before, after) -> change(seen.get(which), before, after);
             switch (random.nextInt(6)) {
                 case 0, 1 -> {
                     long told = owner.version();
@@ -70,7 +70,7 @@ class ReplicaPropertyTest {
         for (int i = 1; i < all.size(); i++) {
             Replica replica = all.get(i);
             var rows = seen.get(i);
-            for (int tries = 0; replica.lacks(7, owner.version()); tries++) {
+            for (int tries = 0; replica.isBehind(7, owner.version()); tries++) {
                 assertThat(tries).isLessThan(1000);
                 fetch(replica, all.getFirst(), random, 300, (before, after) -> change(rows, before, after));
                 check(replica, rows, seed);
@@ -97,7 +97,8 @@ class ReplicaPropertyTest {
         }
     }
 
-    private static void fetch(Replica to, Replica from, SplittableRandom random, long now, OwnerRows.Changes watcher) {
+    private static void fetch(
+            Replica to, Replica from, SplittableRandom random, long now, OwnerRows.ChangeListener watcher) {
         Want want = to.want();
         RowRange range = from.rows().range(want, random.nextInt(60));
         if (range != null) {
@@ -110,7 +111,7 @@ class ReplicaPropertyTest {
     private void check(Replica replica, Map<String, Row> seen, long seed) {
         OwnerRows rows = replica.rows();
         var content = content(rows);
-        if (rows.isSettled()) {
+        if (rows.isConsistent()) {
             assertThat(content).as("version %d, seed %d", rows.version(), seed).isEqualTo(asOf.get((int)
                     rows.version()));
         }

@@ -150,7 +150,7 @@ final class SimulatedCluster {
             }
 
             @Override
-            public void gone(Member member) {
+            public void departed(Member member) {
                 watcher.saw(Node.this, Event.GONE, member);
             }
 

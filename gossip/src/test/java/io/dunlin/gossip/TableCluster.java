@@ -278,7 +278,7 @@ final class TableCluster {
             if (known != null && (!there || !known.address().equals(seen.address))) {
                 view.remove(seen.name);
                 others.removeIf(member -> member.name().equals(seen.name));
-                layer.gone(seen.member(seen.left ? Member.State.LEFT : Member.State.DEAD));
+                layer.departed(seen.member(seen.left ? Member.State.LEFT : Member.State.DEAD));
                 known = null;
             }
             if (known == null && there) {
@@ -427,7 +427,7 @@ final class TableCluster {
         public void updated(Member member) {}
 
         @Override
-        public void gone(Member member) {}
+        public void departed(Member member) {}
     }
 
     private static InetSocketAddress address(int port) {

@@ -325,8 +325,8 @@ final class TableExperiment {
         }
 
         @Override
-        public void gone(Member member) {
-            tables().layer().gone(member);
+        public void departed(Member member) {
+            tables().layer().departed(member);
         }
     }
 }

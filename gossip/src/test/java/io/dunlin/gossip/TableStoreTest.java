@@ -6,7 +6,7 @@ import io.dunlin.gossip.RowChange.Added;
 import io.dunlin.gossip.RowChange.Cause;
 import io.dunlin.gossip.RowChange.Removed;
 import io.dunlin.gossip.RowChange.Updated;
-import io.dunlin.gossip.TableStore.Applied;
+import io.dunlin.gossip.TableStore.ApplyResult;
 import io.dunlin.gossip.table.Entry;
 import io.dunlin.gossip.table.RowRange;
 import io.dunlin.gossip.wire.Bytes;
@@ -44,7 +44,7 @@ class TableStoreTest {
         return told;
     }
 
-    private Applied tell(String owner, long generation, long from, Entry... entries) {
+    private ApplyResult tell(String owner, long generation, long from, Entry... entries) {
         long to = entries.length == 0 ? from : entries[entries.length - 1].version();
         return store.apply(new RowRange(owner, generation, from, to, to, 0, List.of(entries)), false, 0);
     }
@@ -88,7 +88,7 @@ class TableStoreTest {
 
     @Test
     void rowsBecomeVisibleWhenTheirOwnerJoins() {
-        assertThat(tell("a", 1, 0, row("k", 1, "v"))).isEqualTo(Applied.NEWS);
+        assertThat(tell("a", 1, 0, row("k", 1, "v"))).isEqualTo(ApplyResult.NEWS);
         assertThat(visible()).isEmpty();
         store.joined("a");
         assertThat(visible()).containsExactly("k=v@a");
@@ -163,10 +163,10 @@ class TableStoreTest {
         tell("a", 1, 0, row("k", 1, "v"), row("l", 2, "w"), row("m", 3, "x"));
         store.joined("a");
         changes.clear();
-        assertThat(tell("a", 2, 0, row("k", 1, "v"), row("l", 2, "other"))).isEqualTo(Applied.NEWS);
+        assertThat(tell("a", 2, 0, row("k", 1, "v"), row("l", 2, "other"))).isEqualTo(ApplyResult.NEWS);
         assertThat(visible()).containsExactly("k=v@a", "l=other@a");
         assertThat(told()).containsExactly("k=v>v", "l=w>other", "-m " + Cause.REMOVED);
-        assertThat(tell("a", 1, 3, row("n", 4, "late"))).isEqualTo(Applied.KNOWN);
+        assertThat(tell("a", 1, 3, row("n", 4, "late"))).isEqualTo(ApplyResult.KNOWN);
         assertThat(visible()).doesNotContain("n=late@a");
     }
 
@@ -184,8 +184,8 @@ class TableStoreTest {
     void outOfOrderUpdatesAreBuffered() {
         tell("a", 1, 0, row("k", 1, "v"));
         store.joined("a");
-        assertThat(tell("a", 1, 2, row("m", 3, "x"))).isEqualTo(Applied.NEWS);
-        assertThat(tell("a", 1, 2, row("m", 3, "x"))).isEqualTo(Applied.KNOWN);
+        assertThat(tell("a", 1, 2, row("m", 3, "x"))).isEqualTo(ApplyResult.NEWS);
+        assertThat(tell("a", 1, 2, row("m", 3, "x"))).isEqualTo(ApplyResult.KNOWN);
         assertThat(visible()).containsExactly("k=v@a");
         tell("a", 1, 1, removed("k", 2));
         assertThat(visible()).containsExactly("m=x@a");
@@ -238,8 +238,8 @@ class TableStoreTest {
                         IntStream.rangeClosed(1, 6)
                                 .mapToObj(i -> row("k" + i, i, ""))
                                 .toArray(Entry[]::new)))
-                .isEqualTo(Applied.REFUSED);
-        assertThat(tell("a", 1, 0, row("k", 1, "v".repeat(100)))).isEqualTo(Applied.REFUSED);
+                .isEqualTo(ApplyResult.REFUSED);
+        assertThat(tell("a", 1, 0, row("k", 1, "v".repeat(100)))).isEqualTo(ApplyResult.REFUSED);
         assertThat(store.rows()).isZero();
     }
 
@@ -248,7 +248,7 @@ class TableStoreTest {
         tell("a", 1, 0, row("a1", 1, ""), row("a2", 2, ""), row("a3", 3, ""), row("a4", 4, ""));
         tell("b", 1, 0, row("b1", 1, ""), row("b2", 2, ""), row("b3", 3, ""), row("b4", 4, ""));
         store.joined("b");
-        assertThat(tell("b", 1, 4, row("b5", 5, ""))).isEqualTo(Applied.NEWS);
+        assertThat(tell("b", 1, 4, row("b5", 5, ""))).isEqualTo(ApplyResult.NEWS);
         assertThat(store.replica("a")).isNull();
         assertThat(store.rows()).isEqualTo(5);
         store.put("t", "k1", Bytes.EMPTY, 0);
@@ -256,7 +256,7 @@ class TableStoreTest {
         store.put("t", "k3", Bytes.EMPTY, 0);
         assertThat(tell("c", 1, 0, row("c1", 1, "")))
                 .as("all that is left is there")
-                .isEqualTo(Applied.REFUSED);
+                .isEqualTo(ApplyResult.REFUSED);
     }
 
     @Test

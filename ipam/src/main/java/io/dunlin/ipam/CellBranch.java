@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 final class CellBranch extends CellNode {
     private static final CellNode[] NO_NODES = {};
     private final int shift;
-    private CellNode[] nodes = NO_NODES;
+    private CellNode[] children = NO_NODES;
     /**
      * The cached lengths of this node's leading, longest and trailing free ranges. Computed lazily, and reset to null
      * when the node is modified.
@@ -39,34 +39,34 @@ final class CellBranch extends CellNode {
     }
 
     /** Creates a child node whose whole range is free. */
-    private CellNode newPart() {
+    private CellNode newChild() {
         return shift == 2 * PART_BITS ? new CellLeaf() : new CellBranch(shift - PART_BITS);
     }
 
     @Override
     long nextFreeIn(int part, long from) {
-        return nodes[place(part)].nextFree(from);
+        return children[packedIndex(part)].nextFree(from);
     }
 
     @Override
     long nextTakenIn(int part, long from) {
-        return nodes[place(part)].nextTaken(from);
+        return children[packedIndex(part)].nextTaken(from);
     }
 
     @Override
     long countIn(int part, long first, long last) {
-        return nodes[place(part)].count(first, last);
+        return children[packedIndex(part)].count(first, last);
     }
 
     @Override
     void insert(int part, boolean isTaken) {
-        CellNode node = newPart();
+        CellNode node = newChild();
         node.full = isTaken ? -1L : 0;
-        int place = place(part);
-        var longer = Arrays.copyOf(nodes, nodes.length + 1);
-        System.arraycopy(nodes, place, longer, place + 1, nodes.length - place);
+        int place = packedIndex(part);
+        var longer = Arrays.copyOf(children, children.length + 1);
+        System.arraycopy(children, place, longer, place + 1, children.length - place);
         longer[place] = node;
-        nodes = longer;
+        children = longer;
     }
 
     @Override
@@ -76,35 +76,35 @@ final class CellBranch extends CellNode {
         }
         int first = Long.bitCount(mixed & lower(Long.numberOfTrailingZeros(parts)));
         int count = Long.bitCount(parts); // the child nodes to remove are always adjacent in the array
-        var shorter = Arrays.copyOf(nodes, nodes.length - count);
-        System.arraycopy(nodes, first + count, shorter, first, shorter.length - first);
-        nodes = shorter;
+        var shorter = Arrays.copyOf(children, children.length - count);
+        System.arraycopy(children, first + count, shorter, first, shorter.length - first);
+        children = shorter;
     }
 
     @Override
     void takeIn(int part, long first, long last) {
-        nodes[place(part)].take(first, last);
+        children[packedIndex(part)].take(first, last);
     }
 
     @Override
     void freeIn(int part, long first, long last) {
-        nodes[place(part)].free(first, last);
+        children[packedIndex(part)].free(first, last);
     }
 
     @Override
     boolean isFull(int part) {
-        return nodes[place(part)].full == -1L;
+        return children[packedIndex(part)].full == -1L;
     }
 
     @Override
     boolean isEmpty(int part) {
-        CellNode node = nodes[place(part)];
+        CellNode node = children[packedIndex(part)];
         return (node.full | node.mixed) == 0;
     }
 
     @Override
     void runsIn(int part, long first, long last, FreeRuns runs) {
-        CellNode node = nodes[place(part)];
+        CellNode node = children[packedIndex(part)];
         if (first == 0 && last == lastOfPart() && node instanceof CellBranch branch) {
             branch.appendRuns(runs);
         } else {
@@ -119,18 +119,18 @@ final class CellBranch extends CellNode {
             runs(0, ((long) PARTS << shift) - 1, own);
             cachedRuns = own;
         }
-        runs.mixed(own.head(), own.longest(), own.tail());
+        runs.mixed(own.leading(), own.longest(), own.trailing());
     }
 
     /** Returns the child nodes, one for each partially allocated subrange. The array must not be modified. */
-    CellNode[] nodes() {
-        return nodes;
+    CellNode[] children() {
+        return children;
     }
 
     /** Sets the node's contents during deserialization. */
     void restore(long fullParts, long mixedParts, CellNode[] mixedNodes) {
         full = fullParts;
         mixed = mixedParts;
-        nodes = mixedNodes;
+        children = mixedNodes;
     }
 }

@@ -13,18 +13,18 @@ final class CellLeaf extends CellNode {
      * lower than {@link #MAX_PACKED} (hysteresis), so that repeatedly allocating and releasing one number does not
      * cause repeated conversions.
      */
-    private static final int MIN_SPREAD = 8;
+    private static final int MIN_EXPANDED = 8;
 
     private static final long[] NO_WORDS = {};
 
     private long[] words = NO_WORDS;
 
-    private boolean isSpread() {
+    private boolean isExpanded() {
         return words.length == PARTS;
     }
 
-    private int at(int part) {
-        return isSpread() ? part : place(part);
+    private int wordIndex(int part) {
+        return isExpanded() ? part : packedIndex(part);
     }
 
     @Override
@@ -34,12 +34,12 @@ final class CellLeaf extends CellNode {
 
     @Override
     long nextFreeIn(int part, long from) {
-        return next(~words[at(part)], from);
+        return next(~words[wordIndex(part)], from);
     }
 
     @Override
     long nextTakenIn(int part, long from) {
-        return next(words[at(part)], from);
+        return next(words[wordIndex(part)], from);
     }
 
     private static long next(long word, long from) {
@@ -49,7 +49,7 @@ final class CellLeaf extends CellNode {
 
     @Override
     long countIn(int part, long first, long last) {
-        return Long.bitCount(words[at(part)] & mask(first, last));
+        return Long.bitCount(words[wordIndex(part)] & mask(first, last));
     }
 
     private static long mask(long first, long last) {
@@ -59,14 +59,14 @@ final class CellLeaf extends CellNode {
     @Override
     void insert(int part, boolean isTaken) {
         if (words.length == MAX_PACKED) {
-            words = spread(words, mixed);
+            words = expand(words, mixed);
         }
         long word = isTaken ? -1L : 0;
-        if (isSpread()) {
+        if (isExpanded()) {
             words[part] = word;
             return;
         }
-        int place = place(part);
+        int place = packedIndex(part);
         var longer = new long[words.length + 1];
         System.arraycopy(words, 0, longer, 0, place);
         System.arraycopy(words, place, longer, place + 1, words.length - place);
@@ -77,7 +77,7 @@ final class CellLeaf extends CellNode {
     @Override
     void drop(long parts) {
         long left = mixed & ~parts;
-        if (parts != 0 && (!isSpread() || Long.bitCount(left) < MIN_SPREAD)) {
+        if (parts != 0 && (!isExpanded() || Long.bitCount(left) < MIN_EXPANDED)) {
             words = packed(left);
         }
     }
@@ -87,13 +87,13 @@ final class CellLeaf extends CellNode {
         var side = new long[Long.bitCount(parts)];
         int count = 0;
         for (long rest = parts; rest != 0; rest &= rest - 1) {
-            side[count++] = words[at(Long.numberOfTrailingZeros(rest))];
+            side[count++] = words[wordIndex(Long.numberOfTrailingZeros(rest))];
         }
         return side;
     }
 
     /** Expands a packed array of bitmap words into an array that is indexed directly by subrange. */
-    private static long[] spread(long[] packed, long parts) {
+    private static long[] expand(long[] packed, long parts) {
         var places = new long[PARTS];
         int count = 0;
         for (long rest = parts; rest != 0; rest &= rest - 1) {
@@ -104,27 +104,27 @@ final class CellLeaf extends CellNode {
 
     @Override
     void takeIn(int part, long first, long last) {
-        words[at(part)] |= mask(first, last);
+        words[wordIndex(part)] |= mask(first, last);
     }
 
     @Override
     void freeIn(int part, long first, long last) {
-        words[at(part)] &= ~mask(first, last);
+        words[wordIndex(part)] &= ~mask(first, last);
     }
 
     @Override
     boolean isFull(int part) {
-        return words[at(part)] == -1L;
+        return words[wordIndex(part)] == -1L;
     }
 
     @Override
     boolean isEmpty(int part) {
-        return words[at(part)] == 0;
+        return words[wordIndex(part)] == 0;
     }
 
     @Override
     void runsIn(int part, long first, long last, FreeRuns runs) {
-        long word = words[at(part)] | ~mask(first, last);
+        long word = words[wordIndex(part)] | ~mask(first, last);
         long cell = first;
         while (cell <= last) {
             long free = next(~word, cell);
@@ -151,6 +151,6 @@ final class CellLeaf extends CellNode {
     void restore(long fullParts, long mixedParts, long[] mixedWords) {
         full = fullParts;
         mixed = mixedParts;
-        words = mixedWords.length > MAX_PACKED ? spread(mixedWords, mixedParts) : mixedWords;
+        words = mixedWords.length > MAX_PACKED ? expand(mixedWords, mixedParts) : mixedWords;
     }
 }

@@ -48,7 +48,7 @@ abstract sealed class CellNode permits CellBranch, CellLeaf {
     abstract void runsIn(int part, long first, long last, FreeRuns runs);
 
     /** Returns the index of a partially allocated subrange in the packed storage array. */
-    final int place(int part) {
+    final int packedIndex(int part) {
         return Long.bitCount(mixed & lower(part));
     }
 

@@ -112,12 +112,12 @@ final class CellTree {
     }
 
     /** A callback that receives contiguous ranges of allocated numbers. */
-    interface Runs {
+    interface RangeConsumer {
         void run(long first, long last);
     }
 
     /** Passes each contiguous range of allocated numbers to the callback, in ascending order. */
-    void takenRuns(Runs runs) {
+    void forEachAllocatedRange(RangeConsumer runs) {
         long first = nextTaken(0);
         while (first != NONE) {
             long free = nextFree(first, MAX_CELL);

@@ -11,49 +11,49 @@ final class FreeRuns {
      * The length of the free range at the start of the input, or {@link #UNKNOWN} until the first allocated number has
      * been seen.
      */
-    private long head = UNKNOWN;
+    private long leading = UNKNOWN;
 
     private long longest;
     /** The length of the free range at the end of the input seen so far. */
-    private long tail;
+    private long trailing;
 
     void free(long count) {
-        tail += count;
+        trailing += count;
     }
 
     void taken() {
         endRun();
-        tail = 0;
+        trailing = 0;
     }
 
     /**
      * Appends a partially allocated block, described by the lengths of its leading, longest and trailing free ranges.
      */
     void mixed(long first, long longestRun, long last) {
-        tail += first;
+        trailing += first;
         endRun();
         longest = max(longest, longestRun);
-        tail = last;
+        trailing = last;
     }
 
     private void endRun() {
-        head = head == UNKNOWN ? tail : head;
-        longest = max(longest, tail);
+        leading = leading == UNKNOWN ? trailing : leading;
+        longest = max(longest, trailing);
     }
 
     private static long max(long a, long b) {
         return Long.compareUnsigned(a, b) > 0 ? a : b;
     }
 
-    long head() {
-        return head == UNKNOWN ? tail : head;
+    long leading() {
+        return leading == UNKNOWN ? trailing : leading;
     }
 
     long longest() {
-        return max(longest, tail);
+        return max(longest, trailing);
     }
 
-    long tail() {
-        return tail;
+    long trailing() {
+        return trailing;
     }
 }

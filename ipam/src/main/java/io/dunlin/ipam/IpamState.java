@@ -161,7 +161,7 @@ public final class IpamState {
         }
         Subnet subnet = claim.plan().subnet();
         SubnetPools pools = pools(subnet.family());
-        boolean isNew = !pools.isGranted(subnet);
+        boolean isNew = !pools.isAllocated(subnet);
         Result<Subnet> result = pools.claim(subnet, claim.requester(), claim.nowMillis());
         if (isNew && result instanceof Granted && !claim.plan().equals(AddressPlan.of(subnet))) {
             addresses.put(subnet, newAddresses(claim.plan()));
@@ -175,7 +175,7 @@ public final class IpamState {
         SubnetPools pools = pools(subnet.family());
         SubnetAddresses used = addresses.get(subnet);
         if (used != null && pools.isHeld(subnet, release.requester())) {
-            long granted = used.pool().numbers().granted();
+            long granted = used.pool().numbers().allocatedCount();
             if (granted != 0) {
                 return new Refused<>(new Refusal.InUse(subnet, granted));
             }
@@ -250,7 +250,7 @@ public final class IpamState {
 
     private @Nullable SubnetAddresses addressesOf(Subnet subnet) {
         SubnetAddresses known = addresses.get(subnet);
-        if (known == null && pools(subnet.family()).isGranted(subnet)) {
+        if (known == null && pools(subnet.family()).isAllocated(subnet)) {
             known = newAddresses(AddressPlan.of(subnet));
             addresses.put(subnet, known);
         }
@@ -302,7 +302,7 @@ public final class IpamState {
         if (known != null) {
             return Optional.of(known.plan());
         }
-        return pools(subnet.family()).isGranted(subnet) ? Optional.of(AddressPlan.of(subnet)) : Optional.empty();
+        return pools(subnet.family()).isAllocated(subnet) ? Optional.of(AddressPlan.of(subnet)) : Optional.empty();
     }
 
     /** Returns the usage of every subnet, VNI and port pool as of the last command. */
@@ -319,8 +319,8 @@ public final class IpamState {
      * position, or use {@link #usage()} instead.
      */
     public List<Usage> usage(long nowMillis) {
-        subnets.values().forEach(pools -> pools.pool().numbers().tick(nowMillis));
-        numbers.values().forEach(pool -> pool.numbers().tick(nowMillis));
+        subnets.values().forEach(pools -> pools.pool().numbers().expireQuarantine(nowMillis));
+        numbers.values().forEach(pool -> pool.numbers().expireQuarantine(nowMillis));
         return usage();
     }
 
@@ -331,7 +331,7 @@ public final class IpamState {
     public Optional<Usage> usage(Subnet subnet, long nowMillis) {
         SubnetAddresses used = addresses.get(subnet);
         if (used != null) {
-            used.pool().numbers().tick(nowMillis);
+            used.pool().numbers().expireQuarantine(nowMillis);
         }
         return usage(subnet);
     }

@@ -54,7 +54,7 @@ final class NumberPool {
         this.segments = List.copyOf(segments);
         this.taken = new CellTree(bits);
         this.reserved = reserved;
-        reserved.takenRuns(taken::take);
+        reserved.forEachAllocatedRange(taken::take);
         for (Segment segment : segments) {
             segment.setReserved(reserved.count(segment.first(), segment.last()));
         }
@@ -67,7 +67,7 @@ final class NumberPool {
      * If the number that it last released is still quarantined, that number is allocated to it again.
      */
     Outcome request(Requester requester, long nowMillis) {
-        tick(nowMillis);
+        expireQuarantine(nowMillis);
         byte[] name = requester.utf8();
         if (!requester.isAnonymous()) {
             long held = index.find(name);
@@ -90,7 +90,7 @@ final class NumberPool {
             segments.forEach(Segment::beginRound);
             number = nextOfRound();
         }
-        grant(number, name);
+        allocate(number, name);
         return new Outcome(Kind.GRANTED, number);
     }
 
@@ -132,7 +132,7 @@ final class NumberPool {
         return CellTree.NONE;
     }
 
-    private void grant(long number, byte[] name) {
+    private void allocate(long number, byte[] name) {
         taken.take(number);
         use(number, number);
         if (name.length > 0) {
@@ -148,7 +148,7 @@ final class NumberPool {
 
     /** Allocates a specific number. */
     Outcome claim(long number, Requester requester, long nowMillis) {
-        tick(nowMillis);
+        expireQuarantine(nowMillis);
         byte[] name = requester.utf8();
         if (!requester.isAnonymous()) {
             long held = index.find(name);
@@ -165,7 +165,7 @@ final class NumberPool {
         if (taken.isTaken(number)) {
             return new Outcome(kindOfTaken(number), number);
         }
-        grant(number, name);
+        allocate(number, name);
         return new Outcome(Kind.GRANTED, number);
     }
 
@@ -178,7 +178,7 @@ final class NumberPool {
 
     /** Releases a number if it is allocated to the requester. The number is quarantined before it can be reused. */
     Outcome release(long number, Requester requester, long nowMillis) {
-        tick(nowMillis);
+        expireQuarantine(nowMillis);
         if (!isHeld(number, requester)) {
             return new Outcome(Kind.NOT_HELD, number);
         }
@@ -205,8 +205,8 @@ final class NumberPool {
     }
 
     /** Frees the numbers whose quarantine has expired. */
-    void tick(long nowMillis) {
-        for (var entry = quarantine.next(nowMillis); entry != null; entry = quarantine.next(nowMillis)) {
+    void expireQuarantine(long nowMillis) {
+        for (var entry = quarantine.pollExpired(nowMillis); entry != null; entry = quarantine.pollExpired(nowMillis)) {
             freeRange(entry.first, entry.last);
         }
     }
@@ -219,7 +219,7 @@ final class NumberPool {
         return quarantine.contains(number);
     }
 
-    boolean isGranted(long number) {
+    boolean isAllocated(long number) {
         return taken.isTaken(number) && kindOfTaken(number) == Kind.TAKEN;
     }
 
@@ -228,7 +228,7 @@ final class NumberPool {
     }
 
     /** Returns whether every number in the range is allocated without a requester name. */
-    boolean isGrantedAnonymously(long first, long last) {
+    boolean isAllocatedAnonymously(long first, long last) {
         return taken.nextFree(first, last) == CellTree.NONE
                 && reserved.count(first, last) == 0
                 && quarantine.count(first, last) == 0
@@ -247,19 +247,19 @@ final class NumberPool {
     void freeRange(long first, long last) {
         taken.free(first, last);
         for (Segment segment : segments) {
-            segment.unuse(segment.overlap(first, last));
+            segment.subtractUsed(segment.overlap(first, last));
         }
     }
 
     private void use(long first, long last) {
         for (Segment segment : segments) {
-            segment.use(segment.overlap(first, last));
+            segment.addUsed(segment.overlap(first, last));
         }
     }
 
     /** Returns whether an allocation request by {@code requester} would succeed. */
     boolean canAllocate(Requester requester, long nowMillis) {
-        tick(nowMillis);
+        expireQuarantine(nowMillis);
         byte[] name = requester.utf8();
         if (!requester.isAnonymous()) {
             if (index.find(name) != CellTree.NONE) {
@@ -293,7 +293,7 @@ final class NumberPool {
      * Returns how many numbers are allocated, including explicitly requested numbers outside the dynamic allocation
      * ranges.
      */
-    long granted() {
+    long allocatedCount() {
         return all(taken) - all(reserved) - all(quarantine.cells());
     }
 
@@ -325,7 +325,7 @@ final class NumberPool {
     void restore(CellTree read, long[] cursors, long first, long last) {
         boolean isWithin = read.nextTaken(last + 1) == CellTree.NONE && (first == 0 || read.count(0, first - 1) == 0);
         check(isWithin, "numbers outside the pool are taken");
-        reserved.takenRuns(
+        reserved.forEachAllocatedRange(
                 (begin, end) -> check(read.nextFree(begin, end) == CellTree.NONE, "a reserved number is free"));
         taken = read;
         for (int i = 0; i < cursors.length; i++) {
@@ -345,10 +345,10 @@ final class NumberPool {
         boolean isRange = Long.compareUnsigned(entry.first, entry.last) <= 0
                 && (entry.first == entry.last || entry.requester.isAnonymous());
         check(isRange, "a quarantine entry has an invalid range");
-        boolean isGranted = taken.nextFree(entry.first, entry.last) == CellTree.NONE
+        boolean isAllocated = taken.nextFree(entry.first, entry.last) == CellTree.NONE
                 && reserved.count(entry.first, entry.last) == 0
                 && quarantine.count(entry.first, entry.last) == 0;
-        check(isGranted, "a quarantined number is not allocated");
+        check(isAllocated, "a quarantined number is not allocated");
         quarantine.restore(entry);
     }
 

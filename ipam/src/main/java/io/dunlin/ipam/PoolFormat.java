@@ -49,7 +49,7 @@ final class PoolFormat {
         out.writeLong(node.mixed);
         switch (node) {
             case CellBranch branch -> {
-                for (CellNode child : branch.nodes()) {
+                for (CellNode child : branch.children()) {
                     write(child, out);
                 }
             }

@@ -88,7 +88,7 @@ final class Quarantine {
      * Returns null if there is none.
      */
     @Nullable
-    Entry next(long now) {
+    Entry pollExpired(long now) {
         nowMillis = Math.max(nowMillis, now);
         for (Entry entry = entries.peek(); entry != null && entry.untilMillis <= nowMillis; entry = entries.peek()) {
             entries.remove();

@@ -25,9 +25,9 @@ import java.util.TreeMap;
 final class RequesterIndex {
     private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
     private static final VarHandle INT = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
-    private static final int CELL_AT = Integer.BYTES;
-    private static final int LENGTH_AT = CELL_AT + Long.BYTES;
-    private static final int NAME_AT = LENGTH_AT + 1;
+    private static final int CELL_OFFSET = Integer.BYTES;
+    private static final int LENGTH_OFFSET = CELL_OFFSET + Long.BYTES;
+    private static final int NAME_OFFSET = LENGTH_OFFSET + 1;
 
     /**
      * The maximum chain length. At a load factor of 0.5, the probability that any of sixteen million buckets reaches it
@@ -61,13 +61,13 @@ final class RequesterIndex {
     private byte[] entries = NO_BYTES;
     private int end;
     /** The number of bytes below {@link #end} that belong to removed entries. */
-    private int dead;
+    private int removedBytes;
 
     /**
      * The free lists of removed hash table entries, indexed by name length. Each element is the offset of the list's
      * first entry plus one. Without free lists, a large index with high churn would be compacted repeatedly.
      */
-    private int[] reusable = NONE_REUSABLE;
+    private int[] freeLists = NONE_REUSABLE;
 
     /** The overflow map from requester name to allocated number, for names whose hash bucket was full. */
     private NavigableMap<byte[], Long> overflow = Collections.emptyNavigableMap();
@@ -105,7 +105,7 @@ final class RequesterIndex {
     }
 
     boolean hasCapacityFor(byte[] name) {
-        return (long) end - dead + NAME_AT + name.length <= MAX_ENTRY_BYTES;
+        return (long) end - removedBytes + NAME_OFFSET + name.length <= MAX_ENTRY_BYTES;
     }
 
     /**
@@ -167,17 +167,17 @@ final class RequesterIndex {
 
     /** Makes the space of an unlinked entry available for reuse. */
     private void drop(int entry) {
-        dead += NAME_AT + lengthAt(entry);
+        removedBytes += NAME_OFFSET + lengthAt(entry);
         if (end > FREE_LIST_THRESHOLD) {
-            if (reusable.length == 0) {
-                reusable = new int[Requester.MAX_BYTES + 1];
+            if (freeLists.length == 0) {
+                freeLists = new int[Requester.MAX_BYTES + 1];
             }
             int length = lengthAt(entry);
-            INT.set(entries, entry, reusable[length]);
-            reusable[length] = entry + 1;
+            INT.set(entries, entry, freeLists[length]);
+            freeLists[length] = entry + 1;
         }
-        if (dead > end / 2 && end > MIN_BUCKETS * NAME_AT) {
-            compact(end - dead);
+        if (removedBytes > end / 2 && end > MIN_BUCKETS * NAME_OFFSET) {
+            compact(end - removedBytes);
         }
     }
 
@@ -199,15 +199,15 @@ final class RequesterIndex {
     }
 
     private long cellAt(int entry) {
-        return (long) LONG.get(entries, entry + CELL_AT);
+        return (long) LONG.get(entries, entry + CELL_OFFSET);
     }
 
     private int lengthAt(int entry) {
-        return entries[entry + LENGTH_AT] & 0xff;
+        return entries[entry + LENGTH_OFFSET] & 0xff;
     }
 
     private boolean isNamed(int entry, byte[] name) {
-        int begin = entry + NAME_AT;
+        int begin = entry + NAME_OFFSET;
         return lengthAt(entry) == name.length
                 && Arrays.equals(entries, begin, begin + name.length, name, 0, name.length);
     }
@@ -215,13 +215,13 @@ final class RequesterIndex {
     private static int hash(byte[] bytes, int from, int to) {
         int length = to - from;
         long hash = length;
-        int at = from;
-        for (; to - at >= Long.BYTES; at += Long.BYTES) {
-            hash = mix(hash, (long) LONG.get(bytes, at));
+        int offset = from;
+        for (; to - offset >= Long.BYTES; offset += Long.BYTES) {
+            hash = mix(hash, (long) LONG.get(bytes, offset));
         }
         long rest = 0;
-        for (; at < to; at++) {
-            rest = rest << Byte.SIZE | bytes[at] & 0xff;
+        for (; offset < to; offset++) {
+            rest = rest << Byte.SIZE | bytes[offset] & 0xff;
         }
         return (int) mix(hash, rest);
     }
@@ -236,28 +236,28 @@ final class RequesterIndex {
      * miss per entry.
      */
     private void grow() {
-        if (dead > 0) {
+        if (removedBytes > 0) {
             compact(entries.length);
         }
         buckets = new int[Math.max(2 * buckets.length, MIN_BUCKETS)];
-        for (int entry = 0; entry < end; entry += NAME_AT + lengthAt(entry)) {
-            int begin = entry + NAME_AT;
+        for (int entry = 0; entry < end; entry += NAME_OFFSET + lengthAt(entry)) {
+            int begin = entry + NAME_OFFSET;
             link(hash(entries, begin, begin + lengthAt(entry)) & buckets.length - 1, entry);
         }
     }
 
     private int append(byte[] name, long cell) {
-        int length = NAME_AT + name.length;
-        if (reusable.length > 0 && reusable[name.length] != 0) {
-            int entry = reusable[name.length] - 1;
-            reusable[name.length] = (int) INT.get(entries, entry);
-            dead -= length;
+        int length = NAME_OFFSET + name.length;
+        if (freeLists.length > 0 && freeLists[name.length] != 0) {
+            int entry = freeLists[name.length] - 1;
+            freeLists[name.length] = (int) INT.get(entries, entry);
+            removedBytes -= length;
             write(entry, name, cell);
             return entry;
         }
         if ((long) end + length > entries.length) {
-            long desired = Math.min((long) (end - dead) * 5 / 4 + length, MAX_ENTRY_BYTES);
-            if (dead > 0) {
+            long desired = Math.min((long) (end - removedBytes) * 5 / 4 + length, MAX_ENTRY_BYTES);
+            if (removedBytes > 0) {
                 compact((int) desired);
             } else {
                 entries = Arrays.copyOf(entries, (int) desired);
@@ -270,9 +270,9 @@ final class RequesterIndex {
     }
 
     private void write(int entry, byte[] name, long cell) {
-        LONG.set(entries, entry + CELL_AT, cell);
-        entries[entry + LENGTH_AT] = (byte) name.length;
-        System.arraycopy(name, 0, entries, entry + NAME_AT, name.length);
+        LONG.set(entries, entry + CELL_OFFSET, cell);
+        entries[entry + LENGTH_OFFSET] = (byte) name.length;
+        System.arraycopy(name, 0, entries, entry + NAME_OFFSET, name.length);
     }
 
     /** Copies the entries in bucket order into a new array of the given length, omitting the gaps. */
@@ -285,7 +285,7 @@ final class RequesterIndex {
                 buckets[bucket] = to + 1;
             }
             while (entry != NO_ENTRY) {
-                int bytes = NAME_AT + lengthAt(entry);
+                int bytes = NAME_OFFSET + lengthAt(entry);
                 System.arraycopy(entries, entry, moved, to, bytes);
                 entry = next(entry);
                 INT.set(moved, to, entry == NO_ENTRY ? 0 : to + bytes + 1);
@@ -294,8 +294,8 @@ final class RequesterIndex {
         }
         entries = moved;
         end = to;
-        dead = 0;
-        reusable = NONE_REUSABLE;
+        removedBytes = 0;
+        freeLists = NONE_REUSABLE;
     }
 
     /**
@@ -329,7 +329,7 @@ final class RequesterIndex {
         }
         for (int i = 0; i < size; i++) {
             if (where[i] >= 0) {
-                out.write(entries, where[i] + CELL_AT, NAME_AT - CELL_AT + lengthAt(where[i]));
+                out.write(entries, where[i] + CELL_OFFSET, NAME_OFFSET - CELL_OFFSET + lengthAt(where[i]));
             } else {
                 byte[] name = names.get(~where[i]);
                 out.writeLong(signed(byCell[i]));

@@ -54,11 +54,11 @@ final class Segment {
         return used;
     }
 
-    void use(long count) {
+    void addUsed(long count) {
         used += count;
     }
 
-    void unuse(long count) {
+    void subtractUsed(long count) {
         used -= count;
     }
 
@@ -129,7 +129,7 @@ final class Segment {
     int warning() {
         int reached = 0;
         for (int percent : WARNINGS) {
-            if (isUsed(percent)) {
+            if (isUtilizationAtLeast(percent)) {
                 reached = percent;
             }
         }
@@ -137,7 +137,7 @@ final class Segment {
             warned = reached;
             return reached;
         }
-        if (warned > reached && !isUsed(warned - HYSTERESIS_PERCENT)) {
+        if (warned > reached && !isUtilizationAtLeast(warned - HYSTERESIS_PERCENT)) {
             warned = reached;
         }
         return 0;
@@ -147,7 +147,7 @@ final class Segment {
      * Returns whether utilization is at least {@code percent}. For sizes of 2<sup>56</sup> or more, the low 8 bits are
      * discarded to avoid overflow.
      */
-    private boolean isUsed(int percent) {
+    private boolean isUtilizationAtLeast(int percent) {
         return used != 0
                 && (size >>> 56 == 0 ? used * 100 >= size * percent : (used >>> 8) * 100 >= (size >>> 8) * percent);
     }

@@ -160,7 +160,7 @@ final class StateFormat {
             Subnet subnet = plan.subnet();
             check(before == null || before.compareTo(subnet) < 0, subnet + " is out of order");
             check(plan.refusal().isEmpty(), "the address plan of " + subnet + " is invalid");
-            check(state.pools(subnet.family()).isGranted(subnet), subnet + " is not allocated");
+            check(state.pools(subnet.family()).isAllocated(subnet), subnet + " is not allocated");
             SubnetAddresses addresses = state.newAddresses(plan);
             PoolFormat.read(addresses.pool().numbers(), plan.firstUsable(), plan.lastUsable(), in);
             state.restore(addresses);

@@ -120,13 +120,13 @@ final class SubnetPools implements ValuePool.Mapping<Subnet> {
     }
 
     Result<Subnet> request(Requester requester, long nowMillis) {
-        subnets.numbers().tick(nowMillis);
+        subnets.numbers().expireQuarantine(nowMillis);
         Subnet other = otherOf.get(requester);
         return other == null ? subnets.request(requester, nowMillis) : new Granted<>(other);
     }
 
     Result<Subnet> claim(Subnet wanted, Requester requester, long nowMillis) {
-        subnets.numbers().tick(nowMillis);
+        subnets.numbers().expireQuarantine(nowMillis);
         Optional<Subnet> held = heldBy(requester);
         if (held.isPresent()) {
             return held.get().equals(wanted)
@@ -201,7 +201,7 @@ final class SubnetPools implements ValuePool.Mapping<Subnet> {
     }
 
     Result<Subnet> release(Subnet subnet, Requester requester, long nowMillis) {
-        subnets.numbers().tick(nowMillis);
+        subnets.numbers().expireQuarantine(nowMillis);
         var other = others.overlapping(subnet);
         if (other != null) {
             if (!other.getKey().equals(subnet) || !other.getValue().equals(requester)) {
@@ -262,14 +262,14 @@ final class SubnetPools implements ValuePool.Mapping<Subnet> {
                         && subnets.numbers().isHeld(numbered.numberOf(subnet.base()), requester));
     }
 
-    boolean isGranted(Subnet subnet) {
+    boolean isAllocated(Subnet subnet) {
         var other = others.overlapping(subnet);
         if (other != null) {
             return other.getKey().equals(subnet);
         }
         return numberedPools.stream()
                 .anyMatch(numbered -> isPoolSubnet(numbered, subnet)
-                        && subnets.numbers().isGranted(numbered.numberOf(subnet.base())));
+                        && subnets.numbers().isAllocated(numbered.numberOf(subnet.base())));
     }
 
     /**
@@ -303,7 +303,7 @@ final class SubnetPools implements ValuePool.Mapping<Subnet> {
         NumberPool numbers = subnets.numbers();
         for (Overlap range : overlaps(subnet)) {
             StateFormat.check(
-                    numbers.isGrantedAnonymously(range.first(), range.last()) || isShared(range.first(), subnet),
+                    numbers.isAllocatedAnonymously(range.first(), range.last()) || isShared(range.first(), subnet),
                     "pool subnets are free although " + subnet + " overlaps them");
         }
         others.put(subnet, requester);

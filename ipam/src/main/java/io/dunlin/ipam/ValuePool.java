@@ -56,11 +56,11 @@ final class ValuePool<T> {
             case INDEX_FULL ->
                 Refusal.Invalid.because(
                         mapping.name() + " cannot store the name of another requester: its index is full");
-            case TAKEN -> new Refused<>(new Refusal.Taken(text(number)));
-            case RESERVED -> new Refused<>(new Refusal.Reserved(text(number), mapping.name()));
-            case IN_QUARANTINE -> new Refused<>(new Refusal.InQuarantine(text(number), numbers.quarantineMillis()));
-            case HOLDS_ANOTHER -> new Refused<>(new Refusal.HoldsAnother(requester, text(number), text(wanted)));
-            case NOT_HELD -> new Refused<>(new Refusal.NotHeld(requester, text(number)));
+            case TAKEN -> new Refused<>(new Refusal.Taken(format(number)));
+            case RESERVED -> new Refused<>(new Refusal.Reserved(format(number), mapping.name()));
+            case IN_QUARANTINE -> new Refused<>(new Refusal.InQuarantine(format(number), numbers.quarantineMillis()));
+            case HOLDS_ANOTHER -> new Refused<>(new Refusal.HoldsAnother(requester, format(number), format(wanted)));
+            case NOT_HELD -> new Refused<>(new Refusal.NotHeld(requester, format(number)));
         };
     }
 
@@ -74,7 +74,7 @@ final class ValuePool<T> {
         return new Refusal.Exhausted(mapping.name(), size, used);
     }
 
-    private String text(long number) {
+    private String format(long number) {
         return String.valueOf(mapping.valueOf(number));
     }
 

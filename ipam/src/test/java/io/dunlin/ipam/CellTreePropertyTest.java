@@ -119,12 +119,12 @@ class CellTreePropertyTest {
         for (int cell = 0; cell < 1 << 24; cell++) {
             tree.take(cell);
         }
-        assertThat(tree.root().nodes()).isEmpty();
+        assertThat(tree.root().children()).isEmpty();
         assertThat(tree.nextFree(0, (1 << 24) - 1)).isEqualTo(CellTree.NONE);
         for (int cell = 0; cell < 1 << 24; cell++) {
             tree.free(cell);
         }
-        assertThat(tree.root().nodes()).isEmpty();
+        assertThat(tree.root().children()).isEmpty();
         assertThat(tree.nextTaken(0)).isEqualTo(CellTree.NONE);
     }
 

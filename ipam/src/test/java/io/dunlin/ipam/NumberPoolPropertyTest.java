@@ -73,7 +73,7 @@ class NumberPoolPropertyTest {
             }
             if (step % 50 == 0) {
                 assertSameFigures(values.usage(), model.usage());
-                assertThat(pool.granted()).isEqualTo(model.granted().size());
+                assertThat(pool.allocatedCount()).isEqualTo(model.granted().size());
             }
         }
     }

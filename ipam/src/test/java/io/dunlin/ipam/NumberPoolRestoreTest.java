@@ -33,7 +33,7 @@ class NumberPoolRestoreTest {
     @Test
     void restoredNumbersAreAllocatedAndCounted() {
         NumberPool pool = read();
-        assertThat(pool.granted()).isEqualTo(19);
+        assertThat(pool.allocatedCount()).isEqualTo(19);
         assertThat(pool.segments().getFirst().used()).isEqualTo(19);
         assertThat(pool.segments().getFirst().cursor()).isEqualTo(7);
         assertThat(pool.segments().getFirst().size()).isEqualTo(99);
@@ -46,7 +46,7 @@ class NumberPoolRestoreTest {
         assertThatThrownBy(() -> pool.restore(taken(4, 9), cursors, 5, 100)).hasMessageContaining("outside the pool");
         assertThatThrownBy(() -> pool.restore(taken(9, 101), cursors, 5, 100)).hasMessageContaining("outside the pool");
         pool.restore(taken(5, 100), cursors, 5, 100);
-        assertThat(pool.granted()).isEqualTo(96);
+        assertThat(pool.allocatedCount()).isEqualTo(96);
     }
 
     @Test
@@ -94,9 +94,9 @@ class NumberPoolRestoreTest {
         pool.restore(3, A);
         assertThatThrownBy(() -> pool.restore(3, new Requester("b"))).hasMessageContaining("not allocated");
         assertThatThrownBy(() -> pool.restore(4, A)).hasMessageContaining("holds more than one");
-        assertThat(pool.isGrantedAnonymously(4, 20)).isTrue();
-        assertThat(pool.isGrantedAnonymously(3, 20)).isFalse();
-        assertThat(pool.isGrantedAnonymously(4, 21)).isFalse();
+        assertThat(pool.isAllocatedAnonymously(4, 20)).isTrue();
+        assertThat(pool.isAllocatedAnonymously(3, 20)).isFalse();
+        assertThat(pool.isAllocatedAnonymously(4, 21)).isFalse();
     }
 
     /** The merging of quarantine entries must not depend on entries that were reclaimed in between. */

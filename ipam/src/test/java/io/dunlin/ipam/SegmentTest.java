@@ -14,22 +14,22 @@ class SegmentTest {
     void warnsAt80And95Percent(long size) {
         var segment = new Segment(1, size);
         long percent = Long.divideUnsigned(size, 100);
-        segment.use(79 * percent);
+        segment.addUsed(79 * percent);
         assertThat(segment.warning()).isZero();
-        segment.use(2 * percent);
+        segment.addUsed(2 * percent);
         assertThat(segment.warning()).isEqualTo(80);
         assertThat(segment.warning()).isZero();
-        segment.use(13 * percent);
+        segment.addUsed(13 * percent);
         assertThat(segment.warning()).isZero();
-        segment.use(2 * percent);
+        segment.addUsed(2 * percent);
         assertThat(segment.warning()).isEqualTo(95);
-        segment.unuse(5 * percent);
+        segment.subtractUsed(5 * percent);
         assertThat(segment.warning()).isZero();
-        segment.use(5 * percent);
+        segment.addUsed(5 * percent);
         assertThat(segment.warning()).as("it was not well below").isZero();
-        segment.unuse(7 * percent);
+        segment.subtractUsed(7 * percent);
         assertThat(segment.warning()).isZero();
-        segment.use(7 * percent);
+        segment.addUsed(7 * percent);
         assertThat(segment.warning()).isEqualTo(95);
     }
 

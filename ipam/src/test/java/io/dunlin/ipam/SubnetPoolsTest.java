@@ -37,10 +37,10 @@ class SubnetPoolsTest {
     void overlappingAnAllocatedSubnetDoesNotCountAsAllocated() {
         SubnetPools pools = pools(CONFIG);
         pools.claim(OTHER, A, 0).orElseThrow();
-        assertThat(pools.isGranted(OTHER)).isTrue();
-        assertThat(pools.isGranted(Subnet.parse("10.0.4.0/24"))).isFalse();
-        assertThat(pools.isGranted(Subnet.parse("10.0.4.0/25"))).isFalse();
-        assertThat(pools.isGranted(Subnet.parse("10.0.4.0/22"))).isFalse();
+        assertThat(pools.isAllocated(OTHER)).isTrue();
+        assertThat(pools.isAllocated(Subnet.parse("10.0.4.0/24"))).isFalse();
+        assertThat(pools.isAllocated(Subnet.parse("10.0.4.0/25"))).isFalse();
+        assertThat(pools.isAllocated(Subnet.parse("10.0.4.0/22"))).isFalse();
         assertThat(pools.isHeld(OTHER, A)).isTrue();
         assertThat(pools.isHeld(OTHER, B)).isFalse();
         assertThat(pools.isHeld(Subnet.parse("10.0.4.0/24"), A)).isFalse();

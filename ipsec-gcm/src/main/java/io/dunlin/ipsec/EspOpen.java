@@ -53,7 +53,7 @@ public final class EspOpen implements AutoCloseable {
             return MALFORMED;
         }
         long iv = EspHeader.iv(memory, at);
-        long sequence = sa.expect(EspHeader.sequence(memory, at), iv);
+        long sequence = sa.checkReplay(EspHeader.sequence(memory, at), iv);
         if (sequence == 0) {
             return REPLAYED;
         }

@@ -32,7 +32,7 @@ public final class EspSeal implements AutoCloseable {
      * exhausted and must not be used for sending.
      */
     public long take(int count) {
-        return sa.take(count);
+        return sa.reserve(count);
     }
 
     /**

@@ -86,17 +86,17 @@ public final class InboundSa {
      * is older than the replay window. In-order packets take a lock-free fast path, because locking cost 2% of a node's
      * receive time.
      */
-    long expect(int low, long iv) {
+    long checkReplay(int low, long iv) {
         long known = (long) HIGHEST.getOpaque(this);
         long guessed = known & -1L << Integer.SIZE | Integer.toUnsignedLong(low);
         long sequence = iv & ivMask | guessed & ~ivMask;
         if ((int) sequence == low && sequence - known > 0 && sequence - known < Integer.MAX_VALUE) {
             return sequence;
         }
-        return lookUp(low, iv);
+        return checkReplayLocked(low, iv);
     }
 
-    private synchronized long lookUp(int low, long iv) {
+    private synchronized long checkReplayLocked(int low, long iv) {
         long sequence = Integer.toUnsignedLong(low);
         if (isExtended) {
             sequence = isIvSequence ? iv : ExtendedSequence.of(low, window.highest(), window.size());

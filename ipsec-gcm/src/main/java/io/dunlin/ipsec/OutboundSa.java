@@ -88,7 +88,7 @@ public final class OutboundSa {
      *
      * @return the first number, or 0 if not enough are left
      */
-    long take(int count) {
+    long reserve(int count) {
         long taken = (long) USED.getAndAdd(this, (long) count);
         if (taken > last - count) {
             USED.setVolatile(this, last); // keeps repeated calls from overflowing the counter

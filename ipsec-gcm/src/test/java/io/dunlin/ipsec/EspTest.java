@@ -215,10 +215,10 @@ class EspTest {
     @Test
     void stopsWhenSequenceNumbersAreExhaustedAndNeverWraps() {
         var sa = new OutboundSa(SPI, key(1), true, 10);
-        assertThat(sa.take(8)).isEqualTo(1);
-        assertThat(sa.take(3)).as("only two are left").isZero();
+        assertThat(sa.reserve(8)).isEqualTo(1);
+        assertThat(sa.reserve(3)).as("only two are left").isZero();
         for (int i = 0; i < 1000; i++) {
-            assertThat(sa.take(1)).isZero();
+            assertThat(sa.reserve(1)).isZero();
         }
         assertThat(sa.used()).isEqualTo(10);
         assertThatThrownBy(() -> new OutboundSa(SPI, key(1), false, 1L << 32))
@@ -257,8 +257,8 @@ class EspTest {
     void stopsAtTheLastSequenceNumberFromAnyStart() {
         long first = 0xffff_ffffL - 4;
         var sa = new OutboundSa(SPI, key(1), false, first, 5, 0);
-        assertThat(sa.take(5)).isEqualTo(first);
-        assertThat(sa.take(1)).isZero();
+        assertThat(sa.reserve(5)).isEqualTo(first);
+        assertThat(sa.reserve(1)).isZero();
         assertThatThrownBy(() -> new OutboundSa(SPI, key(1), false, first, 6, 0))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage(

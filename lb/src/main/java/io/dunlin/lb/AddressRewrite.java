@@ -138,8 +138,8 @@ final class AddressRewrite {
         UdpHeader.setDestinationPort(memory, transport, to.destinationPort);
     }
 
-    private static int ports(FiveTuple ends) {
-        return OnesComplement.add(ends.sourcePort, ends.destinationPort);
+    private static int ports(FiveTuple tuple) {
+        return OnesComplement.add(tuple.sourcePort, tuple.destinationPort);
     }
 
     private static int sum(Memory memory, int from, int bytes) {

@@ -54,9 +54,11 @@ public record Backend(
      */
     public static Predicate<Backend> distinct() {
         var nodes = new HashSet<List<String>>();
-        var places = new HashMap<String, Set<List<IpAddress>>>();
+        var addressesByName = new HashMap<String, Set<List<IpAddress>>>();
         return backend -> nodes.add(List.of(backend.name, backend.node))
-                && places.computeIfAbsent(backend.name, _ -> new HashSet<>()).add(backend.addresses);
+                && addressesByName
+                        .computeIfAbsent(backend.name, _ -> new HashSet<>())
+                        .add(backend.addresses);
     }
 
     /** Returns a healthy backend with weight 1. */

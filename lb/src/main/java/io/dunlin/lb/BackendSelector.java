@@ -9,7 +9,7 @@ import java.util.concurrent.atomic.AtomicLong;
 /** Selects the backend for a new flow. Thread-safe and allocation-free. */
 sealed interface BackendSelector {
     /** Selects a backend for the given client address, and returns its index among the eligible backends. */
-    int choose(long clientHigh, long clientLow);
+    int select(long clientHigh, long clientLow);
 
     /**
      * Returns the selector that implements a strategy.
@@ -19,7 +19,7 @@ sealed interface BackendSelector {
      */
     static BackendSelector of(Strategy strategy, Member[] candidates, AtomicLong cursor) {
         return switch (strategy) {
-            case ROUND_ROBIN -> new RoundRobin(turns(candidates), cursor);
+            case ROUND_ROBIN -> new RoundRobin(schedule(candidates), cursor);
             case LEAST_FLOWS -> new LeastFlows(candidates, cursor);
             case CLIENT_HASH -> new ClientHash(candidates);
         };
@@ -30,17 +30,17 @@ sealed interface BackendSelector {
      * across workers. They share no other mutable state.
      */
     final class RoundRobin implements BackendSelector {
-        private final int[] turns;
+        private final int[] schedule;
         private final AtomicLong cursor;
 
-        private RoundRobin(int[] turns, AtomicLong cursor) {
-            this.turns = turns;
+        private RoundRobin(int[] schedule, AtomicLong cursor) {
+            this.schedule = schedule;
             this.cursor = cursor;
         }
 
         @Override
-        public int choose(long clientHigh, long clientLow) {
-            return turns[(int) (cursor.getAndIncrement() % turns.length)];
+        public int select(long clientHigh, long clientLow) {
+            return schedule[(int) (cursor.getAndIncrement() % schedule.length)];
         }
     }
 
@@ -58,7 +58,7 @@ sealed interface BackendSelector {
         }
 
         @Override
-        public int choose(long clientHigh, long clientLow) {
+        public int select(long clientHigh, long clientLow) {
             int start = (int) (cursor.getAndIncrement() % candidates.length);
             int best = start;
             for (int k = 1; k < candidates.length; k++) {
@@ -108,7 +108,7 @@ sealed interface BackendSelector {
         }
 
         @Override
-        public int choose(long clientHigh, long clientLow) {
+        public int select(long clientHigh, long clientLow) {
             int best = 0;
             double bestScore = Double.NEGATIVE_INFINITY;
             for (int i = 0; i < names.length; i++) {
@@ -128,7 +128,7 @@ sealed interface BackendSelector {
      * interleaved as evenly as possible. For a backend of weight w, its k-th occurrence is assigned the position (k +
      * 1/2) / w, and all occurrences are sorted by position.
      */
-    private static int[] turns(Member[] candidates) {
+    private static int[] schedule(Member[] candidates) {
         int divisor = 0;
         for (Member candidate : candidates) {
             divisor = greatestCommonDivisor(candidate.backend().weight(), divisor);
@@ -146,15 +146,15 @@ sealed interface BackendSelector {
             queue.add(new Turn(i, 0, weight));
             length += weight;
         }
-        var turns = new int[length];
+        var schedule = new int[length];
         for (int i = 0; i < length; i++) {
             Turn next = queue.remove();
-            turns[i] = next.candidate();
+            schedule[i] = next.candidate();
             if (next.k() + 1 < next.weight()) {
                 queue.add(new Turn(next.candidate(), next.k() + 1, next.weight()));
             }
         }
-        return turns;
+        return schedule;
     }
 
     private static int greatestCommonDivisor(int a, int b) {

@@ -42,9 +42,9 @@ public final class Balancer {
 
     private final FiveTuple packet = new FiveTuple();
     private final FiveTuple to = new FiveTuple();
-    private final IcmpErrorTranslator quoted;
+    private final IcmpErrorTranslator icmpErrors;
     private final FlowKey key;
-    private final FlowPrefetcher fetch;
+    private final FlowPrefetcher prefetcher;
     private final Fragments fragments;
 
     /** The result of processing a packet. */
@@ -77,10 +77,10 @@ public final class Balancer {
         this.services = services;
         this.counters = counters;
         this.mayAnswer = mayAnswer;
-        quoted = new IcmpErrorTranslator(flows, services);
+        icmpErrors = new IcmpErrorTranslator(flows, services);
         key = flows.newKey();
         fragments = new Fragments(flows.fragments(), counters);
-        fetch = new FlowPrefetcher(flows, services);
+        prefetcher = new FlowPrefetcher(flows, services);
     }
 
     /**
@@ -97,14 +97,14 @@ public final class Balancer {
      * performance hint.
      */
     public void expectOutbound(PacketBatch batch, int index, int vni) {
-        fetch.expectOutbound(batch, index, vni);
+        prefetcher.expectOutbound(batch, index, vni);
     }
 
     /**
      * Queues a prefetch of the flow table entry for a packet that will soon be passed, unchanged, to {@link #inbound}.
      */
     public void expectInbound(PacketBatch batch, int index, int vni) {
-        fetch.expectInbound(batch, index, vni);
+        prefetcher.expectInbound(batch, index, vni);
     }
 
     /**
@@ -124,7 +124,7 @@ public final class Balancer {
      * @param nowNanos the current monotonic time
      */
     public Verdict outbound(PacketBatch batch, int index, int vni, long nowNanos) {
-        fetch.run();
+        prefetcher.run();
         fragments.begin();
         FiveTuple.Kind kind = packet.read(batch, index);
         Addresses from = packet.addresses;
@@ -137,10 +137,10 @@ public final class Balancer {
         return switch (kind) {
             case FLOW -> toService(batch, index, service, vni, nowNanos);
             case ERROR ->
-                quoted.errorToService(batch, index, packet, service, vni)
+                icmpErrors.errorToService(batch, index, packet, service, vni)
                         ? Verdict.REWRITTEN
                         : drop(batch, index, DropReason.SERVICE_ICMP);
-            case FRAGMENT -> fragments.translateLater(batch, index, vni, packet.addresses, to.addresses, nowNanos);
+            case FRAGMENT -> fragments.translateNonInitial(batch, index, vni, packet.addresses, to.addresses, nowNanos);
             case OTHER -> unreachable(batch, index, nowNanos);
         };
     }
@@ -154,7 +154,7 @@ public final class Balancer {
      * @param nowNanos the current monotonic time
      */
     public Verdict inbound(PacketBatch batch, int index, int vni, long nowNanos) {
-        fetch.run();
+        prefetcher.run();
         fragments.begin();
         return flows.isUsed() ? fromBackend(batch, index, packet.read(batch, index), vni, nowNanos) : Verdict.PASSED;
     }
@@ -162,15 +162,15 @@ public final class Balancer {
     private Verdict toService(PacketBatch batch, int index, VirtualService service, int vni, long nowNanos) {
         Addresses from = packet.addresses;
         boolean tcp = packet.protocol == IpProtocol.TCP;
-        boolean begins = !tcp || isInitialSyn(batch.memory());
+        boolean mayStartFlow = !tcp || isInitialSyn(batch.memory());
         key.set(vni, packet.protocol, from.sourceHigh, from.sourceLow, packet.sourcePort);
-        if (!findFlow(batch, index, service, begins, nowNanos)) {
+        if (!findFlow(batch, index, service, mayStartFlow, nowNanos)) {
             if (translateHairpinReply(batch, index, service, vni, nowNanos)) {
                 return rewrite(batch, index, vni, nowNanos);
             }
             key.set(vni, packet.protocol, from.sourceHigh, from.sourceLow, packet.sourcePort);
-            if (!begins || !openFlow(batch, index, service, nowNanos)) {
-                DropReason reason = begins ? DropReason.SERVICE_UNAVAILABLE : DropReason.SERVICE_NO_FLOW;
+            if (!mayStartFlow || !openFlow(batch, index, service, nowNanos)) {
+                DropReason reason = mayStartFlow ? DropReason.SERVICE_UNAVAILABLE : DropReason.SERVICE_NO_FLOW;
                 return tcp ? reset(batch, index, reason) : unreachable(batch, index, nowNanos);
             }
         }
@@ -187,7 +187,8 @@ public final class Balancer {
      * Looks up the packet's flow and stores the translated addresses in {@link #to}. Returns false if there is no flow
      * or it has expired.
      */
-    private boolean findFlow(PacketBatch batch, int index, VirtualService service, boolean begins, long nowNanos) {
+    private boolean findFlow(
+            PacketBatch batch, int index, VirtualService service, boolean mayStartFlow, long nowNanos) {
         FlowShard shard = flows.shard(key);
         shard.lock();
         try {
@@ -196,12 +197,12 @@ public final class Balancer {
                 return false;
             }
             // Read the service table while holding the shard lock, so that the table is at least as recent as the flow.
-            ServiceTable now = services.getAcquire();
-            if (hasEnded(shard, record, service, begins, now, nowNanos)) {
-                FlowTable.remove(shard, record, now);
+            ServiceTable table = services.getAcquire();
+            if (hasEnded(shard, record, service, mayStartFlow, table, nowNanos)) {
+                FlowTable.remove(shard, record, table);
                 return false;
             }
-            advanceByClient(batch, index, shard, record, service, nowNanos, now);
+            advanceByClient(batch, index, shard, record, service, nowNanos, table);
             to.toBackend(packet, shard, record);
             return true;
         } finally {
@@ -210,20 +211,25 @@ public final class Balancer {
     }
 
     private boolean hasEnded(
-            FlowShard shard, int record, VirtualService service, boolean begins, ServiceTable now, long nowNanos) {
+            FlowShard shard,
+            int record,
+            VirtualService service,
+            boolean mayStartFlow,
+            ServiceTable table,
+            long nowNanos) {
         Memory records = shard.records();
-        int at = FlowShard.at(record);
+        int at = FlowShard.offset(record);
         return service.isExpired(records, at, nowNanos)
                 // The client is reusing the source port of a closed connection.
-                || begins && FlowRecord.state(records, at) == FlowState.CLOSED
-                || hasLostBackend(service, FlowRecord.member(records, at), now, nowNanos);
+                || mayStartFlow && FlowRecord.state(records, at) == FlowState.CLOSED
+                || hasLostBackend(service, FlowRecord.member(records, at), table, nowNanos);
     }
 
-    private static boolean hasLostBackend(VirtualService service, int id, ServiceTable now, long nowNanos) {
+    private static boolean hasLostBackend(VirtualService service, int id, ServiceTable table, long nowNanos) {
         if (service.isKnownHealthy(id)) {
             return false;
         }
-        Member member = now.member(id);
+        Member member = table.member(id);
         return member == null || member.isLost(nowNanos);
     }
 
@@ -241,10 +247,10 @@ public final class Balancer {
         FlowShard shard = flows.shard(key);
         shard.lock();
         try {
-            ServiceTable now = services.getAcquire();
+            ServiceTable table = services.getAcquire();
             int record = shard.findByService(key, service.id(), packet.destinationPort);
             if (record == NONE) { // If the flow exists, another worker created it after the first lookup.
-                Member member = choose(shard, service, candidates, target, nowNanos, now);
+                Member member = choose(shard, service, candidates, target, nowNanos, table);
                 if (member == null) {
                     return false;
                 }
@@ -256,12 +262,12 @@ public final class Balancer {
                         member,
                         target,
                         FlowClock.ticks(nowNanos),
-                        now);
+                        table);
                 if (record == NONE) {
                     return false;
                 }
             }
-            advanceByClient(batch, index, shard, record, service, nowNanos, now);
+            advanceByClient(batch, index, shard, record, service, nowNanos, table);
             to.toBackend(packet, shard, record);
             return true;
         } finally {
@@ -270,14 +276,14 @@ public final class Balancer {
     }
 
     private @Nullable Member choose(
-            FlowShard shard, VirtualService service, int candidates, int target, long nowNanos, ServiceTable now) {
+            FlowShard shard, VirtualService service, int candidates, int target, long nowNanos, ServiceTable table) {
         boolean ipv4 = key.isIpv4();
         int chosen = service.choose(ipv4, key.clientHigh, key.clientLow);
         for (int tries = 0; tries < Math.min(candidates, MAX_TRIES); tries++) {
             Member member = service.candidate(ipv4, (chosen + tries) % candidates);
             IpAddress backend = member.address(ipv4);
             boolean hairpin = backend.low() == key.clientLow && backend.high() == key.clientHigh;
-            if (FlowTable.isFree(shard, key, backend.high(), backend.low(), target, hairpin, nowNanos, now)) {
+            if (FlowTable.isFree(shard, key, backend.high(), backend.low(), target, hairpin, nowNanos, table)) {
                 return member;
             }
         }
@@ -291,13 +297,13 @@ public final class Balancer {
             int record,
             VirtualService service,
             long nowNanos,
-            ServiceTable now) {
+            ServiceTable table) {
         int ticks = FlowClock.ticks(nowNanos);
         if (key.protocol == IpProtocol.TCP) {
-            TcpFlow.onClientSegment(batch, index, packet.transport, shard, record, service, ticks, now);
+            TcpFlow.onClientSegment(batch, index, packet.transport, shard, record, service, ticks, table);
         } else {
             // Traffic in only one direction does not establish a flow.
-            FlowRecord.setLastSeen(shard.records(), FlowShard.at(record), ticks);
+            FlowRecord.setLastSeen(shard.records(), FlowShard.offset(record), ticks);
         }
     }
 
@@ -314,13 +320,13 @@ public final class Balancer {
         shard.lock();
         try {
             int record = shard.findByBackend(key, from.sourceHigh, from.sourceLow, packet.sourcePort, true);
-            if (record == NONE || FlowRecord.service(shard.records(), FlowShard.at(record)) != service.id()) {
+            if (record == NONE || FlowRecord.service(shard.records(), FlowShard.offset(record)) != service.id()) {
                 return false;
             }
             advanceByBackend(batch, index, shard, record, service, nowNanos, services.getAcquire());
             to.addresses.source(from.destinationHigh, from.destinationLow);
             to.addresses.destination(from.sourceHigh, from.sourceLow);
-            to.sourcePort = FlowRecord.vipPort(shard.records(), FlowShard.at(record));
+            to.sourcePort = FlowRecord.vipPort(shard.records(), FlowShard.offset(record));
             to.destinationPort = packet.destinationPort;
             return true;
         } finally {
@@ -372,10 +378,10 @@ public final class Balancer {
                 translateReply(batch, index, vni, nowNanos)
                         ? rewrite(batch, index, vni, nowNanos)
                         : pass(batch, index, vni, nowNanos);
-            case ERROR -> quoted.errorToClient(batch, index, packet, vni) ? Verdict.REWRITTEN : Verdict.PASSED;
+            case ERROR -> icmpErrors.errorToClient(batch, index, packet, vni) ? Verdict.REWRITTEN : Verdict.PASSED;
             case FRAGMENT ->
                 mayBeFromBackend()
-                        ? fragments.translateLater(batch, index, vni, packet.addresses, to.addresses, nowNanos)
+                        ? fragments.translateNonInitial(batch, index, vni, packet.addresses, to.addresses, nowNanos)
                         : Verdict.PASSED;
             case OTHER -> pass(batch, index, vni, nowNanos);
         };
@@ -407,14 +413,14 @@ public final class Balancer {
                 return false;
             }
             // Read the service table while holding the shard lock, so that the table is at least as recent as the flow.
-            ServiceTable now = services.getAcquire();
-            int at = FlowShard.at(record);
-            VirtualService service = now.virtualService(FlowRecord.service(shard.records(), at));
+            ServiceTable table = services.getAcquire();
+            int at = FlowShard.offset(record);
+            VirtualService service = table.virtualService(FlowRecord.service(shard.records(), at));
             boolean ipv4 = key.isIpv4();
             if (service == null || !service.hasVip(ipv4)) {
                 return false;
             }
-            advanceByBackend(batch, index, shard, record, service, nowNanos, now);
+            advanceByBackend(batch, index, shard, record, service, nowNanos, table);
             to.addresses.copy(from);
             to.addresses.source(service.vipHigh(ipv4), service.vipLow(ipv4));
             to.sourcePort = FlowRecord.vipPort(shard.records(), at);
@@ -432,12 +438,12 @@ public final class Balancer {
             int record,
             VirtualService service,
             long nowNanos,
-            ServiceTable now) {
+            ServiceTable table) {
         int ticks = FlowClock.ticks(nowNanos);
         if (key.protocol == IpProtocol.TCP) {
-            TcpFlow.onBackendSegment(batch, index, packet.transport, shard, record, service, ticks, now);
+            TcpFlow.onBackendSegment(batch, index, packet.transport, shard, record, service, ticks, table);
         } else {
-            FlowTable.advance(shard, record, FlowState.ESTABLISHED, ticks, now);
+            FlowTable.advance(shard, record, FlowState.ESTABLISHED, ticks, table);
         }
     }
 

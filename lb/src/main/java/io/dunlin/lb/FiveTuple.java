@@ -139,7 +139,7 @@ final class FiveTuple {
      */
     void toBackend(FiveTuple fromClient, FlowShard shard, int record) {
         Memory records = shard.records();
-        int at = FlowShard.at(record);
+        int at = FlowShard.offset(record);
         addresses.copy(fromClient.addresses);
         if (FlowRecord.isHairpin(records, at)) {
             addresses.source(fromClient.addresses.destinationHigh, fromClient.addresses.destinationLow);

@@ -24,7 +24,7 @@ final class FlowGroups {
     private static final int FIRST_TAG = 2;
 
     private static final int FREE = 0;
-    private static final int STRAY = 1;
+    private static final int OVERFLOW = 1;
 
     private static final long LOWEST_BITS = 0x0101_0101_0101_0101L;
     private static final long HIGHEST_BITS = 0x8080_8080_8080_8080L;
@@ -39,7 +39,7 @@ final class FlowGroups {
     private final Memory records;
 
     /** The index of the bucket in which the most recent overflow record was stored. */
-    private int strays;
+    private int overflowCursor;
 
     /**
      * Allocates empty hash buckets.
@@ -120,11 +120,11 @@ final class FlowGroups {
             return record;
         }
         do {
-            strays = strays + 1 < count ? strays + 1 : 0;
-            free = tagged(strays, FREE);
+            overflowCursor = overflowCursor + 1 < count ? overflowCursor + 1 : 0;
+            free = tagged(overflowCursor, FREE);
         } while (free == 0);
-        int record = first(strays, free);
-        setTag(record, STRAY);
+        int record = first(overflowCursor, free);
+        setTag(record, OVERFLOW);
         return record;
     }
 
@@ -132,8 +132,8 @@ final class FlowGroups {
         setTag(record, FREE);
     }
 
-    boolean isStray(int record) {
-        return tag(record) == STRAY;
+    boolean isOverflow(int record) {
+        return tag(record) == OVERFLOW;
     }
 
     private static int tag(long hash) {

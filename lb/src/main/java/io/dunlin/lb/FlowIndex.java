@@ -71,11 +71,11 @@ final class FlowIndex {
      * Returns whether the index is too full to accept another entry. Some slots must stay free, because an unsuccessful
      * lookup stops probing only at a free slot.
      */
-    boolean isCrowded() {
+    boolean isFull() {
         return size >= slots.length / 8 * 7;
     }
 
-    /** Adds an entry for a flow record. The index must not be {@linkplain #isCrowded full}. */
+    /** Adds an entry for a flow record. The index must not be {@linkplain #isFull full}. */
     void add(int hash, int record) {
         size++;
         put((long) hash << 32 | record + 1);

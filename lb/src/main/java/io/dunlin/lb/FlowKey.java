@@ -27,8 +27,8 @@ final class FlowKey {
         this.clientHigh = clientHigh;
         this.clientLow = clientLow;
         this.clientPort = clientPort;
-        long ends = (long) vni << 32 | protocol << 16 | clientPort;
-        this.hash = FlowHash.mix(FlowHash.mix(clientLow, clientHigh) ^ seed, ends);
+        long packedFields = (long) vni << 32 | protocol << 16 | clientPort;
+        this.hash = FlowHash.mix(FlowHash.mix(clientLow, clientHigh) ^ seed, packedFields);
         return this;
     }
 

@@ -23,18 +23,18 @@ final class FlowMemory {
      */
     static final class AllocationFailures {
         private final AtomicLong count = new AtomicLong();
-        private volatile boolean isRefused;
-        private volatile int refusedTicks;
+        private volatile boolean hasFailed;
+        private volatile int lastFailureTicks;
 
         /** Returns whether an allocation may be attempted, that is, whether no backoff is in effect. */
         boolean allow(int ticks) {
-            return !isRefused || ticks - refusedTicks >= BACKOFF_TICKS;
+            return !hasFailed || ticks - lastFailureTicks >= BACKOFF_TICKS;
         }
 
         /** Records that a shard failed to grow, and starts the backoff. */
         void add(int ticks) {
-            refusedTicks = ticks;
-            isRefused = true;
+            lastFailureTicks = ticks;
+            hasFailed = true;
             count.incrementAndGet();
         }
     }

@@ -28,12 +28,12 @@ final class FlowPrefetcher {
     private final FlowGroups[] groups = new FlowGroups[MAX_BATCH];
     private final long[] hashes = new long[MAX_BATCH];
     private final Memory[] records = new Memory[MAX_BATCH];
-    private final int[] at = new int[MAX_BATCH];
+    private final int[] offsets = new int[MAX_BATCH];
     private int count;
 
     /** Receives the loaded values, so that the JIT compiler cannot eliminate the loads. */
     @SuppressWarnings("unused")
-    private int read;
+    private int blackhole;
 
     FlowPrefetcher(FlowTable flows, AtomicReference<ServiceTable> services) {
         this.flows = flows;
@@ -81,13 +81,13 @@ final class FlowPrefetcher {
         }
         for (int i = 0; i < count; i++) {
             records[i] = groups[i].records();
-            at[i] = FlowShard.at(groups[i].likely(hashes[i]));
+            offsets[i] = FlowShard.offset(groups[i].likely(hashes[i]));
         }
         int all = 0;
         for (int i = 0; i < count; i++) {
-            all |= records[i].hostI32(at[i]);
+            all |= records[i].hostI32(offsets[i]);
         }
-        read = all;
+        blackhole = all;
         count = 0;
     }
 }

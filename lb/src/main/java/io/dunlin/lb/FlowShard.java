@@ -46,46 +46,46 @@ final class FlowShard {
     @SuppressWarnings("unused") // Accessed through LOCKED.
     private boolean locked;
 
-    private final FlowKey moved;
+    private final FlowKey scratchKey;
     private final FlowMemory memory;
-    private final int configuredMaxSettled;
+    private final int configuredMaxEstablished;
     private final int configuredMaxRecords;
     private final int maxGroups;
     /**
      * The effective limit on established flows. This limit and {@code maxRecords} are lowered below their configured
      * values if an allocation fails.
      */
-    private int maxSettled;
+    private int maxEstablished;
 
     private int maxRecords;
     private FlowGroups groups;
     private OpeningQueue opening;
-    private FlowIndex straysByService;
-    private FlowIndex straysByBackend;
+    private FlowIndex overflowByService;
+    private FlowIndex overflowByBackend;
 
     private int size;
-    private int settled;
-    private int hand;
+    private int established;
+    private int clockHand;
     private long evictedOpening;
-    private long evictedSettled;
+    private long evictedEstablished;
 
     /**
      * Creates an empty shard.
      *
      * @param seed the seed with which flow keys are hashed
      */
-    FlowShard(long seed, int maxSettled, int maxOpening, FlowMemory memory) {
-        this.moved = new FlowKey(seed);
+    FlowShard(long seed, int maxEstablished, int maxOpening, FlowMemory memory) {
+        this.scratchKey = new FlowKey(seed);
         this.memory = memory;
-        this.configuredMaxSettled = maxSettled;
-        this.configuredMaxRecords = maxSettled + maxOpening;
+        this.configuredMaxEstablished = maxEstablished;
+        this.configuredMaxRecords = maxEstablished + maxOpening;
         this.maxGroups = FlowGroups.countFor(configuredMaxRecords);
-        this.maxSettled = configuredMaxSettled;
+        this.maxEstablished = configuredMaxEstablished;
         this.maxRecords = configuredMaxRecords;
         this.groups = new FlowGroups(Math.min(INITIAL_GROUPS, maxGroups), memory);
         this.opening = new OpeningQueue(groups.capacity());
-        this.straysByService = new FlowIndex(memory);
-        this.straysByBackend = new FlowIndex(memory);
+        this.overflowByService = new FlowIndex(memory);
+        this.overflowByBackend = new FlowIndex(memory);
     }
 
     /**
@@ -116,7 +116,7 @@ final class FlowShard {
     }
 
     /**
-     * Returns the memory that holds the flow records, at the offsets given by {@link #at}. Any {@link #insert} may
+     * Returns the memory that holds the flow records, at the offsets given by {@link #offset}. Any {@link #insert} may
      * reallocate this memory.
      */
     Memory records() {
@@ -124,7 +124,7 @@ final class FlowShard {
     }
 
     /** Returns the offset of a record in {@link #records}. */
-    static int at(int record) {
+    static int offset(int record) {
         return record * FlowRecord.BYTES;
     }
 
@@ -132,8 +132,8 @@ final class FlowShard {
         return size;
     }
 
-    int settled() {
-        return settled;
+    int established() {
+        return established;
     }
 
     /**
@@ -148,8 +148,8 @@ final class FlowShard {
         return evictedOpening;
     }
 
-    long evictedSettled() {
-        return evictedSettled;
+    long evictedEstablished() {
+        return evictedEstablished;
     }
 
     /** Returns the record index of the flow from the client to the given service and VIP port, or {@link #NONE}. */
@@ -158,20 +158,20 @@ final class FlowShard {
         int group = groups.group(key.hash);
         for (long set = groups.candidates(group, key.hash); set != 0; set &= set - 1) {
             int record = FlowGroups.first(group, set);
-            if (FlowRecord.matchesService(records, at(record), key, service, vipPort)) {
+            if (FlowRecord.matchesService(records, offset(record), key, service, vipPort)) {
                 return record;
             }
         }
-        return straysByService.isEmpty() ? NONE : findStrayByService(key, service, vipPort);
+        return overflowByService.isEmpty() ? NONE : findOverflowByService(key, service, vipPort);
     }
 
-    private int findStrayByService(FlowKey key, int service, int vipPort) {
+    private int findOverflowByService(FlowKey key, int service, int vipPort) {
         int hash = hashByService(key, service, vipPort);
-        for (int slot = straysByService.find(hash, hash);
+        for (int slot = overflowByService.find(hash, hash);
                 slot != FlowIndex.NONE;
-                slot = straysByService.find(hash, slot + 1)) {
-            int record = straysByService.record(slot);
-            if (FlowRecord.matchesService(records(), at(record), key, service, vipPort)) {
+                slot = overflowByService.find(hash, slot + 1)) {
+            int record = overflowByService.record(slot);
+            if (FlowRecord.matchesService(records(), offset(record), key, service, vipPort)) {
                 return record;
             }
         }
@@ -186,22 +186,25 @@ final class FlowShard {
         int group = groups.group(key.hash);
         for (long set = groups.candidates(group, key.hash); set != 0; set &= set - 1) {
             int record = FlowGroups.first(group, set);
-            if (FlowRecord.matchesBackend(records, at(record), key, backendHigh, backendLow, backendPort, hairpin)) {
+            if (FlowRecord.matchesBackend(
+                    records, offset(record), key, backendHigh, backendLow, backendPort, hairpin)) {
                 return record;
             }
         }
-        return straysByBackend.isEmpty()
+        return overflowByBackend.isEmpty()
                 ? NONE
-                : findStrayByBackend(key, backendHigh, backendLow, backendPort, hairpin);
+                : findOverflowByBackend(key, backendHigh, backendLow, backendPort, hairpin);
     }
 
-    private int findStrayByBackend(FlowKey key, long backendHigh, long backendLow, int backendPort, boolean hairpin) {
+    private int findOverflowByBackend(
+            FlowKey key, long backendHigh, long backendLow, int backendPort, boolean hairpin) {
         int hash = hashByBackend(key, backendHigh, backendLow, backendPort);
-        for (int slot = straysByBackend.find(hash, hash);
+        for (int slot = overflowByBackend.find(hash, hash);
                 slot != FlowIndex.NONE;
-                slot = straysByBackend.find(hash, slot + 1)) {
-            int record = straysByBackend.record(slot);
-            if (FlowRecord.matchesBackend(records(), at(record), key, backendHigh, backendLow, backendPort, hairpin)) {
+                slot = overflowByBackend.find(hash, slot + 1)) {
+            int record = overflowByBackend.record(slot);
+            if (FlowRecord.matchesBackend(
+                    records(), offset(record), key, backendHigh, backendLow, backendPort, hairpin)) {
                 return record;
             }
         }
@@ -209,7 +212,7 @@ final class FlowShard {
     }
 
     /**
-     * Inserts a new half-open flow. The caller must first evict the flow returned by {@link #victimOfInsert}. Returns
+     * Inserts a new half-open flow. The caller must first evict the flow returned by {@link #victimBeforeInsert}. Returns
      * the record index, or {@link #NONE} if the hash bucket is full and there is no memory to grow the overflow
      * indexes.
      */
@@ -218,13 +221,13 @@ final class FlowShard {
             grow(ticks);
         }
         int record = groups.claim(key.hash);
-        if (groups.isStray(record) && !canIndexStray(ticks)) {
+        if (groups.isOverflow(record) && !canIndexOverflow(ticks)) {
             groups.free(record);
             return NONE;
         }
-        FlowRecord.write(records(), at(record), key, service, vipPort, member, backendPort, ticks);
-        if (groups.isStray(record)) {
-            indexStray(key, record);
+        FlowRecord.write(records(), offset(record), key, service, vipPort, member, backendPort, ticks);
+        if (groups.isOverflow(record)) {
+            indexOverflow(key, record);
         }
         opening.add(record);
         size++;
@@ -232,7 +235,7 @@ final class FlowShard {
     }
 
     /** Returns the flow to evict before another is inserted, or {@link #NONE} if there is free capacity. */
-    int victimOfInsert() {
+    int victimBeforeInsert() {
         if (size < maxRecords) {
             return NONE;
         }
@@ -244,27 +247,28 @@ final class FlowShard {
      * Returns the flow to evict before another flow becomes established, or {@link #NONE} if the limit on established
      * flows has not been reached.
      */
-    int victimOfSettling(int ticks) {
-        if (settled < maxSettled) {
+    int victimBeforeEstablish(int ticks) {
+        if (established < maxEstablished) {
             return NONE;
         }
-        evictedSettled++;
+        evictedEstablished++;
         int victim = NONE;
-        long least = Long.MAX_VALUE;
+        long lowestPriority = Long.MAX_VALUE;
         int sampled = 0;
         for (int scanned = 0; scanned < capacity() && sampled < SAMPLE; scanned++) {
-            hand = hand + 1 < capacity() ? hand + 1 : 0;
-            int at = at(hand);
-            int state = FlowRecord.state(records(), at);
-            if (state == FlowState.FREE || opening.contains(hand)) {
+            clockHand = clockHand + 1 < capacity() ? clockHand + 1 : 0;
+            int offset = offset(clockHand);
+            int state = FlowRecord.state(records(), offset);
+            if (state == FlowState.FREE || opening.contains(clockHand)) {
                 continue;
             }
             sampled++;
-            long idle = Integer.toUnsignedLong(ticks - FlowRecord.lastSeen(records(), at));
-            long worth = ((long) FlowState.usefulness(state, FlowRecord.protocol(records(), at)) << 32) - idle;
-            if (worth < least) {
-                least = worth;
-                victim = hand;
+            long idle = Integer.toUnsignedLong(ticks - FlowRecord.lastSeen(records(), offset));
+            long priority =
+                    ((long) FlowState.retentionPriority(state, FlowRecord.protocol(records(), offset)) << 32) - idle;
+            if (priority < lowestPriority) {
+                lowestPriority = priority;
+                victim = clockHand;
             }
         }
         return victim;
@@ -275,21 +279,21 @@ final class FlowShard {
     }
 
     /** Marks a half-open flow as established. The limit on established flows must not have been reached. */
-    void settle(int record) {
+    void markEstablished(int record) {
         opening.remove(record);
-        settled++;
+        established++;
     }
 
     void remove(int record) {
-        if (groups.isStray(record)) {
-            unindexStray(FlowRecord.key(records(), at(record), moved), record);
+        if (groups.isOverflow(record)) {
+            unindexOverflow(FlowRecord.key(records(), offset(record), scratchKey), record);
         }
         if (opening.contains(record)) {
             opening.remove(record);
         } else {
-            settled--;
+            established--;
         }
-        FlowRecord.setState(records(), at(record), FlowState.FREE);
+        FlowRecord.setState(records(), offset(record), FlowState.FREE);
         groups.free(record);
         size--;
     }
@@ -302,22 +306,22 @@ final class FlowShard {
         }
         FlowGroups old = groups;
         OpeningQueue queue = opening;
-        FlowIndex byService = straysByService;
-        FlowIndex byBackend = straysByBackend;
+        FlowIndex byService = overflowByService;
+        FlowIndex byBackend = overflowByBackend;
         try {
             var grown = new FlowGroups(Math.min(2 * old.count(), maxGroups), memory);
             opening = new OpeningQueue(grown.capacity());
-            straysByService = new FlowIndex(memory);
-            straysByBackend = new FlowIndex(memory);
+            overflowByService = new FlowIndex(memory);
+            overflowByBackend = new FlowIndex(memory);
             groups = grown;
             moveAll(old, queue);
-            maxSettled = configuredMaxSettled;
+            maxEstablished = configuredMaxEstablished;
             maxRecords = configuredMaxRecords;
         } catch (OutOfMemoryError e) { // Continuing with a smaller table is better than losing the worker thread.
             groups = old;
             opening = queue;
-            straysByService = byService;
-            straysByBackend = byBackend;
+            overflowByService = byService;
+            overflowByBackend = byBackend;
             memory.recordFailures().add(ticks);
             limitToCapacity();
         }
@@ -325,7 +329,7 @@ final class FlowShard {
 
     /** Lowers the flow limits to fit the memory already allocated, reserving 1/16 of the slots for half-open flows. */
     private void limitToCapacity() {
-        maxSettled = Math.min(configuredMaxSettled, groups.growThreshold());
+        maxEstablished = Math.min(configuredMaxEstablished, groups.growThreshold());
         maxRecords = Math.min(configuredMaxRecords, groups.growThreshold() + groups.capacity() / 16);
     }
 
@@ -334,20 +338,20 @@ final class FlowShard {
             opening.add(move(old, record));
         }
         for (int record = 0; record < old.capacity(); record++) {
-            if (!queue.contains(record) && FlowRecord.state(old.records(), at(record)) != FlowState.FREE) {
+            if (!queue.contains(record) && FlowRecord.state(old.records(), offset(record)) != FlowState.FREE) {
                 move(old, record);
             }
         }
     }
 
     private int move(FlowGroups old, int oldRecord) {
-        FlowKey key = FlowRecord.key(old.records(), at(oldRecord), moved);
+        FlowKey key = FlowRecord.key(old.records(), offset(oldRecord), scratchKey);
         int record = groups.claim(key.hash);
-        old.records().copyTo(records(), at(oldRecord), at(record), FlowRecord.BYTES);
-        if (groups.isStray(record)) {
-            straysByService.ensureCapacity();
-            straysByBackend.ensureCapacity();
-            indexStray(key, record);
+        old.records().copyTo(records(), offset(oldRecord), offset(record), FlowRecord.BYTES);
+        if (groups.isOverflow(record)) {
+            overflowByService.ensureCapacity();
+            overflowByBackend.ensureCapacity();
+            indexOverflow(key, record);
         }
         return record;
     }
@@ -356,41 +360,42 @@ final class FlowShard {
      * Grows the overflow indexes if necessary, and returns whether they can accept another entry. An index that cannot
      * grow is filled beyond its usual load factor, but never completely.
      */
-    private boolean canIndexStray(int ticks) {
+    private boolean canIndexOverflow(int ticks) {
         if (memory.indexFailures().allow(ticks)) {
             try {
-                straysByService.ensureCapacity();
-                straysByBackend.ensureCapacity();
+                overflowByService.ensureCapacity();
+                overflowByBackend.ensureCapacity();
             } catch (OutOfMemoryError e) {
                 memory.indexFailures().add(ticks);
             }
         }
-        return !straysByService.isCrowded() && !straysByBackend.isCrowded();
+        return !overflowByService.isFull() && !overflowByBackend.isFull();
     }
 
-    private void indexStray(FlowKey key, int record) {
-        straysByService.add(hashByService(key, record), record);
-        straysByBackend.add(hashByBackend(key, record), record);
+    private void indexOverflow(FlowKey key, int record) {
+        overflowByService.add(hashByService(key, record), record);
+        overflowByBackend.add(hashByBackend(key, record), record);
     }
 
-    private void unindexStray(FlowKey key, int record) {
-        straysByService.remove(hashByService(key, record), record);
-        straysByBackend.remove(hashByBackend(key, record), record);
+    private void unindexOverflow(FlowKey key, int record) {
+        overflowByService.remove(hashByService(key, record), record);
+        overflowByBackend.remove(hashByBackend(key, record), record);
     }
 
     private int hashByService(FlowKey key, int record) {
         Memory records = records();
-        return hashByService(key, FlowRecord.service(records, at(record)), FlowRecord.vipPort(records, at(record)));
+        return hashByService(
+                key, FlowRecord.service(records, offset(record)), FlowRecord.vipPort(records, offset(record)));
     }
 
     private int hashByBackend(FlowKey key, int record) {
         Memory records = records();
-        int at = at(record);
+        int offset = offset(record);
         return hashByBackend(
                 key,
-                FlowRecord.backendHigh(records, at),
-                FlowRecord.backendLow(records, at),
-                FlowRecord.backendPort(records, at));
+                FlowRecord.backendHigh(records, offset),
+                FlowRecord.backendLow(records, offset),
+                FlowRecord.backendPort(records, offset));
     }
 
     private static int hashByService(FlowKey key, int service, int vipPort) {

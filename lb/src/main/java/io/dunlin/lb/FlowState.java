@@ -30,7 +30,7 @@ final class FlowState {
     private FlowState() {}
 
     /** Returns whether the TCP flags are those of a SYN|ACK, with which a backend accepts a connection. */
-    static boolean isAccepted(int flags) {
+    static boolean isSynAck(int flags) {
         int handshake = TcpHeader.FLAG_SYN | TcpHeader.FLAG_ACK;
         return (flags & handshake) == handshake;
     }
@@ -61,16 +61,16 @@ final class FlowState {
     static int afterBackend(int state, int flags) {
         boolean finishes = (flags & TcpHeader.FLAG_FIN) != 0;
         return switch (state) {
-            case OPENING -> isAccepted(flags) ? ANSWERED : OPENING;
+            case OPENING -> isSynAck(flags) ? ANSWERED : OPENING;
             case ESTABLISHED -> finishes ? BACKEND_FINISHED : ESTABLISHED;
-            case CLIENT_FINISHED -> isAccepted(flags) ? ESTABLISHED : finishes ? CLOSED : CLIENT_FINISHED;
-            case BACKEND_FINISHED -> isAccepted(flags) ? ESTABLISHED : BACKEND_FINISHED;
+            case CLIENT_FINISHED -> isSynAck(flags) ? ESTABLISHED : finishes ? CLOSED : CLIENT_FINISHED;
+            case BACKEND_FINISHED -> isSynAck(flags) ? ESTABLISHED : BACKEND_FINISHED;
             default -> state;
         };
     }
 
     /** Returns whether the flow has seen traffic in both directions and is not yet closed. */
-    static boolean isSettled(int state) {
+    static boolean isEstablished(int state) {
         return state >= ESTABLISHED && state <= BACKEND_FINISHED;
     }
 
@@ -93,7 +93,7 @@ final class FlowState {
      * Returns the retention priority of a flow; flows with a lower priority are evicted first. From lowest to highest:
      * closed TCP, half-closed TCP, UDP or ICMP, and open TCP connections.
      */
-    static int usefulness(int state, int protocol) {
+    static int retentionPriority(int state, int protocol) {
         return switch (state) {
             case CLOSED -> 0;
             case CLIENT_FINISHED, BACKEND_FINISHED -> 1;

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class FlowSweep {
     /** The interval between the starts of two scans. */
-    private static final long ROUND_NANOS = 1_000_000_000L;
+    private static final long SCAN_INTERVAL_NANOS = 1_000_000_000L;
     /** The number of flow records scanned per call of {@link #run}, which takes about 0.1 ms. */
     private static final int SLICE = 4096;
     /** The number of flow records scanned each time a shard's lock is acquired. */
@@ -28,13 +28,13 @@ public final class FlowSweep {
     private final AtomicReference<ServiceTable> services;
     private final int[] vni;
 
-    private final FiveTuple ends = new FiveTuple();
+    private final FiveTuple tuple = new FiveTuple();
     private int shardNumber;
     private int shardCapacity;
     private int record;
     private @Nullable ServiceTable swept;
     private @Nullable ServiceTable sweeping;
-    private long nextRoundNanos;
+    private long nextScanNanos;
     private boolean isScheduled;
 
     /**
@@ -57,7 +57,7 @@ public final class FlowSweep {
                 && isScheduled
                 && swept != null
                 && services.getAcquire().hasSameServices(swept);
-        return waits ? nextRoundNanos : nowNanos;
+        return waits ? nextScanNanos : nowNanos;
     }
 
     /**
@@ -71,11 +71,11 @@ public final class FlowSweep {
         if (dueNanos(nowNanos) - nowNanos > 0) {
             return 0;
         }
-        ServiceTable now = services.getAcquire();
+        ServiceTable table = services.getAcquire();
         if (sweeping == null) {
-            sweeping = now;
+            sweeping = table;
             isScheduled = true;
-            nextRoundNanos = nowNanos + ROUND_NANOS;
+            nextScanNanos = nowNanos + SCAN_INTERVAL_NANOS;
         }
         for (int scanned = 0; scanned < SLICE && hasCapacity(batch); scanned += CHUNK) {
             if (shardNumber == flows.shards()) {
@@ -85,7 +85,7 @@ public final class FlowSweep {
                 shardNumber = 0;
                 break;
             }
-            sweepChunk(batch, now, nowNanos);
+            sweepChunk(batch, table, nowNanos);
         }
         return batch.count();
     }
@@ -102,7 +102,7 @@ public final class FlowSweep {
         return batch.slots() - batch.slotsUsed() >= RESETS_PER_FLOW;
     }
 
-    private void sweepChunk(PacketBatch batch, ServiceTable now, long nowNanos) {
+    private void sweepChunk(PacketBatch batch, ServiceTable table, long nowNanos) {
         FlowShard shard = flows.shard(shardNumber);
         shard.lock();
         try {
@@ -112,8 +112,8 @@ public final class FlowSweep {
             }
             int end = Math.min(record + CHUNK, shardCapacity);
             while (record < end && hasCapacity(batch)) {
-                if (FlowRecord.state(shard.records(), FlowShard.at(record)) != FlowState.FREE) {
-                    sweep(batch, shard, now, nowNanos);
+                if (FlowRecord.state(shard.records(), FlowShard.offset(record)) != FlowState.FREE) {
+                    sweep(batch, shard, table, nowNanos);
                 }
                 record++;
             }
@@ -127,18 +127,18 @@ public final class FlowSweep {
         }
     }
 
-    private void sweep(PacketBatch batch, FlowShard shard, ServiceTable now, long nowNanos) {
+    private void sweep(PacketBatch batch, FlowShard shard, ServiceTable table, long nowNanos) {
         Memory records = shard.records();
-        int at = FlowShard.at(record);
-        VirtualService service = now.virtualService(FlowRecord.service(records, at));
-        Member member = now.member(FlowRecord.member(records, at));
+        int at = FlowShard.offset(record);
+        VirtualService service = table.virtualService(FlowRecord.service(records, at));
+        Member member = table.member(FlowRecord.member(records, at));
         if (member == null || member.isLost(nowNanos)) {
             if (service != null) {
                 resetBoth(batch, records, at, service);
             }
-            FlowTable.remove(shard, record, now);
+            FlowTable.remove(shard, record, table);
         } else if (service != null && service.isExpired(records, at, nowNanos)) {
-            FlowTable.remove(shard, record, now);
+            FlowTable.remove(shard, record, table);
         }
     }
 
@@ -150,11 +150,11 @@ public final class FlowSweep {
         }
         int toClient = FlowRecord.toClient(records, at);
         int toBackend = FlowRecord.toBackend(records, at);
-        Addresses addresses = ends.addresses;
+        Addresses addresses = tuple.addresses;
         addresses.source(service.vipHigh(ipv4), service.vipLow(ipv4));
         addresses.destination(FlowRecord.clientHigh(records, at), FlowRecord.clientLow(records, at));
-        ends.sourcePort = FlowRecord.vipPort(records, at);
-        ends.destinationPort = FlowRecord.clientPort(records, at);
+        tuple.sourcePort = FlowRecord.vipPort(records, at);
+        tuple.destinationPort = FlowRecord.clientPort(records, at);
         append(batch, records, at, toClient, toBackend);
 
         boolean hairpin = FlowRecord.isHairpin(records, at);
@@ -162,12 +162,12 @@ public final class FlowSweep {
                 hairpin ? service.vipHigh(ipv4) : FlowRecord.clientHigh(records, at),
                 hairpin ? service.vipLow(ipv4) : FlowRecord.clientLow(records, at));
         addresses.destination(FlowRecord.backendHigh(records, at), FlowRecord.backendLow(records, at));
-        ends.sourcePort = FlowRecord.clientPort(records, at);
-        ends.destinationPort = FlowRecord.backendPort(records, at);
+        tuple.sourcePort = FlowRecord.clientPort(records, at);
+        tuple.destinationPort = FlowRecord.backendPort(records, at);
         append(batch, records, at, toBackend, toClient);
     }
 
     private void append(PacketBatch batch, Memory records, int at, int sequence, int acknowledgment) {
-        vni[TcpReset.append(batch, ends, sequence, acknowledgment)] = FlowRecord.vni(records, at);
+        vni[TcpReset.append(batch, tuple, sequence, acknowledgment)] = FlowRecord.vni(records, at);
     }
 }

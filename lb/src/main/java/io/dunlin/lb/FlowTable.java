@@ -98,7 +98,7 @@ public final class FlowTable {
         for (FlowShard shard : shards) {
             shard.lock();
             try {
-                settled += shard.settled();
+                settled += shard.established();
             } finally {
                 shard.unlock();
             }
@@ -126,7 +126,7 @@ public final class FlowTable {
         for (FlowShard shard : shards) {
             shard.lock();
             try {
-                evicted += shard.evictedSettled();
+                evicted += shard.evictedEstablished();
             } finally {
                 shard.unlock();
             }
@@ -214,7 +214,7 @@ public final class FlowTable {
             isUsed = true; // Set before the first packet is sent, and therefore before any reply arrives.
         }
         recordBackend(member.address(key.isIpv4()));
-        int victim = shard.victimOfInsert();
+        int victim = shard.victimBeforeInsert();
         if (victim != FlowShard.NONE) {
             remove(shard, victim, services);
         }
@@ -244,7 +244,7 @@ public final class FlowTable {
             return true;
         }
         Memory records = shard.records();
-        int at = FlowShard.at(record);
+        int at = FlowShard.offset(record);
         VirtualService service = services.virtualService(FlowRecord.service(records, at));
         boolean isOver = FlowRecord.state(records, at) == FlowState.CLOSED
                 || service != null && service.isExpired(records, at, nowNanos);
@@ -256,7 +256,7 @@ public final class FlowTable {
 
     /** Removes a flow from a shard that the caller has locked. */
     static void remove(FlowShard shard, int record, ServiceTable services) {
-        Member member = services.member(FlowRecord.member(shard.records(), FlowShard.at(record)));
+        Member member = services.member(FlowRecord.member(shard.records(), FlowShard.offset(record)));
         if (member != null) {
             member.flows().decrementAndGet();
         }
@@ -265,18 +265,18 @@ public final class FlowTable {
 
     /** Updates the flow's last-seen time, and moves the flow to the given connection tracking state. */
     static void advance(FlowShard shard, int record, int state, int ticks, ServiceTable services) {
-        int at = FlowShard.at(record);
+        int at = FlowShard.offset(record);
         FlowRecord.setLastSeen(shard.records(), at, ticks);
         if (state == FlowRecord.state(shard.records(), at)) {
             return;
         }
         FlowRecord.setState(shard.records(), at, state);
-        if (shard.isOpening(record) && FlowState.isSettled(state)) {
-            int victim = shard.victimOfSettling(ticks);
+        if (shard.isOpening(record) && FlowState.isEstablished(state)) {
+            int victim = shard.victimBeforeEstablish(ticks);
             if (victim != FlowShard.NONE) {
                 remove(shard, victim, services);
             }
-            shard.settle(record);
+            shard.markEstablished(record);
         }
     }
 }

@@ -50,7 +50,7 @@ final class Fragments {
      *
      * @param to receives the translated addresses
      */
-    Verdict translateLater(PacketBatch batch, int index, int vni, Addresses from, Addresses to, long nowNanos) {
+    Verdict translateNonInitial(PacketBatch batch, int index, int vni, Addresses from, Addresses to, long nowNanos) {
         int fragment = (int) FragmentId.of(batch, index);
         if (translations.lookup(vni, fragment, from, to, nowNanos)) {
             if (to.isSame(from)) {

@@ -40,13 +40,13 @@ final class IcmpErrorTranslator {
     boolean errorToService(PacketBatch batch, int index, FiveTuple packet, VirtualService service, int vni) {
         Addresses from = packet.addresses;
         int quoteAt = readQuote(batch, index, packet);
-        Addresses about = quoted.addresses;
+        Addresses embedded = quoted.addresses;
         if (quoteAt != NO_QUOTE
-                && about.sourceHigh == from.destinationHigh
-                && about.sourceLow == from.destinationLow
+                && embedded.sourceHigh == from.destinationHigh
+                && embedded.sourceLow == from.destinationLow
                 // Accept the ICMP error only from the destination of the embedded packet.
-                && about.destinationHigh == from.sourceHigh
-                && about.destinationLow == from.sourceLow
+                && embedded.destinationHigh == from.sourceHigh
+                && embedded.destinationLow == from.sourceLow
                 && (quotesReplyToClient(packet, service, vni) || quotesHairpin(packet, service, vni))) {
             AddressRewrite.rewriteError(batch, index, packet, to.addresses, quoteAt, quoted, quotedTo);
             return true;
@@ -67,8 +67,8 @@ final class IcmpErrorTranslator {
      * and if so prepares the reverse translation.
      */
     private boolean quotesReplyToClient(FiveTuple packet, VirtualService service, int vni) {
-        Addresses about = quoted.addresses;
-        key.set(vni, quoted.protocol, about.destinationHigh, about.destinationLow, quoted.destinationPort);
+        Addresses embedded = quoted.addresses;
+        key.set(vni, quoted.protocol, embedded.destinationHigh, embedded.destinationLow, quoted.destinationPort);
         FlowShard shard = flows.shard(key);
         shard.lock();
         try {
@@ -77,14 +77,14 @@ final class IcmpErrorTranslator {
                 return false;
             }
             Memory records = shard.records();
-            int at = FlowShard.at(record);
+            int at = FlowShard.offset(record);
             to.toBackend(packet, shard, record);
             quotedTo.addresses.source(FlowRecord.backendHigh(records, at), FlowRecord.backendLow(records, at));
             quotedTo.sourcePort = FlowRecord.backendPort(records, at);
             // The backend sees the client's address as its peer, or the VIP in a hairpin flow.
-            quotedTo.addresses.destination(about.destinationHigh, about.destinationLow);
+            quotedTo.addresses.destination(embedded.destinationHigh, embedded.destinationLow);
             if (FlowRecord.isHairpin(records, at)) {
-                quotedTo.addresses.destination(about.sourceHigh, about.sourceLow);
+                quotedTo.addresses.destination(embedded.sourceHigh, embedded.sourceLow);
             }
             quotedTo.destinationPort = quoted.destinationPort;
             return true;
@@ -98,22 +98,23 @@ final class IcmpErrorTranslator {
      * VIP), and if so prepares the reverse translation.
      */
     private boolean quotesHairpin(FiveTuple packet, VirtualService service, int vni) {
-        Addresses about = quoted.addresses;
-        key.set(vni, quoted.protocol, about.destinationHigh, about.destinationLow, quoted.sourcePort);
+        Addresses embedded = quoted.addresses;
+        key.set(vni, quoted.protocol, embedded.destinationHigh, embedded.destinationLow, quoted.sourcePort);
         FlowShard shard = flows.shard(key);
         shard.lock();
         try {
-            int record =
-                    shard.findByBackend(key, about.destinationHigh, about.destinationLow, quoted.destinationPort, true);
-            if (record == FlowShard.NONE || FlowRecord.service(shard.records(), FlowShard.at(record)) != service.id()) {
+            int record = shard.findByBackend(
+                    key, embedded.destinationHigh, embedded.destinationLow, quoted.destinationPort, true);
+            if (record == FlowShard.NONE
+                    || FlowRecord.service(shard.records(), FlowShard.offset(record)) != service.id()) {
                 return false;
             }
             to.addresses.source(packet.addresses.destinationHigh, packet.addresses.destinationLow);
-            to.addresses.destination(about.destinationHigh, about.destinationLow);
-            quotedTo.addresses.source(about.destinationHigh, about.destinationLow);
+            to.addresses.destination(embedded.destinationHigh, embedded.destinationLow);
+            quotedTo.addresses.source(embedded.destinationHigh, embedded.destinationLow);
             quotedTo.sourcePort = quoted.sourcePort;
-            quotedTo.addresses.destination(about.sourceHigh, about.sourceLow);
-            quotedTo.destinationPort = FlowRecord.vipPort(shard.records(), FlowShard.at(record));
+            quotedTo.addresses.destination(embedded.sourceHigh, embedded.sourceLow);
+            quotedTo.destinationPort = FlowRecord.vipPort(shard.records(), FlowShard.offset(record));
             return true;
         } finally {
             shard.unlock();
@@ -130,10 +131,10 @@ final class IcmpErrorTranslator {
     boolean errorToClient(PacketBatch batch, int index, FiveTuple packet, int vni) {
         int quoteAt = readQuote(batch, index, packet);
         Addresses from = packet.addresses;
-        Addresses about = quoted.addresses;
+        Addresses embedded = quoted.addresses;
         if (quoteAt == NO_QUOTE
-                || about.sourceHigh != from.destinationHigh
-                || about.sourceLow != from.destinationLow
+                || embedded.sourceHigh != from.destinationHigh
+                || embedded.sourceLow != from.destinationLow
                 || !quotesPacketToBackend(packet, vni)) {
             return false;
         }
@@ -143,18 +144,18 @@ final class IcmpErrorTranslator {
 
     private boolean quotesPacketToBackend(FiveTuple packet, int vni) {
         Addresses from = packet.addresses;
-        Addresses about = quoted.addresses;
-        key.set(vni, quoted.protocol, about.sourceHigh, about.sourceLow, quoted.sourcePort);
+        Addresses embedded = quoted.addresses;
+        key.set(vni, quoted.protocol, embedded.sourceHigh, embedded.sourceLow, quoted.sourcePort);
         FlowShard shard = flows.shard(key);
         shard.lock();
         try {
             int record = shard.findByBackend(
-                    key, about.destinationHigh, about.destinationLow, quoted.destinationPort, false);
+                    key, embedded.destinationHigh, embedded.destinationLow, quoted.destinationPort, false);
             if (record == FlowShard.NONE) {
                 return false;
             }
             Memory records = shard.records();
-            int at = FlowShard.at(record);
+            int at = FlowShard.offset(record);
             VirtualService service = services.getAcquire().virtualService(FlowRecord.service(records, at));
             boolean ipv4 = key.isIpv4();
             if (service == null || !service.hasVip(ipv4)) {
@@ -163,12 +164,12 @@ final class IcmpErrorTranslator {
             long vipHigh = service.vipHigh(ipv4);
             long vipLow = service.vipLow(ipv4);
             to.addresses.copy(from);
-            if (from.sourceLow == about.destinationLow && from.sourceHigh == about.destinationHigh) {
+            if (from.sourceLow == embedded.destinationLow && from.sourceHigh == embedded.destinationHigh) {
                 // If the backend sent the error, rewrite the source to the VIP. A router's source address is left
                 // unchanged.
                 to.addresses.source(vipHigh, vipLow);
             }
-            quotedTo.addresses.copy(about);
+            quotedTo.addresses.copy(embedded);
             quotedTo.addresses.destination(vipHigh, vipLow);
             quotedTo.sourcePort = quoted.sourcePort;
             quotedTo.destinationPort = FlowRecord.vipPort(records, at);

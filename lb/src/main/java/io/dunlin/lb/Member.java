@@ -18,7 +18,7 @@ record Member(int id, int serviceId, Backend backend, boolean isRemoved, AtomicI
         return new Member(id, serviceId, backend, false, new AtomicInteger());
     }
 
-    Member as(Backend changed) {
+    Member withBackend(Backend changed) {
         return backend.equals(changed) ? this : new Member(id, serviceId, changed, false, flows);
     }
 
@@ -34,7 +34,7 @@ record Member(int id, int serviceId, Backend backend, boolean isRemoved, AtomicI
         return backend.name().equals(other.name()) && backend.addresses().equals(other.addresses());
     }
 
-    boolean takesNewFlows(boolean ipv4) {
+    boolean acceptsNewFlows(boolean ipv4) {
         return isHealthy() && backend.address(ipv4) != null;
     }
 

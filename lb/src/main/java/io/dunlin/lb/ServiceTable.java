@@ -31,9 +31,9 @@ public final class ServiceTable {
     private final AddressMap<VirtualService> servicesById;
     private final AddressMap<Member> members;
     /** Removed backends that still have flows. */
-    private final List<Member> leaving;
+    private final List<Member> removedBackends;
     /** Removed services that still have flows. */
-    private final List<VirtualService> removed;
+    private final List<VirtualService> removedServices;
 
     private final int nextId;
 
@@ -51,8 +51,8 @@ public final class ServiceTable {
             AddressMap<NamedEndpoint> endpointsByAddress,
             AddressMap<VirtualService> servicesById,
             AddressMap<Member> members,
-            List<Member> leaving,
-            List<VirtualService> removed,
+            List<Member> removedBackends,
+            List<VirtualService> removedServices,
             int nextId) {
         this.node = node;
         this.services = services;
@@ -61,8 +61,8 @@ public final class ServiceTable {
         this.endpointsByAddress = endpointsByAddress;
         this.servicesById = servicesById;
         this.members = members;
-        this.leaving = leaving;
-        this.removed = removed;
+        this.removedBackends = removedBackends;
+        this.removedServices = removedServices;
         this.nextId = nextId;
     }
 
@@ -199,15 +199,15 @@ public final class ServiceTable {
 
     /** A set of changes to a table. Not thread-safe, and valid only inside {@link #with}. */
     public final class Edit {
-        private HashPMap<Name, VirtualService> servicesNow = services;
-        private HashPMap<Name, NamedEndpoint> endpointsNow = endpoints;
+        private HashPMap<Name, VirtualService> newServices = services;
+        private HashPMap<Name, NamedEndpoint> newEndpoints = endpoints;
         private final AddressMap.Edit<VirtualService> vipEdit = servicesByVip.edit();
         private final AddressMap.Edit<NamedEndpoint> addressEdit = endpointsByAddress.edit();
         private final AddressMap.Edit<VirtualService> idEdit = servicesById.edit();
         private final AddressMap.Edit<Member> memberEdit = members.edit();
-        private final List<Member> leavingNow = new ArrayList<>(leaving);
-        private final List<VirtualService> removedNow = new ArrayList<>(removed);
-        private int nextIdNow = nextId;
+        private final List<Member> newRemovedBackends = new ArrayList<>(removedBackends);
+        private final List<VirtualService> newRemovedServices = new ArrayList<>(removedServices);
+        private int newNextId = nextId;
 
         private Edit() {}
 
@@ -216,7 +216,7 @@ public final class ServiceTable {
          * reflects the changes made so far.
          */
         public @Nullable Service service(Vni network, String name) {
-            VirtualService found = servicesNow.get(Name.of(network.value(), name));
+            VirtualService found = newServices.get(Name.of(network.value(), name));
             return found == null ? null : found.service();
         }
 
@@ -228,8 +228,8 @@ public final class ServiceTable {
         public void putService(Service service) {
             int vni = service.network().value();
             Name name = Name.of(vni, service.name());
-            VirtualService before = servicesNow.get(name);
-            int id = before == null ? nextIdNow++ : before.id();
+            VirtualService before = newServices.get(name);
+            int id = before == null ? newNextId++ : before.id();
             if (before != null) {
                 removeVips(before.service());
             }
@@ -245,39 +245,39 @@ public final class ServiceTable {
             var all = new ArrayList<Member>();
             for (Backend backend : service.backends()) {
                 Member member = memberOf(old, backend);
-                Member now = member == null ? Member.create(nextIdNow++, id, backend) : member.as(backend);
-                memberEdit.put(0, 0, now.id(), now);
-                all.add(now);
+                Member updated = member == null ? Member.create(newNextId++, id, backend) : member.withBackend(backend);
+                memberEdit.put(0, 0, updated.id(), updated);
+                all.add(updated);
             }
             for (Member member : old) {
-                if (all.stream().noneMatch(now -> now.id() == member.id())) {
-                    leavingNow.add(member.asRemoved());
+                if (all.stream().noneMatch(updated -> updated.id() == member.id())) {
+                    newRemovedBackends.add(member.asRemoved());
                 }
             }
-            var now = new VirtualService(id, service, all, before, node);
-            servicesNow = servicesNow.plus(name, now);
-            idEdit.put(0, 0, id, now);
+            var updated = new VirtualService(id, service, all, before, node);
+            newServices = newServices.plus(name, updated);
+            idEdit.put(0, 0, id, updated);
             for (IpAddress vip : service.vips()) {
-                vipEdit.put(vni, vip.high(), vip.low(), now);
+                vipEdit.put(vni, vip.high(), vip.low(), updated);
             }
         }
 
         /** Removes a service and terminates its flows. Does nothing if there is no such service. */
         public void removeService(Vni network, String service) {
             Name name = Name.of(network.value(), service);
-            VirtualService before = servicesNow.get(name);
+            VirtualService before = newServices.get(name);
             if (before != null) {
-                servicesNow = servicesNow.minus(name);
+                newServices = newServices.minus(name);
                 removeVips(before.service());
-                removedNow.add(before);
-                before.members().forEach(member -> leavingNow.add(member.asRemoved()));
+                newRemovedServices.add(before);
+                before.members().forEach(member -> newRemovedBackends.add(member.asRemoved()));
             }
         }
 
         /** Adds an endpoint, or replaces the endpoint with the same name. */
         public void putEndpoint(NamedEndpoint endpoint) {
             removeEndpoint(endpoint.network(), endpoint.name());
-            endpointsNow = endpointsNow.plus(Name.of(endpoint.network().value(), endpoint.name()), endpoint);
+            newEndpoints = newEndpoints.plus(Name.of(endpoint.network().value(), endpoint.name()), endpoint);
             for (IpAddress address : endpoint.addresses()) {
                 addressEdit.put(endpoint.network().value(), address.high(), address.low(), endpoint);
             }
@@ -286,11 +286,11 @@ public final class ServiceTable {
         /** Removes an endpoint. Does nothing if there is no such endpoint. */
         public void removeEndpoint(Vni network, String endpoint) {
             Name name = Name.of(network.value(), endpoint);
-            NamedEndpoint before = endpointsNow.get(name);
+            NamedEndpoint before = newEndpoints.get(name);
             if (before == null) {
                 return;
             }
-            endpointsNow = endpointsNow.minus(name);
+            newEndpoints = newEndpoints.minus(name);
             int vni = network.value();
             for (IpAddress address : before.addresses()) {
                 if (before.equals(addressEdit.get(vni, address.high(), address.low()))) {
@@ -319,7 +319,7 @@ public final class ServiceTable {
          * by ID, because the RST that terminates a client's flow must be sent from the service's VIP.
          */
         private void discardUnreferenced() {
-            leavingNow.removeIf(member -> {
+            newRemovedBackends.removeIf(member -> {
                 boolean isUnreferenced = member.flows().get() == 0;
                 if (isUnreferenced) {
                     memberEdit.remove(0, 0, member.id());
@@ -329,8 +329,8 @@ public final class ServiceTable {
                 return isUnreferenced;
             });
             var needed = new HashSet<Integer>();
-            leavingNow.forEach(member -> needed.add(member.serviceId()));
-            removedNow.removeIf(service -> {
+            newRemovedBackends.forEach(member -> needed.add(member.serviceId()));
+            newRemovedServices.removeIf(service -> {
                 boolean isUnreferenced = !needed.contains(service.id());
                 if (isUnreferenced) {
                     idEdit.remove(0, 0, service.id());
@@ -343,15 +343,15 @@ public final class ServiceTable {
             discardUnreferenced();
             return new ServiceTable(
                     node,
-                    servicesNow,
-                    endpointsNow,
+                    newServices,
+                    newEndpoints,
                     vipEdit.commit(),
                     addressEdit.commit(),
                     idEdit.commit(),
                     memberEdit.commit(),
-                    List.copyOf(leavingNow),
-                    List.copyOf(removedNow),
-                    nextIdNow);
+                    List.copyOf(newRemovedBackends),
+                    List.copyOf(newRemovedServices),
+                    newNextId);
         }
     }
 }

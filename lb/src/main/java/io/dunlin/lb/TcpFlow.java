@@ -40,24 +40,24 @@ final class TcpFlow {
             int record,
             VirtualService service,
             int ticks,
-            ServiceTable now) {
+            ServiceTable table) {
         Memory records = shard.records();
-        int at = FlowShard.at(record);
+        int at = FlowShard.offset(record);
         int state = FlowRecord.state(records, at);
         int flags = TcpHeader.flags(batch.memory(), tcp);
-        int known = FlowRecord.toBackend(records, at);
+        int expectedSequence = FlowRecord.toBackend(records, at);
         if ((flags & TcpHeader.FLAG_RST) != 0) {
-            int distance = TcpHeader.sequence(batch.memory(), tcp) - known;
-            reset(distance, shard, record, service, ticks, now);
+            int distance = TcpHeader.sequence(batch.memory(), tcp) - expectedSequence;
+            reset(distance, shard, record, service, ticks, table);
             return;
         }
         int end = TcpReset.endOf(batch, index, tcp);
         // If the client reuses the port, its SYN updates the tracked sequence number only once the backend replies with
         // SYN|ACK.
-        if (state == FlowState.OPENING || (flags & TcpHeader.FLAG_SYN) == 0 && end - known > 0) {
+        if (state == FlowState.OPENING || (flags & TcpHeader.FLAG_SYN) == 0 && end - expectedSequence > 0) {
             FlowRecord.setToBackend(records, at, end);
         }
-        FlowTable.advance(shard, record, FlowState.afterClient(state, flags), ticks, now);
+        FlowTable.advance(shard, record, FlowState.afterClient(state, flags), ticks, table);
     }
 
     /**
@@ -73,39 +73,39 @@ final class TcpFlow {
             int record,
             VirtualService service,
             int ticks,
-            ServiceTable now) {
+            ServiceTable table) {
         Memory records = shard.records();
-        int at = FlowShard.at(record);
+        int at = FlowShard.offset(record);
         int state = FlowRecord.state(records, at);
         int flags = TcpHeader.flags(batch.memory(), tcp);
         int acknowledgment = TcpHeader.acknowledgment(batch.memory(), tcp);
-        int known = FlowRecord.toClient(records, at);
+        int expectedSequence = FlowRecord.toClient(records, at);
         if ((flags & TcpHeader.FLAG_RST) != 0) {
             // A RST that refuses a SYN is validated by its acknowledgment number (RFC 9293 section 3.10.7.3).
             int distance = state == FlowState.OPENING
                     ? acknowledgment - FlowRecord.toBackend(records, at)
-                    : TcpHeader.sequence(batch.memory(), tcp) - known;
-            reset(distance, shard, record, service, ticks, now);
+                    : TcpHeader.sequence(batch.memory(), tcp) - expectedSequence;
+            reset(distance, shard, record, service, ticks, table);
             return;
         }
         int end = TcpReset.endOf(batch, index, tcp);
         // A SYN|ACK resets both sequence numbers, because the new connection may reuse the ports of a connection that
         // was never closed.
-        if (FlowState.isAccepted(flags)) {
+        if (FlowState.isSynAck(flags)) {
             FlowRecord.setToClient(records, at, end);
             FlowRecord.setToBackend(records, at, acknowledgment);
-        } else if (state == FlowState.OPENING || end - known > 0) {
+        } else if (state == FlowState.OPENING || end - expectedSequence > 0) {
             FlowRecord.setToClient(records, at, end);
         }
-        FlowTable.advance(shard, record, FlowState.afterBackend(state, flags), ticks, now);
+        FlowTable.advance(shard, record, FlowState.afterBackend(state, flags), ticks, table);
     }
 
     private static void reset(
-            int distance, FlowShard shard, int record, VirtualService service, int ticks, ServiceTable now) {
+            int distance, FlowShard shard, int record, VirtualService service, int ticks, ServiceTable table) {
         if (distance == 0) {
-            FlowTable.advance(shard, record, FlowState.CLOSED, ticks, now);
+            FlowTable.advance(shard, record, FlowState.CLOSED, ticks, table);
         } else if (distance > -WINDOW && distance < WINDOW) {
-            service.expireAsClosed(shard.records(), FlowShard.at(record), ticks);
+            service.expireAsClosed(shard.records(), FlowShard.offset(record), ticks);
         }
     }
 }

@@ -59,10 +59,10 @@ final class TcpReset {
      *
      * @return the index of the RST in the batch
      */
-    static int append(PacketBatch batch, FiveTuple ends, int sequence, int acknowledgment) {
+    static int append(PacketBatch batch, FiveTuple tuple, int sequence, int acknowledgment) {
         int reset = TcpHeader.FLAG_RST | TcpHeader.FLAG_ACK;
-        int tcp = write(batch.memory(), batch.nextStart(), ends, sequence, acknowledgment, reset);
-        int index = batch.append(headers(ends.addresses));
+        int tcp = write(batch.memory(), batch.nextStart(), tuple, sequence, acknowledgment, reset);
+        int index = batch.append(headers(tuple.addresses));
         batch.setTransport(index, IpProtocol.TCP, tcp);
         return index;
     }
@@ -72,8 +72,8 @@ final class TcpReset {
         return (ipv4 ? Ipv4Header.LENGTH : Ipv6Header.LENGTH) + TcpHeader.LENGTH;
     }
 
-    private static int write(Memory memory, int ip, FiveTuple ends, int sequence, int acknowledgment, int flags) {
-        Addresses addresses = ends.addresses;
+    private static int write(Memory memory, int ip, FiveTuple tuple, int sequence, int acknowledgment, int flags) {
+        Addresses addresses = tuple.addresses;
         int tcp;
         if (IpAddress.isIpv4(addresses.sourceHigh, addresses.sourceLow)) {
             int bytes = Ipv4Header.LENGTH + TcpHeader.LENGTH;
@@ -93,7 +93,7 @@ final class TcpReset {
                     addresses.destinationLow);
             tcp = ip + Ipv6Header.LENGTH;
         }
-        TcpHeader.write(memory, tcp, ends.sourcePort, ends.destinationPort, sequence, acknowledgment, flags);
+        TcpHeader.write(memory, tcp, tuple.sourcePort, tuple.destinationPort, sequence, acknowledgment, flags);
         long pseudo = InternetChecksum.pseudoHeader(memory, ip, IpProtocol.TCP, TcpHeader.LENGTH);
         TcpHeader.setChecksum(
                 memory, tcp, InternetChecksum.finish(pseudo + InternetChecksum.sum(memory, tcp, TcpHeader.LENGTH)));

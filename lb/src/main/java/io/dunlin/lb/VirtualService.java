@@ -44,14 +44,14 @@ final class VirtualService {
     private static final class Candidates {
         private final AtomicLong cursor;
         private final Member[] members;
-        private final @Nullable BackendSelector choice;
+        private final @Nullable BackendSelector selector;
 
         private Candidates(Service service, List<Member> all, boolean ipv4, String node, AtomicLong cursor) {
             this.cursor = cursor;
             var healthy = new ArrayList<Member>();
             var local = new ArrayList<Member>();
             for (Member member : all) {
-                if (member.takesNewFlows(ipv4)) {
+                if (member.acceptsNewFlows(ipv4)) {
                     healthy.add(member);
                     if (member.backend().node().equals(node)) {
                         local.add(member);
@@ -60,7 +60,7 @@ final class VirtualService {
             }
             var chosen = service.prefersLocal() && !local.isEmpty() ? local : healthy;
             this.members = chosen.toArray(Member[]::new);
-            this.choice = chosen.isEmpty() ? null : BackendSelector.of(service.strategy(), members, cursor);
+            this.selector = chosen.isEmpty() ? null : BackendSelector.of(service.strategy(), members, cursor);
         }
     }
 
@@ -134,18 +134,20 @@ final class VirtualService {
     }
 
     /** Returns whether a flow of this service has been idle for longer than its timeout. */
-    boolean isExpired(Memory records, int at, long nowNanos) {
-        int idle = FlowClock.ticks(nowNanos) - FlowRecord.lastSeen(records, at);
-        return idle > FlowState.timeout(FlowRecord.state(records, at), FlowRecord.protocol(records, at), timeouts);
+    boolean isExpired(Memory records, int offset, long nowNanos) {
+        int idle = FlowClock.ticks(nowNanos) - FlowRecord.lastSeen(records, offset);
+        return idle
+                > FlowState.timeout(FlowRecord.state(records, offset), FlowRecord.protocol(records, offset), timeouts);
     }
 
     /**
      * Shortens a flow's remaining lifetime to the timeout for closed connections. Any further packet restores the
      * normal timeout.
      */
-    void expireAsClosed(Memory records, int at, int ticks) {
-        int timeout = FlowState.timeout(FlowRecord.state(records, at), FlowRecord.protocol(records, at), timeouts);
-        FlowRecord.setLastSeen(records, at, ticks - Math.max(0, timeout - timeouts.closed()));
+    void expireAsClosed(Memory records, int offset, int ticks) {
+        int timeout =
+                FlowState.timeout(FlowRecord.state(records, offset), FlowRecord.protocol(records, offset), timeouts);
+        FlowRecord.setLastSeen(records, offset, ticks - Math.max(0, timeout - timeouts.closed()));
     }
 
     /** Returns the backend port for a port of the VIP, or {@link #NO_PORT} if the service does not expose it. */
@@ -173,11 +175,11 @@ final class VirtualService {
      * eligible.
      */
     int choose(boolean ipv4, long clientHigh, long clientLow) {
-        BackendSelector choice = (ipv4 ? this.ipv4 : ipv6).choice;
-        if (choice == null) {
+        BackendSelector selector = (ipv4 ? this.ipv4 : ipv6).selector;
+        if (selector == null) {
             throw new IllegalStateException("service \"" + service.name() + "\" has no backend");
         }
-        return choice.choose(clientHigh, clientLow);
+        return selector.select(clientHigh, clientLow);
     }
 
     Member candidate(boolean ipv4, int index) {

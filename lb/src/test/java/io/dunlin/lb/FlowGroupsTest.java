@@ -18,7 +18,7 @@ class FlowGroupsTest {
         var random = new Random(1);
         int strays = 0;
         for (int n = 0; n < 1500; n++) {
-            strays += groups.isStray(groups.claim(random.nextLong())) ? 1 : 0;
+            strays += groups.isOverflow(groups.claim(random.nextLong())) ? 1 : 0;
         }
         // If the thousand flows were stored contiguously, they would fill a quarter of the groups.
         assertThat(strays).isLessThan(20);

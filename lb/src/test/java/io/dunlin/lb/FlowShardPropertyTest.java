@@ -102,7 +102,7 @@ class FlowShardPropertyTest {
             ticks++;
             apply(step, shard, model);
             assertThat(shard.size()).isEqualTo(model.opening.size() + model.settled.size());
-            assertThat(shard.settled()).isEqualTo(model.settled.size());
+            assertThat(shard.established()).isEqualTo(model.settled.size());
             for (int flow = 0; flow < flows; flow++) {
                 int record = find(shard, flow);
                 boolean isRight = (record != FlowShard.NONE) == model.has(flow)
@@ -131,7 +131,7 @@ class FlowShardPropertyTest {
             }
             case CLOSE -> {
                 if (model.settled.contains(flow)) {
-                    FlowRecord.setState(shard.records(), FlowShard.at(record), FlowState.CLOSED);
+                    FlowRecord.setState(shard.records(), FlowShard.offset(record), FlowState.CLOSED);
                     model.closed.add(flow);
                 }
             }
@@ -145,7 +145,7 @@ class FlowShardPropertyTest {
     }
 
     private void open(FlowShard shard, Model model, int flow) {
-        int victim = shard.victimOfInsert();
+        int victim = shard.victimBeforeInsert();
         if (model.opening.size() + model.settled.size() < maxSettled + maxOpening) {
             assertThat(victim).isEqualTo(FlowShard.NONE);
         } else {
@@ -160,7 +160,7 @@ class FlowShardPropertyTest {
     }
 
     private void settle(FlowShard shard, Model model, int flow, int record) {
-        int victim = shard.victimOfSettling(ticks);
+        int victim = shard.victimBeforeEstablish(ticks);
         if (model.settled.size() < maxSettled) {
             assertThat(victim).isEqualTo(FlowShard.NONE);
         } else {
@@ -172,8 +172,8 @@ class FlowShardPropertyTest {
             shard.remove(victim);
             forget(model, evicted);
         }
-        FlowRecord.setState(shard.records(), FlowShard.at(record), FlowState.ESTABLISHED);
-        shard.settle(record);
+        FlowRecord.setState(shard.records(), FlowShard.offset(record), FlowState.ESTABLISHED);
+        shard.markEstablished(record);
         model.opening.remove(flow);
         model.settled.add(flow);
     }
@@ -185,7 +185,7 @@ class FlowShardPropertyTest {
     }
 
     private static int flowOf(FlowShard shard, int record) {
-        return FlowRecord.vipPort(shard.records(), FlowShard.at(record));
+        return FlowRecord.vipPort(shard.records(), FlowShard.offset(record));
     }
 
     private int find(FlowShard shard, int flow) {

@@ -58,7 +58,7 @@ public final class DunlinMetrics implements MeterBinder, AutoCloseable {
     }
 
     /** One time series, which corresponds to one meter in a registry. */
-    private record Series(Meter<Reading> meter, List<String> labels) {
+    private record Series(Meter<NodeSnapshot> meter, List<String> labels) {
         Tags tags(String node) {
             var tags = new ArrayList<Tag>();
             for (int i = 0; i < labels.size(); i++) {
@@ -95,20 +95,20 @@ public final class DunlinMetrics implements MeterBinder, AutoCloseable {
 
     private void read() {
         readNanos = nanoClock.getAsLong();
-        var now = new HashMap<Series, Double>();
-        Reading reading = Reading.of(node, wallClock.getAsLong());
-        for (Meter<Reading> meter : NodeMeters.ALL) {
-            meter.reader().read(reading, (value, labels) -> now.put(new Series(meter, List.of(labels)), value));
+        var current = new HashMap<Series, Double>();
+        NodeSnapshot snapshot = NodeSnapshot.of(node, wallClock.getAsLong());
+        for (Meter<NodeSnapshot> meter : NodeMeters.ALL) {
+            meter.reader().read(snapshot, (value, labels) -> current.put(new Series(meter, List.of(labels)), value));
         }
-        values = now;
+        values = current;
         meters.entrySet().removeIf(entry -> {
-            boolean isGone = !now.containsKey(entry.getKey());
-            if (isGone) {
+            boolean isRemoved = !current.containsKey(entry.getKey());
+            if (isRemoved) {
                 remove(entry.getValue());
             }
-            return isGone;
+            return isRemoved;
         });
-        for (Series series : now.keySet()) {
+        for (Series series : current.keySet()) {
             var registered = meters.computeIfAbsent(series, _ -> new HashMap<>());
             registries.forEach(registry -> registered.computeIfAbsent(registry, each -> register(series, each)));
         }
@@ -120,7 +120,7 @@ public final class DunlinMetrics implements MeterBinder, AutoCloseable {
      * garbage-collected while its meters are registered.
      */
     private io.micrometer.core.instrument.Meter register(Series series, MeterRegistry registry) {
-        Meter<Reading> meter = series.meter();
+        Meter<NodeSnapshot> meter = series.meter();
         Tags tags = series.tags(node.name());
         String unit = meter.unit().isEmpty() ? null : meter.unit();
         if (meter.kind() == Meter.Kind.COUNTER) {

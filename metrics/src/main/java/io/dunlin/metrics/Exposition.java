@@ -33,7 +33,7 @@ public final class Exposition {
     /** Returns the current values of all metrics in the given format. */
     public String text(TextFormat format) {
         var text = new MetricsText(format);
-        add(NodeMeters.ALL, Reading.of(node, wallClock.getAsLong()), text);
+        add(NodeMeters.ALL, NodeSnapshot.of(node, wallClock.getAsLong()), text);
         add(ProcessMeters.ALL, ProcessMeters.SOURCE, text);
         return text.finish();
     }

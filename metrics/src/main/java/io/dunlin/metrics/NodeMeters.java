@@ -32,14 +32,14 @@ final class NodeMeters {
     private static final List<String> NETWORK = List.of("network");
 
     /** All metrics, in output order. */
-    static final List<Meter<Reading>> ALL = Stream.of(
-                    node(), tcpMemory(), stages(), cluster(), networks(), services(), keys())
+    static final List<Meter<NodeSnapshot>> ALL = Stream.of(
+                    node(), tcpMemory(), dataPath(), cluster(), networks(), services(), keys())
             .flatMap(List::stream)
             .toList();
 
     private NodeMeters() {}
 
-    private static List<Meter<Reading>> node() {
+    private static List<Meter<NodeSnapshot>> node() {
         return List.of(
                 new Meter<>(
                         "dunlin_node",
@@ -47,71 +47,76 @@ final class NodeMeters {
                         "",
                         "The node's name, data-path address and socket implementation.",
                         List.of("node", "address", "socket"),
-                        (now, series) -> series.add(
+                        (snapshot, series) -> series.add(
                                 1,
-                                now.node().name(),
-                                now.node().dataPath().toString(),
-                                now.node().socketKind())),
+                                snapshot.node().name(),
+                                snapshot.node().dataPath().toString(),
+                                snapshot.node().socketKind())),
                 Meter.gauge(
                         "dunlin_underlay_mtu_bytes",
                         "bytes",
                         "The MTU of the underlay.",
                         NONE,
-                        (now, series) -> series.add(now.node().underlayMtu())),
+                        (snapshot, series) -> series.add(snapshot.node().underlayMtu())),
                 Meter.gauge(
                         "dunlin_awaited",
                         "",
                         "Prerequisites (peer state, encryption keys) that the node still needs before it can reach its peers.",
                         NONE,
-                        (now, series) -> series.add(now.node().waitsFor().size())),
+                        (snapshot, series) ->
+                                series.add(snapshot.node().waitsFor().size())),
                 Meter.gauge(
                         "dunlin_problems",
                         "",
                         "Problems in the node's health report; 0 means healthy. \"overlay-node status\" lists them.",
                         NONE,
-                        (now, series) ->
-                                series.add(now.node().health().problems().size())),
+                        (snapshot, series) ->
+                                series.add(snapshot.node().health().problems().size())),
                 Meter.counter(
                         "dunlin_failures",
                         "",
                         "Failures of devices, sockets and tasks. \"overlay-node stats\" lists them.",
                         NONE,
-                        (now, series) -> series.add(now.stats().errors().values().stream()
+                        (snapshot, series) -> series.add(snapshot.stats().errors().values().stream()
                                 .mapToLong(Long::longValue)
                                 .sum())));
     }
 
-    private static List<Meter<Reading>> tcpMemory() {
+    private static List<Meter<NodeSnapshot>> tcpMemory() {
         return List.of(
                 Meter.gauge(
                         "dunlin_tcp_memory_used_bytes",
                         "bytes",
                         "Memory used by the node's user-space TCP connections.",
                         NONE,
-                        (now, series) -> series.add(now.node().bufferBudget().used())),
+                        (snapshot, series) ->
+                                series.add(snapshot.node().bufferBudget().used())),
                 Meter.gauge(
                         "dunlin_tcp_memory_limit_bytes",
                         "bytes",
                         "The memory budget for the node's user-space TCP connections.",
                         NONE,
-                        (now, series) -> series.add(now.node().bufferBudget().limit())),
+                        (snapshot, series) ->
+                                series.add(snapshot.node().bufferBudget().limit())),
                 Meter.counter(
                         "dunlin_tcp_refused_connections",
                         "",
                         "Connections and UDP flows that were refused because the memory budget was exhausted.",
                         NONE,
-                        (now, series) -> series.add(now.node().bufferBudget().refusedConnections())),
+                        (snapshot, series) ->
+                                series.add(snapshot.node().bufferBudget().refusedConnections())),
                 Meter.counter(
                         "dunlin_tcp_evicted_connections",
                         "",
                         "Stalled connections that were reset to free memory for others.",
                         NONE,
-                        (now, series) -> series.add(now.node().bufferBudget().evictedConnections())));
+                        (snapshot, series) ->
+                                series.add(snapshot.node().bufferBudget().evictedConnections())));
     }
 
     /** Returns the data path metrics: one for each counter, plus the drop counts. */
-    private static List<Meter<Reading>> stages() {
-        var meters = new ArrayList<Meter<Reading>>();
+    private static List<Meter<NodeSnapshot>> dataPath() {
+        var meters = new ArrayList<Meter<NodeSnapshot>>();
         for (Counter counter : Counter.values()) {
             String name = "dunlin_" + counter.name().toLowerCase(Locale.ROOT);
             meters.add(Meter.counter(
@@ -119,12 +124,16 @@ final class NodeMeters {
                     name.endsWith("_bytes") ? "bytes" : "",
                     sentence(counter.description()),
                     NONE,
-                    (now, series) -> series.add(now.stats().counters().getOrDefault(counter, 0L))));
+                    (snapshot, series) -> series.add(snapshot.stats().counters().getOrDefault(counter, 0L))));
         }
         meters.add(Meter.counter(
-                "dunlin_dropped_packets", "", "Packets that were not forwarded.", List.of("reason"), (now, series) -> {
+                "dunlin_dropped_packets",
+                "",
+                "Packets that were not forwarded.",
+                List.of("reason"),
+                (snapshot, series) -> {
                     for (DropReason reason : DropReason.values()) {
-                        series.add(now.stats().drops().getOrDefault(reason, 0L), labelValue(reason));
+                        series.add(snapshot.stats().drops().getOrDefault(reason, 0L), labelValue(reason));
                     }
                 }));
         meters.add(Meter.counter(
@@ -132,35 +141,37 @@ final class NodeMeters {
                 "",
                 "Datagrams that the kernel dropped because the data path's socket buffers were full.",
                 NONE,
-                (now, series) -> SocketDrops.of(
-                                now.node().dataPath(), now.node().config().port())
+                (snapshot, series) -> SocketDrops.of(
+                                snapshot.node().dataPath(),
+                                snapshot.node().config().port())
                         .ifPresent(series::add)));
         return meters;
     }
 
-    private static List<Meter<Reading>> cluster() {
+    private static List<Meter<NodeSnapshot>> cluster() {
         return List.of(
                 Meter.gauge(
                         "dunlin_members",
                         "",
                         "Live members of the gossip cluster, including this node.",
                         NONE,
-                        (now, series) ->
-                                now.cluster().map(ClusterStats::members).ifPresent(series::add)),
+                        (snapshot, series) ->
+                                snapshot.cluster().map(ClusterStats::members).ifPresent(series::add)),
                 Meter.gauge(
                         "dunlin_peers",
                         "",
                         "Other nodes, by their gossip membership state.",
                         List.of("state"),
-                        (now, series) -> addAll(PeerStatus.State.values(), now.peers(), PeerStatus::state, series)),
+                        (snapshot, series) ->
+                                addAll(PeerStatus.State.values(), snapshot.peers(), PeerStatus::state, series)),
                 Meter.gauge(
                         "dunlin_peer_paths",
                         "",
                         "Other nodes, by the state of the data path to them: whether packets get through in both directions.",
                         List.of("state"),
-                        (now, series) -> addAll(
+                        (snapshot, series) -> addAll(
                                 PeerPath.State.values(),
-                                now.peers(),
+                                snapshot.peers(),
                                 peer -> peer.path().state(),
                                 series)),
                 Meter.counter(
@@ -168,28 +179,28 @@ final class NodeMeters {
                         "",
                         "Attempts to claim an IP address that was already assigned to another endpoint.",
                         NONE,
-                        (now, series) ->
-                                now.cluster().map(ClusterStats::conflicts).ifPresent(series::add)),
+                        (snapshot, series) ->
+                                snapshot.cluster().map(ClusterStats::conflicts).ifPresent(series::add)),
                 Meter.counter(
                         "dunlin_refused_records",
                         "",
                         "Gossip records from other nodes that this node rejected.",
                         List.of("reason"),
-                        (now, series) -> now.cluster().ifPresent(cluster -> {
+                        (snapshot, series) -> snapshot.cluster().ifPresent(cluster -> {
                             for (ClusterStats.Refusal reason : ClusterStats.Refusal.values()) {
                                 series.add(cluster.refused().getOrDefault(reason, 0L), labelValue(reason));
                             }
                         })));
     }
 
-    private static List<Meter<Reading>> networks() {
+    private static List<Meter<NodeSnapshot>> networks() {
         return List.of(
                 Meter.gauge(
                         "dunlin_network_endpoints",
                         "",
                         "Endpoints on this node (here), on other nodes (elsewhere), and statically configured (by-hand).",
                         List.of("network", "place"),
-                        (now, series) -> now.networks().forEach(network -> {
+                        (snapshot, series) -> snapshot.networks().forEach(network -> {
                             series.add(network.localEndpoints(), network.name(), "here");
                             series.add(network.peerEndpoints(), network.name(), "elsewhere");
                             series.add(network.staticEndpoints(), network.name(), "by-hand");
@@ -211,17 +222,19 @@ final class NodeMeters {
                         "",
                         "Addresses in the subnets from which this node allocates.",
                         List.of("network", "subnet", "state"),
-                        (now, series) -> now.pools().networks().forEach(network -> addresses(network, series))));
+                        (snapshot, series) ->
+                                snapshot.pools().networks().forEach(network -> addresses(network, series))));
     }
 
-    private static Meter<Reading> traffic(String suffix, String unit, String help, ToLongFunction<Traffic> figure) {
+    private static Meter<NodeSnapshot> traffic(
+            String suffix, String unit, String help, ToLongFunction<Traffic> valueOf) {
         return Meter.counter(
                 "dunlin_network_" + suffix,
                 unit,
                 help,
                 NETWORK,
-                (now, series) -> now.networks()
-                        .forEach(network -> series.add(figure.applyAsLong(network.traffic()), network.name())));
+                (snapshot, series) -> snapshot.networks()
+                        .forEach(network -> series.add(valueOf.applyAsLong(network.traffic()), network.name())));
     }
 
     private static void addresses(PoolsStatus.Network network, Meter.Series series) {
@@ -237,15 +250,15 @@ final class NodeMeters {
         return count >= 0 ? count : 0x1p64 + count;
     }
 
-    private static List<Meter<Reading>> services() {
+    private static List<Meter<NodeSnapshot>> services() {
         return List.of(
                 Meter.gauge(
                         "dunlin_service_backends",
                         "",
                         "Service backends on all nodes.",
                         List.of("network", "service", "state"),
-                        (now, series) -> eachService(
-                                now,
+                        (snapshot, series) -> eachService(
+                                snapshot,
                                 (network, service) -> addAll(
                                         Backend.State.values(),
                                         service.backends(),
@@ -257,8 +270,8 @@ final class NodeMeters {
                         "",
                         "Connections from this node's clients to services.",
                         List.of("network", "service"),
-                        (now, series) -> eachService(
-                                now,
+                        (snapshot, series) -> eachService(
+                                snapshot,
                                 (network, service) -> series.add(
                                         service.backends().stream()
                                                 .mapToInt(ServiceStatus.BackendStatus::flows)
@@ -271,40 +284,42 @@ final class NodeMeters {
         void read(String network, ServiceStatus service);
     }
 
-    private static void eachService(Reading now, ServiceReader reader) {
-        now.networks().forEach(network -> network.services().forEach(service -> reader.read(network.name(), service)));
+    private static void eachService(NodeSnapshot snapshot, ServiceReader reader) {
+        snapshot.networks()
+                .forEach(network -> network.services().forEach(service -> reader.read(network.name(), service)));
     }
 
-    private static List<Meter<Reading>> keys() {
+    private static List<Meter<NodeSnapshot>> keys() {
         return List.of(
                 Meter.gauge(
                         "dunlin_key_epoch",
                         "",
                         "The epoch of the newest key for encrypted networks, or 0 if there is no key yet.",
                         NONE,
-                        (now, series) -> now.keys().map(KeysStatus::epoch).ifPresent(series::add)),
+                        (snapshot, series) ->
+                                snapshot.keys().map(KeysStatus::epoch).ifPresent(series::add)),
                 Meter.gauge(
                         "dunlin_key_age_seconds",
                         "seconds",
                         "The age of the newest key, assuming that all nodes use this node's key rotation interval.",
                         NONE,
-                        (now, series) -> now.keys()
+                        (snapshot, series) -> snapshot.keys()
                                 .filter(keys -> keys.epoch() > 0)
-                                .ifPresent(keys -> series.add(age(now, keys)))),
+                                .ifPresent(keys -> series.add(age(snapshot, keys)))),
                 Meter.gauge(
                         "dunlin_key_waits",
                         "",
                         "Nodes that have not switched to the newest key yet.",
                         NONE,
-                        (now, series) -> now.keys()
+                        (snapshot, series) -> snapshot.keys()
                                 .ifPresent(keys -> series.add(keys.waitingFor().size()))));
     }
 
-    private static double age(Reading now, KeysStatus keys) {
+    private static double age(NodeSnapshot snapshot, KeysStatus keys) {
         long createdMillis = keys.due()
-                .minus(now.node().config().keys().rotation().interval())
+                .minus(snapshot.node().config().keys().rotation().interval())
                 .toEpochMilli();
-        return Math.max(0, now.nowMillis() - createdMillis) / 1e3;
+        return Math.max(0, snapshot.nowMillis() - createdMillis) / 1e3;
     }
 
     /**

@@ -71,11 +71,11 @@ final class ProcessMeters {
 
     private ProcessMeters() {}
 
-    private static Meter<Object> memory(String what, String help, ToLongFunction<MemoryUsage> figure) {
+    private static Meter<Object> memory(String what, String help, ToLongFunction<MemoryUsage> reader) {
         return Meter.gauge("jvm_memory_" + what + "_bytes", "bytes", help, List.of("area"), (_, series) -> {
             var memory = ManagementFactory.getMemoryMXBean();
-            add(figure.applyAsLong(memory.getHeapMemoryUsage()), "heap", series);
-            add(figure.applyAsLong(memory.getNonHeapMemoryUsage()), "nonheap", series);
+            add(reader.applyAsLong(memory.getHeapMemoryUsage()), "heap", series);
+            add(reader.applyAsLong(memory.getNonHeapMemoryUsage()), "nonheap", series);
         });
     }
 
@@ -90,14 +90,14 @@ final class ProcessMeters {
         }
     }
 
-    private interface Figure {
+    private interface ValueReader {
         double of(UnixOperatingSystemMXBean system);
     }
 
-    private static Meter<Object> system(String name, Meter.Kind kind, String unit, String help, Figure figure) {
+    private static Meter<Object> system(String name, Meter.Kind kind, String unit, String help, ValueReader reader) {
         return new Meter<>(name, kind, unit, help, NONE, (_, series) -> {
             if (ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system) {
-                series.add(figure.of(system));
+                series.add(reader.of(system));
             }
         });
     }

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
  * path, so the node's own counters miss them. The kernel reports them in the last column of {@code /proc/net/udp}.
  */
 final class SocketDrops {
-    private static final Pattern BLANKS = Pattern.compile("\\s+");
+    private static final Pattern WHITESPACE = Pattern.compile("\\s+");
     private static final int LOCAL_ADDRESS = 1;
 
     private SocketDrops() {}
@@ -34,9 +34,9 @@ final class SocketDrops {
     }
 
     static OptionalLong in(Stream<String> lines, IpAddress address, int port) {
-        String socket = " " + text(address) + String.format(Locale.ROOT, ":%04X ", port);
+        String socket = " " + formatAddress(address) + String.format(Locale.ROOT, ":%04X ", port);
         LongSummaryStatistics drops = lines.filter(line -> line.contains(socket))
-                .map(line -> BLANKS.split(line.strip()))
+                .map(line -> WHITESPACE.split(line.strip()))
                 .filter(columns -> socket.strip().equals(columns[LOCAL_ADDRESS]))
                 .mapToLong(columns -> Long.parseLong(columns[columns.length - 1]))
                 .summaryStatistics();
@@ -47,14 +47,14 @@ final class SocketDrops {
      * Formats an address as the kernel prints it: as 32-bit words in host byte order, which is little-endian on all
      * supported platforms.
      */
-    private static String text(IpAddress address) {
+    private static String formatAddress(IpAddress address) {
         byte[] bytes = address.toInetAddress().getAddress();
-        var text = new StringBuilder();
+        var formatAddress = new StringBuilder();
         for (int word = 0; word < bytes.length; word += Integer.BYTES) {
             for (int i = word + Integer.BYTES - 1; i >= word; i--) {
-                text.append(HexFormat.of().withUpperCase().toHexDigits(bytes[i]));
+                formatAddress.append(HexFormat.of().withUpperCase().toHexDigits(bytes[i]));
             }
         }
-        return text.toString();
+        return formatAddress.toString();
     }
 }

@@ -47,8 +47,10 @@ final class ConnectAttempt {
     void begin(SocketHost host, Consumer<InetSocketAddress> onResolved, Consumer<Throwable> onFailure) {
         int millis = channel.config().getConnectTimeoutMillis();
         if (millis > 0) {
-            var late = new ConnectTimeoutException("connection timed out after " + millis + " ms: " + remote);
-            timeout = channel.eventLoop().schedule(() -> onFailure.accept(late), millis, TimeUnit.MILLISECONDS);
+            var timeoutException =
+                    new ConnectTimeoutException("connection timed out after " + millis + " ms: " + remote);
+            timeout = channel.eventLoop()
+                    .schedule(() -> onFailure.accept(timeoutException), millis, TimeUnit.MILLISECONDS);
         }
         promise.addListener(done -> {
             if (done.isCancelled()) {

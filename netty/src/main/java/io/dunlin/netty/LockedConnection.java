@@ -164,17 +164,17 @@ final class LockedConnection implements WritableByteChannel {
      * @return the number of bytes read, 0 if none are available, or -1 at end of stream
      */
     int read(ByteBuf into) throws IOException {
-        int taken = host.withTcp(_ -> {
+        int transferred = host.withTcp(_ -> {
             int bytes = tcp.read(into.array(), into.arrayOffset() + into.writerIndex(), into.writableBytes());
             hasInput = isTcpReadable();
             failure = tcp.failure();
             return bytes;
         });
-        if (taken == 0) {
+        if (transferred == 0) {
             requireNoFailure();
         }
-        into.writerIndex(into.writerIndex() + Math.max(0, taken));
-        return taken;
+        into.writerIndex(into.writerIndex() + Math.max(0, transferred));
+        return transferred;
     }
 
     /** Writes as many bytes as fit in the send buffer. */
@@ -185,7 +185,7 @@ final class LockedConnection implements WritableByteChannel {
 
     /** Writes as many bytes of several buffers as fit in the send buffer, and transmits them together. */
     long write(ByteBuffer[] from, int count) throws IOException {
-        long taken = host.withTcp(_ -> {
+        long transferred = host.withTcp(_ -> {
             long bytes = 0;
             for (int i = 0; i < count && (i == 0 || !from[i - 1].hasRemaining()); i++) {
                 bytes += add(from[i]);
@@ -196,17 +196,17 @@ final class LockedConnection implements WritableByteChannel {
             return bytes;
         });
         requireNoFailure();
-        return taken;
+        return transferred;
     }
 
     private int add(ByteBuffer from) {
         int before = from.remaining();
-        int taken = 1;
-        while (from.hasRemaining() && taken > 0) {
-            taken = from.hasArray()
+        int transferred = 1;
+        while (from.hasRemaining() && transferred > 0) {
+            transferred = from.hasArray()
                     ? tcp.add(from.array(), from.arrayOffset() + from.position(), from.remaining())
                     : addOffHeap(from);
-            from.position(from.position() + taken);
+            from.position(from.position() + transferred);
         }
         return before - from.remaining();
     }

@@ -170,16 +170,16 @@ public final class OverlayServerSocketChannel extends AbstractServerChannel impl
                 return;
             }
             ChannelPipeline pipeline = pipeline();
-            var sizes = recvBufAllocHandle();
-            sizes.reset(config);
+            var allocHandle = recvBufAllocHandle();
+            allocHandle.reset(config);
             isReadPending = false;
             while (next != null) {
-                sizes.incMessagesRead(1);
+                allocHandle.incMessagesRead(1);
                 pipeline.fireChannelRead(
                         new OverlaySocketChannel(OverlayServerSocketChannel.this, listener.host(), next));
-                next = sizes.continueReading() ? listener.accept() : null;
+                next = allocHandle.continueReading() ? listener.accept() : null;
             }
-            sizes.readComplete();
+            allocHandle.readComplete();
             pipeline.fireChannelReadComplete();
         }
     }

@@ -448,26 +448,26 @@ public final class OverlaySocketChannel extends AbstractChannel implements Socke
          */
         private void read(LockedConnection current) {
             ChannelPipeline pipeline = pipeline();
-            var sizes = recvBufAllocHandle();
-            sizes.reset(config);
+            var allocHandle = recvBufAllocHandle();
+            allocHandle.reset(config);
             Throwable failure = null;
             try {
                 ByteBuf next = receive(current);
                 while (next != null) {
-                    sizes.incMessagesRead(1);
+                    allocHandle.incMessagesRead(1);
                     isReadPending = false;
                     pipeline.fireChannelRead(next);
-                    next = sizes.continueReading() && isActive() ? receive(current) : null;
+                    next = allocHandle.continueReading() && isActive() ? receive(current) : null;
                 }
                 // Catch errors from the buffer allocator too, so that they do not terminate the event loop.
             } catch (Throwable e) {
                 failure = e;
             }
-            boolean isEof = failure != null || sizes.lastBytesRead() < 0;
+            boolean isEof = failure != null || allocHandle.lastBytesRead() < 0;
             if (isEof) {
                 isReadPending = false;
             }
-            sizes.readComplete();
+            allocHandle.readComplete();
             pipeline.fireChannelReadComplete(); // A handler may request the next read from this callback.
             if (failure != null) {
                 pipeline.fireExceptionCaught(failure);
@@ -479,19 +479,19 @@ public final class OverlaySocketChannel extends AbstractChannel implements Socke
 
         /** Reads into a new buffer, or returns null if no data is available. */
         private @Nullable ByteBuf receive(LockedConnection current) throws IOException {
-            var sizes = recvBufAllocHandle();
-            ByteBuf buffer = config.getAllocator().heapBuffer(sizes.guess());
-            sizes.attemptedBytesRead(buffer.writableBytes());
-            int taken = 0;
+            var allocHandle = recvBufAllocHandle();
+            ByteBuf buffer = config.getAllocator().heapBuffer(allocHandle.guess());
+            allocHandle.attemptedBytesRead(buffer.writableBytes());
+            int bytesRead = 0;
             try {
-                taken = isInputShutdown ? -1 : current.read(buffer);
+                bytesRead = isInputShutdown ? -1 : current.read(buffer);
             } finally {
-                if (taken <= 0) {
+                if (bytesRead <= 0) {
                     buffer.release();
                 }
             }
-            sizes.lastBytesRead(taken);
-            return taken > 0 ? buffer : null;
+            allocHandle.lastBytesRead(bytesRead);
+            return bytesRead > 0 ? buffer : null;
         }
 
         /** Handles the end of the input stream. */

@@ -40,7 +40,7 @@ public final class Endpoint implements AutoCloseable {
     private @Nullable SocketHost sockets;
 
     /** Whether the application has requested the socket stack. Guarded by this. */
-    private boolean areSocketsInUse;
+    private boolean isSocketStackInUse;
 
     Endpoint(
             OverlayNetwork network,
@@ -92,7 +92,7 @@ public final class Endpoint implements AutoCloseable {
      */
     public synchronized MemoryDevice packets() {
         MemoryDevice memory = memoryDevice();
-        if (sockets != null && !areSocketsInUse) {
+        if (sockets != null && !isSocketStackInUse) {
             memory.takeBack();
             sockets.close();
             sockets = null;
@@ -149,7 +149,7 @@ public final class Endpoint implements AutoCloseable {
         if (sockets == null) {
             sockets = network.sockets().open(network, spec, options, memoryDevice());
         }
-        areSocketsInUse = true;
+        isSocketStackInUse = true;
         return sockets;
     }
 

@@ -101,10 +101,11 @@ public final class GatewayRules {
 
     /** Like {@link #allows(IpAddress)}, but takes the upper and lower 64 bits of the address and does not allocate. */
     public boolean allows(long high, long low) {
-        return isIn(isIn(PROTECTED, high, low) ? exceptions : allowed, high, low) && !isIn(denied, high, low);
+        return containsAddress(containsAddress(PROTECTED, high, low) ? exceptions : allowed, high, low)
+                && !containsAddress(denied, high, low);
     }
 
-    private static boolean isIn(List<Cidr> ranges, long high, long low) {
+    private static boolean containsAddress(List<Cidr> ranges, long high, long low) {
         for (int i = 0; i < ranges.size(); i++) {
             if (ranges.get(i).contains(high, low)) {
                 return true;

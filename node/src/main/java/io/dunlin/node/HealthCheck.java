@@ -31,7 +31,7 @@ public record HealthCheck(Kind kind, int port, Duration interval, Duration timeo
     /** The default number of consecutive failures that make a backend unhealthy. */
     public static final int DEFAULT_RETRIES = 3;
 
-    private static final Pattern TEXT = Pattern.compile("(tcp|udp):(\\d{1,5})");
+    private static final Pattern SYNTAX = Pattern.compile("(tcp|udp):(\\d{1,5})");
 
     private static final int MAX_PORT = 65_535;
     private static final int MAX_RETRIES = 100;
@@ -94,7 +94,7 @@ public record HealthCheck(Kind kind, int port, Duration interval, Duration timeo
      * @throws IllegalArgumentException if the string is not a valid health check
      */
     public static HealthCheck parse(String text) {
-        Matcher matcher = TEXT.matcher(text);
+        Matcher matcher = SYNTAX.matcher(text);
         if (!matcher.matches()) {
             throw new IllegalArgumentException("invalid health check \"" + text + "\": expected tcp:PORT or udp:PORT");
         }

@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
 /** Manages the egress gateway of one network on one node. The gateway exists as long as a local endpoint uses it. */
 final class NetworkEgress {
     /** The unspecified addresses, which represent the default route in the forwarding table. */
-    private static final List<IpAddress> ANY = List.of(IpAddress.parse("0.0.0.0"), IpAddress.parse("::"));
+    private static final List<IpAddress> UNSPECIFIED_ADDRESSES =
+            List.of(IpAddress.parse("0.0.0.0"), IpAddress.parse("::"));
 
     private final NodeContext node;
     private final OverlayNetwork network;
@@ -37,7 +38,7 @@ final class NetworkEgress {
      * @return the endpoint with the default routes that it needs
      * @throws IllegalArgumentException if the network is internal, or the workload shares the node's network namespace
      */
-    EndpointSpec admit(EndpointSpec endpoint, EndpointOptions options) throws IOException {
+    EndpointSpec setUp(EndpointSpec endpoint, EndpointOptions options) throws IOException {
         if (!options.hasGateway()) {
             return options.isAnsweredAnywhere() ? withDnsRoutes(endpoint, options) : endpoint;
         }
@@ -110,7 +111,7 @@ final class NetworkEgress {
             opened.device().close();
             throw e;
         }
-        for (IpAddress any : ANY) {
+        for (IpAddress any : UNSPECIFIED_ADDRESSES) {
             var route = new Route.Local(opened.device(), MacAddress.ofEndpoint(any.low()));
             node.route(table -> table.putRoute(network.vni(), any, route));
         }
@@ -127,7 +128,7 @@ final class NetworkEgress {
             current.remove(endpoint.addresses());
             if (egressEndpoints.isEmpty()) {
                 gateway = null;
-                for (IpAddress any : ANY) {
+                for (IpAddress any : UNSPECIFIED_ADDRESSES) {
                     node.route(table -> table.removeRoute(network.vni(), any));
                 }
                 node.publishRoutes(); // before the device is released, because workers reach it through these routes

@@ -62,6 +62,6 @@ public final class NetworkPeers {
 
     private static PeerEndpoint endpoint(Claim claim) {
         return new PeerEndpoint(
-                RowKey.name(claim.key()), claim.owner(), claim.endpoint().addresses(), claim.isHeld());
+                RowKey.name(claim.key()), claim.owner(), claim.endpoint().addresses(), claim.isRetained());
     }
 }

@@ -27,7 +27,7 @@ public final class NetworkPorts {
 
     // Guarded by this.
     private @Nullable Endpoint ingress;
-    private int users;
+    private int referenceCount;
 
     NetworkPorts(NodeContext node, OverlayNetwork network) {
         this.node = node;
@@ -61,14 +61,14 @@ public final class NetworkPorts {
         open.add(opened);
         try {
             opened.open();
-            String folded = service.toLowerCase(Locale.ROOT);
+            String lowerCaseName = service.toLowerCase(Locale.ROOT);
             node.change(
                     // Register the watcher and read the initial status atomically, so that the initial status cannot
                     // overwrite a newer update.
                     () -> {
-                        opened.setWatch(network.services().watch((name, now) -> {
-                            if (name.equals(folded)) {
-                                opened.update(now);
+                        opened.setWatch(network.services().watch((name, status) -> {
+                            if (name.equals(lowerCaseName)) {
+                                opened.update(status);
                             }
                         }));
                         opened.update(network.services().status(service));
@@ -130,7 +130,7 @@ public final class NetworkPorts {
                     .sockets());
             ingress.speakForClients();
         }
-        users++;
+        referenceCount++;
         return ingress;
     }
 
@@ -141,9 +141,9 @@ public final class NetworkPorts {
 
     private synchronized void releaseIngress(OpenPort closed) throws IOException {
         open.remove(closed);
-        users--;
+        referenceCount--;
         Endpoint last = ingress;
-        if (users == 0 && last != null) {
+        if (referenceCount == 0 && last != null) {
             ingress = null;
             last.close();
         }

@@ -117,7 +117,7 @@ public final class NetworkServices {
         if (!requested.matches(existing.spec())) {
             throw new IllegalStateException("network \"" + networkName() + "\" already has a different service \""
                     + requested.name() + "\", created by node \"" + existing.creator() + "\": existing: "
-                    + existing.spec().text() + "; requested: " + requested.text());
+                    + existing.spec().describe() + "; requested: " + requested.describe());
         }
         claimVips(existing);
         return register(name, existing);
@@ -166,15 +166,15 @@ public final class NetworkServices {
                 service.setRecord(oldest);
                 announce(oldest);
                 claimVips(oldest);
-            } else if (warned.isNew(name.folded() + " of " + oldest.creator())) {
+            } else if (warned.isNew(name.lowerCase() + " of " + oldest.creator())) {
                 LOG.warn(
                         "node {}: there are two services {} in network {}: the local service ({}) is newer, and is ignored as long as the service created by node {} exists ({})",
                         node.name(),
                         own.spec().name(),
                         networkName(),
-                        own.spec().text(),
+                        own.spec().describe(),
                         oldest.creator(),
-                        oldest.spec().text());
+                        oldest.spec().describe());
             }
         });
     }
@@ -412,7 +412,7 @@ public final class NetworkServices {
             NameInNetwork other = definitions().ownerOf(network.vni(), vip);
             if (other != null && !other.equals(name)) {
                 throw new IllegalStateException("service \"" + requested.name() + "\": address " + vip
-                        + " is the VIP of service \"" + other.folded() + "\": choose another address");
+                        + " is the VIP of service \"" + other.lowerCase() + "\": choose another address");
             }
             if (network.isTaken(vip)) {
                 throw new IllegalStateException("service \"" + requested.name() + "\": address " + vip

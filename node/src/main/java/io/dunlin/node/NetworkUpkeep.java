@@ -73,12 +73,12 @@ public final class NetworkUpkeep implements AutoCloseable {
                 () -> {});
     }
 
-    private void register(String name, ResourceReconciler one, Runnable first) {
-        if (reconcilers.putIfAbsent(name, one) != null) {
+    private void register(String name, ResourceReconciler reconciler, Runnable onRegistered) {
+        if (reconcilers.putIfAbsent(name, reconciler) != null) {
             throw new IllegalStateException(name + " is already registered");
         }
-        first.run();
-        var _ = reconcileLoop.register(one, name);
+        onRegistered.run();
+        var _ = reconcileLoop.register(reconciler, name);
     }
 
     private ResourceFactory.Handle attach(EndpointSpec endpoint, EndpointOptions options) throws IOException {
@@ -95,19 +95,19 @@ public final class NetworkUpkeep implements AutoCloseable {
 
     /** Stops reconciling an endpoint and detaches it. Does nothing if it is not registered. */
     public void dropEndpoint(String name) {
-        drop("endpoint " + name);
+        unregister("endpoint " + name);
         network.unreserve(name);
     }
 
     /** Stops reconciling a service and removes it. Does nothing if it is not registered. */
     public void dropService(String name) {
-        drop("service " + name);
+        unregister("service " + name);
     }
 
-    private void drop(String name) {
-        ResourceReconciler one = reconcilers.remove(name);
-        if (one != null) {
-            reconcileLoop.unregister(List.of(one));
+    private void unregister(String name) {
+        ResourceReconciler reconciler = reconcilers.remove(name);
+        if (reconciler != null) {
+            reconcileLoop.unregister(List.of(reconciler));
         }
     }
 

@@ -65,9 +65,9 @@ final class NodeCluster {
     /**
      * Starts the cluster components.
      *
-     * @param learn the callback that receives gossip updates from other nodes, on the gossip thread
+     * @param onUpdates the callback that receives gossip updates from other nodes, on the gossip thread
      */
-    void start(Consumer<List<ClusterMember.Update>> learn) throws IOException {
+    void start(Consumer<List<ClusterMember.Update>> onUpdates) throws IOException {
         NodeConfig config = context.config();
         context.prober()
                 .watch(
@@ -81,12 +81,16 @@ final class NodeCluster {
         }
         var self = new NodeRecord(
                 config.port(), List.of(context.reachedAt()), context.prober().discriminator());
-        GossipConfig reachable = reachable(gossip);
-        ClusterMember member =
-                ClusterMember.start(context.platform()::startGossip, reachable, self, checked(learn), this::onMessage);
+        GossipConfig withListenAddress = withListenAddress(gossip);
+        ClusterMember member = ClusterMember.start(
+                context.platform()::startGossip,
+                withListenAddress,
+                self,
+                withAllocationCheck(onUpdates),
+                this::onMessage);
         shutdown.add(ShutdownSequence.Component.GOSSIP, member::close);
         context.join(member);
-        OpenGossip.risk(reachable).ifPresent(risk -> LOG.warn("node {}: {}", config.name(), risk));
+        OpenGossip.risk(withListenAddress).ifPresent(risk -> LOG.warn("node {}: {}", config.name(), risk));
         startAddresses(config, new MemberAddresses(member));
         if (member.isEncrypted()) {
             startKeys(config, member);
@@ -99,19 +103,19 @@ final class NodeCluster {
      * Wraps the gossip update callback so that, in a swarm, it receives only announcements that match the managers'
      * address allocations.
      */
-    private Consumer<List<ClusterMember.Update>> checked(Consumer<List<ClusterMember.Update>> learn) {
+    private Consumer<List<ClusterMember.Update>> withAllocationCheck(Consumer<List<ClusterMember.Update>> onUpdates) {
         if (managers == null) {
-            return learn;
+            return onUpdates;
         }
-        CheckedGossip checked = CheckedGossip.start(
-                context.name(), managers, learn, this::refuse, context.nanoClock(), context.errors());
-        shutdown.add(ShutdownSequence.Component.ALLOCATION_CHECK, checked::stop);
-        return checked::learn;
+        CheckedGossip withAllocationCheck = CheckedGossip.start(
+                context.name(), managers, onUpdates, this::reject, context.nanoClock(), context.errors());
+        shutdown.add(ShutdownSequence.Component.ALLOCATION_CHECK, withAllocationCheck::stop);
+        return withAllocationCheck::learn;
     }
 
-    private void refuse(String owner, String reason) {
+    private void reject(String owner, String reason) {
         synchronized (context.lock()) {
-            context.peers().refuseUnallocated(owner, reason);
+            context.peers().rejectUnallocated(owner, reason);
         }
     }
 
@@ -119,7 +123,7 @@ final class NodeCluster {
      * Returns the gossip configuration with a wildcard listen address replaced by the data-path address, unless an
      * advertised address is set.
      */
-    private GossipConfig reachable(GossipConfig gossip) {
+    private GossipConfig withListenAddress(GossipConfig gossip) {
         HostPort listen = gossip.listen();
         InetAddress address = listen.address().getAddress(); // null for a host name
         boolean isWildcard = address != null && address.isAnyLocalAddress();

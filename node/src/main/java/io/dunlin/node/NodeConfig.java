@@ -163,37 +163,37 @@ public record NodeConfig(
 
     /** Sets the node's IPv4 or IPv6 address on the underlay. */
     public NodeConfig dataPath(String address) {
-        return with(parts -> parts.dataPath = IpAddress.parse(address));
+        return with(builder -> builder.dataPath = IpAddress.parse(address));
     }
 
     /** Sets the UDP port of the data path, which must be the same on all nodes. */
     public NodeConfig port(int port) {
-        return with(parts -> parts.port = port);
+        return with(builder -> builder.port = port);
     }
 
     /** Sets the MTU of the underlay; 0 uses the MTU of the interface that has the data-path address. */
     public NodeConfig underlayMtu(int bytes) {
-        return with(parts -> parts.underlayMtu = bytes);
+        return with(builder -> builder.underlayMtu = bytes);
     }
 
     /** Sets the socket implementation of the data path. */
     public NodeConfig socket(SocketKind socket) {
-        return with(parts -> parts.socket = socket);
+        return with(builder -> builder.socket = socket);
     }
 
     /** Sets the number of data-path threads; 0 selects the number automatically. */
     public NodeConfig workers(int count) {
-        return with(parts -> parts.workers = count);
+        return with(builder -> builder.workers = count);
     }
 
     /** Enables or disables segmentation and receive offloads (GSO and GRO). */
     public NodeConfig offloads(boolean wanted) {
-        return with(parts -> parts.offloads = wanted);
+        return with(builder -> builder.offloads = wanted);
     }
 
     /** Sets the AES-GCM implementation for encrypted networks. */
     public NodeConfig aead(Engine engine) {
-        return with(parts -> parts.aead = engine);
+        return with(builder -> builder.aead = engine);
     }
 
     /**
@@ -208,37 +208,37 @@ public record NodeConfig(
 
     /** Enables discovery of other nodes and their endpoints through gossip. */
     public NodeConfig gossip(GossipConfig gossip) {
-        return with(parts -> parts.gossip = gossip);
+        return with(builder -> builder.gossip = gossip);
     }
 
     /** Sets the key rotation settings for encrypted networks. */
     public NodeConfig keys(KeysConfig keys) {
-        return with(parts -> parts.keys = keys);
+        return with(builder -> builder.keys = keys);
     }
 
     /** Sets the pools from which subnets, VNIs and addresses are allocated. */
     public NodeConfig pools(PoolsConfig pools) {
-        return with(parts -> parts.pools = pools);
+        return with(builder -> builder.pools = pools);
     }
 
     /** Sets the DNS settings. */
     public NodeConfig names(NamesConfig names) {
-        return with(parts -> parts.names = names);
+        return with(builder -> builder.names = names);
     }
 
     /** Sets the maximum number of tracked service flows. */
     public NodeConfig maxFlows(int count) {
-        return with(parts -> parts.maxFlows = count);
+        return with(builder -> builder.maxFlows = count);
     }
 
-    private NodeConfig with(Consumer<Parts> change) {
-        var parts = new Parts(this);
-        change.accept(parts);
-        return parts.config();
+    private NodeConfig with(Consumer<Builder> change) {
+        var builder = new Builder(this);
+        change.accept(builder);
+        return builder.config();
     }
 
     /** A mutable builder for the record, so that each setter does not have to list all components in order. */
-    private static final class Parts {
+    private static final class Builder {
         private final String name;
         private @Nullable IpAddress dataPath;
         private int port;
@@ -253,7 +253,7 @@ public record NodeConfig(
         private NamesConfig names;
         private int maxFlows;
 
-        Parts(NodeConfig from) {
+        Builder(NodeConfig from) {
             this.name = from.name;
             this.dataPath = from.dataPath;
             this.port = from.port;

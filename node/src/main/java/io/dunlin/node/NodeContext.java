@@ -3,7 +3,7 @@ package io.dunlin.node;
 import io.dunlin.lb.FlowTable;
 import io.dunlin.node.addresses.AddressAuthority;
 import io.dunlin.node.background.ErrorLog;
-import io.dunlin.node.background.Refusals;
+import io.dunlin.node.background.RejectionLog;
 import io.dunlin.node.gateway.NodeGateway;
 import io.dunlin.node.host.HostSockets;
 import io.dunlin.node.names.NodeDns;
@@ -84,8 +84,8 @@ final class NodeContext {
     private final AtomicReference<ForwardingTable> table = new AtomicReference<>(ForwardingTable.empty());
 
     // Guarded by the lock.
-    private final List<Consumer<ForwardingTable.Edit>> unpublished = new ArrayList<>();
-    private int changes;
+    private final List<Consumer<ForwardingTable.Edit>> pendingRouteEdits = new ArrayList<>();
+    private int changeDepth;
     private @Nullable HostSockets hostSockets;
 
     /**
@@ -121,7 +121,7 @@ final class NodeContext {
         this.entropy = entropy;
         this.bufferBudget = bufferBudget;
         this.errors = new ErrorLog(config.name(), nanoClock);
-        var refusals = new Refusals(config.name());
+        var refusals = new RejectionLog(config.name());
         this.services =
                 new KnownServices(config.name(), nanoClock, refusals, errors, this::sweepFlows, onServicesChanged);
         this.peers = new GossipedPeers(config.name(), dataPath, reachedAt, config.port(), refusals, services);
@@ -158,12 +158,12 @@ final class NodeContext {
      */
     <T extends @Nullable Object, E extends Exception> T change(Change<T, E> change) throws E {
         synchronized (lock) {
-            changes++;
+            changeDepth++;
             try {
                 return change.run();
             } finally {
-                changes--;
-                if (changes == 0) {
+                changeDepth--;
+                if (changeDepth == 0) {
                     publishRoutes();
                     services.publishAndNotify();
                     lock.notifyAll();
@@ -188,18 +188,18 @@ final class NodeContext {
      */
     <T> Optional<T> await(Supplier<Optional<T>> condition, Duration timeout) throws InterruptedException {
         synchronized (lock) {
-            if (changes > 0) {
+            if (changeDepth > 0) {
                 throw new IllegalStateException(
                         "a watcher of node \"" + name() + "\" must not wait for changes of that node");
             }
             long deadline = nanoClock.getAsLong() + TimeUnit.NANOSECONDS.convert(timeout);
             while (true) {
                 Optional<T> found = condition.get();
-                long left = deadline - nanoClock.getAsLong();
-                if (found.isPresent() || left <= 0) {
+                long remainingNanos = deadline - nanoClock.getAsLong();
+                if (found.isPresent() || remainingNanos <= 0) {
                     return found;
                 }
-                lock.wait(Math.clamp(TimeUnit.NANOSECONDS.toMillis(left), 1, POLL_INTERVAL_MILLIS));
+                lock.wait(Math.clamp(TimeUnit.NANOSECONDS.toMillis(remainingNanos), 1, POLL_INTERVAL_MILLIS));
             }
         }
     }
@@ -209,21 +209,21 @@ final class NodeContext {
      * {@link #publishRoutes}. The caller must hold the lock.
      */
     void route(Consumer<ForwardingTable.Edit> edit) {
-        unpublished.add(edit);
+        pendingRouteEdits.add(edit);
     }
 
     /**
      * Publishes the current routes, so that the data path uses them for its next batch. The caller must hold the lock.
      */
     void publishRoutes() {
-        if (unpublished.isEmpty() && !peers.hasChanges()) {
+        if (pendingRouteEdits.isEmpty() && !peers.hasChanges()) {
             return;
         }
         table.setRelease(table.getPlain().with(edit -> {
-            unpublished.forEach(each -> each.accept(edit));
+            pendingRouteEdits.forEach(each -> each.accept(edit));
             peers.writeRoutes(edit);
         }));
-        unpublished.clear();
+        pendingRouteEdits.clear();
     }
 
     private void sweepFlows() {

@@ -57,8 +57,8 @@ final class NodeKeyAdapter implements ClusterKeys.Node {
     }
 
     @Override
-    public boolean isGone(String name) {
-        return member.isGone(name) || managers != null && managers.isRemoved(name);
+    public boolean hasDeparted(String name) {
+        return member.hasDeparted(name) || managers != null && managers.isRemoved(name);
     }
 
     @Override
@@ -79,8 +79,8 @@ final class NodeKeyAdapter implements ClusterKeys.Node {
     }
 
     @Override
-    public long sealedByGossipKey() {
-        return member.sealedByNewestKey();
+    public long encryptedWithGossipKey() {
+        return member.encryptedWithNewestKey();
     }
 
     @Override

@@ -76,7 +76,7 @@ final class NodeNetworks {
         }
         networks.put(spec.name(), network);
         if (spec.isEncrypted()) {
-            adoptDerived(spec);
+            installClusterKeys(spec);
         }
         node.peers().opened(network.vni(), network.addresses());
         node.names().opened(network.vni(), network.plan().gateways());
@@ -87,9 +87,9 @@ final class NodeNetworks {
     }
 
     /** Installs the cluster's keys, which the node may have received before it had an encrypted network. */
-    private void adoptDerived(NetworkSpec spec) {
+    private void installClusterKeys(NetworkSpec spec) {
         try {
-            encryption.adopt();
+            encryption.install();
         } catch (IOException e) {
             networks.remove(spec.name());
             throw new IllegalStateException("network \"" + spec.name() + "\": " + e.getMessage(), e);

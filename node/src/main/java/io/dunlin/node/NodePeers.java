@@ -28,7 +28,7 @@ public final class NodePeers {
             return node.peers().nodes().stream()
                     .map(peer -> new PeerStatus(
                             peer.name(),
-                            peer.isHeld() ? PeerStatus.State.FAILED : state(states.get(peer.name())),
+                            peer.hasFailed() ? PeerStatus.State.FAILED : state(states.get(peer.name())),
                             path(paths.get(peer.name()), peer.vtep()),
                             peer.endpoints()))
                     .toList();

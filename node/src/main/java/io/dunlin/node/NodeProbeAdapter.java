@@ -39,7 +39,7 @@ final class NodeProbeAdapter implements PathProber.Node {
     }
 
     @Override
-    public void sendProbes(List<ProbeStage.Probe> questions) {
-        node.dataPaths().sendProbes(node.dataPath(), questions);
+    public void sendProbes(List<ProbeStage.Probe> probes) {
+        node.dataPaths().sendProbes(node.dataPath(), probes);
     }
 }

@@ -226,7 +226,7 @@ public final class OverlayNetwork implements AutoCloseable {
     }
 
     private Endpoint attachWith(EndpointSpec endpoint, EndpointOptions options) throws IOException {
-        EndpointSpec routed = egress.admit(endpoint, options);
+        EndpointSpec routed = egress.setUp(endpoint, options);
         try {
             return attachRouted(routed, options);
         } catch (IOException | RuntimeException e) {
@@ -490,7 +490,7 @@ public final class OverlayNetwork implements AutoCloseable {
             NameInNetwork service = node.services().definitions().ownerOf(vni, address);
             if (service != null) {
                 throw new IllegalStateException(
-                        subject + ": address " + address + " is the VIP of service \"" + service.folded() + "\"");
+                        subject + ": address " + address + " is the VIP of service \"" + service.lowerCase() + "\"");
             }
         }
     }

@@ -293,7 +293,7 @@ public final class OverlayNode implements AutoCloseable {
     public void associate(SecurityAssociations associations) throws IOException {
         synchronized (context.lock()) {
             requireOpen();
-            networks.encryption().associate(associations);
+            networks.encryption().setStatic(associations);
         }
     }
 
@@ -304,7 +304,7 @@ public final class OverlayNode implements AutoCloseable {
     private void derive(SecurityAssociations associations) throws IOException {
         synchronized (context.lock()) {
             if (!closed) {
-                networks.encryption().derive(associations);
+                networks.encryption().setDerived(associations);
             }
         }
     }
@@ -449,7 +449,7 @@ public final class OverlayNode implements AutoCloseable {
         switch (update) {
             case ClusterMember.Update.Changed(var change) ->
                 consumerOf(change.row().table()).apply(change);
-            case ClusterMember.Update.Forgotten(var table, var owner) ->
+            case ClusterMember.Update.OwnerExpired(var table, var owner) ->
                 consumerOf(table).discardRetained(table, owner);
         }
     }

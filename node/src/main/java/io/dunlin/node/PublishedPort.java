@@ -97,7 +97,7 @@ public record PublishedPort(
      * @throws IllegalArgumentException if the string is invalid
      */
     public static List<PublishedPort> parse(String text) {
-        return new PublishedPortReader(text).read();
+        return new PublishedPortParser(text).read();
     }
 
     /**

@@ -141,16 +141,16 @@ final class ServedPort implements OpenPort {
     }
 
     private void updatePerBackend(Optional<ServiceStatus> service, List<ServiceStatus.BackendStatus> healthy) {
-        var gone = new HashSet<>(ports.keySet());
+        var removed = new HashSet<>(ports.keySet());
         for (ServiceStatus.BackendStatus backend :
                 service.map(ServiceStatus::backends).orElse(List.of())) {
             // an unhealthy backend stays bound to its ephemeral port, but receives no connections
             if (isLocal(backend)) {
                 portOf(backend.name()).setTargets(healthy.contains(backend) ? targets(service, backend) : List.of());
-                gone.remove(backend.name());
+                removed.remove(backend.name());
             }
         }
-        for (String backend : gone) {
+        for (String backend : removed) {
             HostPort last = Objects.requireNonNull(ports.remove(backend));
             sockets.execute(last::end);
         }

@@ -162,18 +162,18 @@ public record ServiceSpec(
      * Returns a human-readable summary of all settings except the name, for messages about conflicting service
      * definitions.
      */
-    String text() {
-        var text = new StringBuilder(mode.text());
-        vips.forEach(vip -> text.append(' ').append(vip));
-        text.append(ports.isEmpty() ? ", all ports" : ", ports");
-        ports.forEach(port -> text.append(' ').append(port));
-        text.append(", ").append(strategy.text());
+    String describe() {
+        var describe = new StringBuilder(mode.text());
+        vips.forEach(vip -> describe.append(' ').append(vip));
+        describe.append(ports.isEmpty() ? ", all ports" : ", ports");
+        ports.forEach(port -> describe.append(' ').append(port));
+        describe.append(", ").append(strategy.text());
         if (prefersLocal) {
-            text.append(", prefers local");
+            describe.append(", prefers local");
         }
         if (!timeouts.equals(FlowTimeouts.DEFAULT)) {
-            text.append(", ").append(timeouts);
+            describe.append(", ").append(timeouts);
         }
-        return text.append(health == null ? "" : ", health " + health).toString();
+        return describe.append(health == null ? "" : ", health " + health).toString();
     }
 }

@@ -33,9 +33,9 @@ class HealthCheckTest {
                         .port(80)
                         .preferLocal()
                         .health(HealthCheck.tcp(8080))
-                        .text())
+                        .describe())
                 .isEqualTo("vip 10.0.0.5, ports 80/tcp, round-robin, prefers local,"
                         + " health tcp:8080 every 5000 ms, timeout 2000 ms, 3 retries");
-        assertThat(ServiceSpec.named("web").dnsRoundRobin().text()).isEqualTo("dnsrr, all ports, round-robin");
+        assertThat(ServiceSpec.named("web").dnsRoundRobin().describe()).isEqualTo("dnsrr, all ports, round-robin");
     }
 }

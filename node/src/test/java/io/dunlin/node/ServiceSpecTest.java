@@ -39,8 +39,8 @@ class ServiceSpecTest {
     void theTextShowsTimeoutsThatAreNotTheUsualOnes() {
         var slow = WEB.timeouts(FlowTimeouts.DEFAULT.udp(Duration.ofHours(1)));
         assertThat(slow.matches(WEB)).isFalse();
-        assertThat(WEB.text()).isEqualTo("vip, all ports, round-robin");
-        assertThat(slow.text())
+        assertThat(WEB.describe()).isEqualTo("vip, all ports, round-robin");
+        assertThat(slow.describe())
                 .startsWith("vip, all ports, round-robin, FlowTimeouts[")
                 .contains("udp=PT1H,");
     }

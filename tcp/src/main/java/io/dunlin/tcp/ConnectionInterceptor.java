@@ -32,36 +32,36 @@ final class ConnectionInterceptor {
     }
 
     /** Processes a SYN that belongs to no connection. */
-    void onSyn(FourTuple ends, Segment syn) {
-        TcpRequest before = pending.get(ends);
+    void onSyn(FourTuple tuple, Segment syn) {
+        TcpRequest before = pending.get(tuple);
         if (before == null) {
-            var request = new TcpRequest(this, ends, syn);
-            pending.put(ends, request);
+            var request = new TcpRequest(this, tuple, syn);
+            pending.put(tuple, request);
             requests.accept(request);
         } else {
-            before.renew(syn);
+            before.updateSyn(syn);
         }
     }
 
     @Nullable
-    TcpConnection accept(TcpRequest request, Runnable changed) {
+    TcpConnection accept(TcpRequest request, Runnable onChange) {
         if (!remove(request)) {
             return null;
         }
-        TcpConnection connection = stack.acceptSyn(request.ends(), listener, request.syn());
-        connection.onChange(changed);
+        TcpConnection connection = stack.acceptSyn(request.tuple(), listener, request.syn());
+        connection.onChange(onChange);
         return connection;
     }
 
     void refuse(TcpRequest request) {
         if (remove(request)) {
-            stack.refuse(request.ends(), request.syn());
+            stack.refuse(request.tuple(), request.syn());
         }
     }
 
     /** Removes a connection request, and returns whether it was still pending. */
     boolean remove(TcpRequest request) {
-        return pending.remove(request.ends(), request);
+        return pending.remove(request.tuple(), request);
     }
 
     void close() {

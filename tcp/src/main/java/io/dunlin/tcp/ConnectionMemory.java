@@ -47,7 +47,7 @@ final class ConnectionMemory {
      * these ACKs, a peer that has sent data beyond the closed window would abort the connection after its maximum
      * retransmission timeout.
      */
-    private static final long REMINDER_INTERVAL = TimeUnit.SECONDS.toNanos(30);
+    private static final long ZERO_WINDOW_ACK_INTERVAL = TimeUnit.SECONDS.toNanos(30);
 
     private final BufferBudget budget;
     private final Sender sender;
@@ -55,7 +55,7 @@ final class ConnectionMemory {
 
     private int basic;
     private int bulk;
-    private int ownerBytes;
+    private int applicationBytes;
     private boolean isTimeWaiting;
 
     private int readPosition;
@@ -70,7 +70,7 @@ final class ConnectionMemory {
     private long sendStallsAt = NEVER;
 
     private long nextCheck;
-    private long nextReminder;
+    private long nextZeroWindowAck;
     private boolean isStalled;
     private int stalledBulk;
 
@@ -87,12 +87,12 @@ final class ConnectionMemory {
     }
 
     /** Sets the additional heap memory, in bytes, that the application uses for this connection. */
-    void ownerHolds(int bytes) {
-        ownerBytes = bytes;
+    void setApplicationOverhead(int bytes) {
+        applicationBytes = bytes;
     }
 
     /** Returns whether the connection holds buffers above the minimum size while the node is under memory pressure. */
-    boolean isScarce() {
+    boolean holdsBulkUnderPressure() {
         return bulk > 0 && budget.isUnderPressure();
     }
 
@@ -115,7 +115,7 @@ final class ConnectionMemory {
         int receiving = received.capacity();
         int sending = sender.buffer().capacity();
         int tracking = sender.scoreboardMemory();
-        int total = OBJECT_OVERHEAD + ownerBytes + received.overhead() + receiving + sending + tracking;
+        int total = OBJECT_OVERHEAD + applicationBytes + received.overhead() + receiving + sending + tracking;
         int newBulk = bulkPart(receiving) + bulkPart(sending) + bulkPart(tracking);
         int newBasic = isClosed && receiving == 0 ? 0 : total - newBulk;
         if (newBasic != basic || newBulk != bulk) {
@@ -142,7 +142,7 @@ final class ConnectionMemory {
     }
 
     private void watchProgress(ReceiveBuffer received, long nowNanos) {
-        if (received.size() == 0 && received.gaps() == null) {
+        if (received.size() == 0 && received.outOfOrder() == null) {
             readStallsAt = NEVER;
         } else if (readStallsAt == NEVER || readPosition != receiver.position()) {
             readStallsAt = nowNanos + (received.size() == 0 ? GAP_STALL_TIMEOUT : STALL_TIMEOUT);
@@ -176,7 +176,7 @@ final class ConnectionMemory {
     }
 
     /** Schedules a timer to wake a writer that is blocked for lack of memory. */
-    void writerStarves(long nowNanos) {
+    void onWriterStarved(long nowNanos) {
         if (!isWriterStarved) {
             isWriterStarved = true;
             nextCheck = nowNanos + STALL_TIMEOUT;
@@ -205,14 +205,14 @@ final class ConnectionMemory {
         }
         nextCheck = nowNanos - nowNanos % CHECK_ALIGNMENT + CHECK_INTERVAL;
         receiver.commit(nowNanos); // The memory pressure may have ended.
-        if (budget.isUnderPressure() || receiver.isWithholding()) {
+        if (budget.isUnderPressure() || receiver.isDeferringAck()) {
             if (nowNanos >= readStallsAt) {
                 receiver.prune(nowNanos);
             }
             sender.trim();
         }
-        if (receiver.isPruned() && nowNanos >= nextReminder) {
-            nextReminder = nowNanos + REMINDER_INTERVAL;
+        if (receiver.isPruned() && nowNanos >= nextZeroWindowAck) {
+            nextZeroWindowAck = nowNanos + ZERO_WINDOW_ACK_INTERVAL;
             receiver.acknowledgeImmediately();
         }
         update(false, nowNanos);

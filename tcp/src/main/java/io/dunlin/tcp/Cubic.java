@@ -7,10 +7,10 @@ final class Cubic {
     /** The CUBIC constant C, in segments per second cubed. */
     private static final double STEEPNESS = 0.4;
 
-    private static final double DECREASE = 0.7;
+    private static final double BETA = 0.7;
 
     /** The additive increase factor that keeps CUBIC at least as fast as Reno. */
-    private static final double RENO = 3 * (1 - DECREASE) / (1 + DECREASE);
+    private static final double RENO = 3 * (1 - BETA) / (1 + BETA);
 
     /** The initial window, in segments (RFC 6928). */
     private static final int INITIAL_SEGMENTS = 10;
@@ -19,10 +19,10 @@ final class Cubic {
     private static final double NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final double MAX_WINDOW = 1 << 30;
 
-    private final HyStart exit = new HyStart();
+    private final HyStart hyStart = new HyStart();
     private int segment;
     private double window;
-    private double threshold = MAX_WINDOW;
+    private double slowStartThreshold = MAX_WINDOW;
 
     /** The window before the last loss (W_max), which the cubic function grows back to. */
     private double lastMaxWindow;
@@ -54,7 +54,7 @@ final class Cubic {
     }
 
     private boolean isSlowStart() {
-        return window < threshold;
+        return window < slowStartThreshold;
     }
 
     /**
@@ -68,12 +68,12 @@ final class Cubic {
      */
     void onAck(int bytes, int acknowledged, int next, long rttSample, long nowNanos, RttEstimator rtt) {
         if (isSlowStart()) {
-            int divisor = exit.divisor(acknowledged, next, rttSample);
+            int divisor = hyStart.divisor(acknowledged, next, rttSample);
             if (divisor > 0) {
                 window = Math.min(MAX_WINDOW, window + (double) bytes / divisor);
                 return;
             }
-            threshold = window;
+            slowStartThreshold = window;
         }
         if (epoch < 0) {
             epoch = nowNanos;
@@ -90,19 +90,19 @@ final class Cubic {
 
     /** Reduces the window after a congestion event. Called at most once per round trip. */
     void onCongestion() {
-        lastMaxWindow = window < lastMaxWindow ? window * (1 + DECREASE) / 2 : window;
-        window = Math.max(window * DECREASE, (double) MIN_SEGMENTS * segment);
-        threshold = window;
+        lastMaxWindow = window < lastMaxWindow ? window * (1 + BETA) / 2 : window;
+        window = Math.max(window * BETA, (double) MIN_SEGMENTS * segment);
+        slowStartThreshold = window;
         epoch = -1;
     }
 
     /** Reduces the window to one segment after a retransmission timeout (RFC 5681 section 3.1). */
     void onTimeout(int inFlight) {
         lastMaxWindow = Math.max(lastMaxWindow, window);
-        threshold = Math.max(inFlight * DECREASE, (double) MIN_SEGMENTS * segment);
+        slowStartThreshold = Math.max(inFlight * BETA, (double) MIN_SEGMENTS * segment);
         window = segment;
         epoch = -1;
-        exit.reset();
+        hyStart.reset();
     }
 
     /**
@@ -112,6 +112,6 @@ final class Cubic {
     void onIdle() {
         window = Math.min(window, (double) INITIAL_SEGMENTS * segment);
         epoch = -1;
-        exit.reset();
+        hyStart.reset();
     }
 }

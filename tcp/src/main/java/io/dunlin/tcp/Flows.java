@@ -35,7 +35,7 @@ public abstract sealed class Flows permits UdpStack, SctpRelay {
     Flows(List<IpAddress> addresses, RandomGenerator random) {
         this.addresses = List.copyOf(addresses);
         this.random = random;
-        this.flows = new FourTupleTable<>(UdpFlow::ends, random.nextLong());
+        this.flows = new FourTupleTable<>(UdpFlow::tuple, random.nextLong());
     }
 
     /**
@@ -57,9 +57,9 @@ public abstract sealed class Flows permits UdpStack, SctpRelay {
      * @return the flow, or null if the stack has no address of that IP version or no port is free
      */
     public @Nullable UdpFlow connect(IpAddress target, int targetPort, Runnable changed) {
-        for (IpAddress own : addresses) {
-            if (own.isIpv4() == target.isIpv4()) {
-                return openFrom(own, 0, target, targetPort, changed);
+        for (IpAddress local : addresses) {
+            if (local.isIpv4() == target.isIpv4()) {
+                return openFrom(local, 0, target, targetPort, changed);
             }
         }
         return null;
@@ -79,12 +79,12 @@ public abstract sealed class Flows permits UdpStack, SctpRelay {
             throw new IllegalArgumentException(
                     "source " + source + " and target " + target + " must have the same IP version");
         }
-        FourTuple ends =
+        FourTuple tuple =
                 port == 0 ? findFreePort(source, target, targetPort) : new FourTuple(source, port, target, targetPort);
-        if (ends == null || flows.get(ends) != null || !budget.tryReserveFlow(FLOW_MEMORY)) {
+        if (tuple == null || flows.get(tuple) != null || !budget.tryReserveFlow(FLOW_MEMORY)) {
             return null;
         }
-        var flow = new UdpFlow(this, ends, changed);
+        var flow = new UdpFlow(this, tuple, changed);
         flows.add(flow);
         return flow;
     }
@@ -92,10 +92,10 @@ public abstract sealed class Flows permits UdpStack, SctpRelay {
     private @Nullable FourTuple findFreePort(IpAddress source, IpAddress target, int targetPort) {
         int first = random.nextInt(EphemeralPorts.COUNT);
         for (int i = 0; i < EphemeralPorts.COUNT; i++) {
-            var ends = new FourTuple(
+            var tuple = new FourTuple(
                     source, EphemeralPorts.FIRST + (first + i) % EphemeralPorts.COUNT, target, targetPort);
-            if (flows.get(ends) == null && !isTaken(ends.localPort())) {
-                return ends;
+            if (flows.get(tuple) == null && !isBound(tuple.localPort())) {
+                return tuple;
             }
         }
         return null;
@@ -128,14 +128,14 @@ public abstract sealed class Flows permits UdpStack, SctpRelay {
     }
 
     /** Returns whether a local port is already bound by a socket, and is therefore unavailable to flows. */
-    abstract boolean isTaken(int port);
+    abstract boolean isBound(int port);
 
     /** Sends a flow's datagram. Returns false if it is too long for an IP packet. */
-    abstract boolean send(FourTuple ends, ByteBuffer data);
+    abstract boolean send(FourTuple tuple, ByteBuffer data);
 
     @Nullable
-    UdpFlow flow(FourTuple ends) {
-        return flows.get(ends);
+    UdpFlow flow(FourTuple tuple) {
+        return flows.get(tuple);
     }
 
     /**

@@ -41,8 +41,8 @@ final class FourTupleTable<T> {
     }
 
     @Nullable
-    T get(FourTuple ends) {
-        return slots[slot(ends)];
+    T get(FourTuple tuple) {
+        return slots[slot(tuple)];
     }
 
     /**
@@ -62,10 +62,10 @@ final class FourTupleTable<T> {
                         sourcePort)];
     }
 
-    private int slot(FourTuple ends) {
-        IpAddress local = ends.local();
-        IpAddress remote = ends.remote();
-        return slot(local.high(), local.low(), ends.localPort(), remote.high(), remote.low(), ends.remotePort());
+    private int slot(FourTuple tuple) {
+        IpAddress local = tuple.local();
+        IpAddress remote = tuple.remote();
+        return slot(local.high(), local.low(), tuple.localPort(), remote.high(), remote.low(), tuple.remotePort());
     }
 
     /** Returns the slot that holds the entry, or the free slot where it would be inserted. */
@@ -77,13 +77,13 @@ final class FourTupleTable<T> {
             if (occupant == null) {
                 return at;
             }
-            FourTuple ends = keyOf.apply(occupant);
-            if (ends.localPort() == localPort
-                    && ends.remotePort() == remotePort
-                    && ends.remote().low() == remoteLow
-                    && ends.remote().high() == remoteHigh
-                    && ends.local().low() == localLow
-                    && ends.local().high() == localHigh) {
+            FourTuple tuple = keyOf.apply(occupant);
+            if (tuple.localPort() == localPort
+                    && tuple.remotePort() == remotePort
+                    && tuple.remote().low() == remoteLow
+                    && tuple.remote().high() == remoteHigh
+                    && tuple.local().low() == localLow
+                    && tuple.local().high() == localHigh) {
                 return at;
             }
             at = at + 1 & slots.length - 1;

@@ -57,7 +57,7 @@ final class IcmpError {
      * Returns the four-tuple of the original packet embedded in the ICMP error. That packet's source is the local
      * address.
      */
-    FourTuple ends() {
+    FourTuple tuple() {
         return new FourTuple(
                 IpHeader.source(packet, inner),
                 packet.u16(transport + UdpHeader.SOURCE_PORT), // TCP and UDP have their ports at the same offsets.

@@ -24,30 +24,30 @@ final class InitialSequenceNumbers {
         random.nextBytes(secret);
     }
 
-    int next(FourTuple ends, long nowNanos) {
-        return (int) (nowNanos / TICK) + hash(ends).getInt(0);
+    int next(FourTuple tuple, long nowNanos) {
+        return (int) (nowNanos / TICK) + hash(tuple).getInt(0);
     }
 
     /** Returns the per-connection offset that is added to the clock to form TCP timestamps. */
-    int timestampOffset(FourTuple ends) {
-        return hash(ends).getInt(Integer.BYTES);
+    int timestampOffset(FourTuple tuple) {
+        return hash(tuple).getInt(Integer.BYTES);
     }
 
-    private ByteBuffer hash(FourTuple ends) {
-        ByteBuffer text = ByteBuffer.allocate(TUPLE_BYTES + SECRET_BYTES);
-        put(text, ends.local());
-        put(text, ends.remote());
-        text.putShort((short) ends.localPort())
-                .putShort((short) ends.remotePort())
+    private ByteBuffer hash(FourTuple tuple) {
+        ByteBuffer input = ByteBuffer.allocate(TUPLE_BYTES + SECRET_BYTES);
+        put(input, tuple.local());
+        put(input, tuple.remote());
+        input.putShort((short) tuple.localPort())
+                .putShort((short) tuple.remotePort())
                 .put(secret);
         try {
-            return ByteBuffer.wrap(MessageDigest.getInstance("SHA-256").digest(text.array()));
+            return ByteBuffer.wrap(MessageDigest.getInstance("SHA-256").digest(input.array()));
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException("SHA-256 is not available", e);
         }
     }
 
-    private static void put(ByteBuffer text, IpAddress address) {
-        text.putLong(address.high()).putLong(address.low());
+    private static void put(ByteBuffer input, IpAddress address) {
+        input.putLong(address.high()).putLong(address.low());
     }
 }

@@ -14,7 +14,7 @@ public final class KernelSendBuffer {
      * The total send buffer size that is divided among the stalled connections, in bytes. All sizes in this class are
      * {@code SO_SNDBUF} values, which Linux doubles to allow for overhead.
      */
-    private static final int SHARED = 1 << 25;
+    private static final int SHARED_TOTAL_BYTES = 1 << 25;
 
     private static final int MIN_SIZE = 1 << 15;
     private static final int MAX_SIZE = 1 << 21;
@@ -23,7 +23,7 @@ public final class KernelSendBuffer {
      * The ratio of bytes transferred to send buffer size. A connection's buffer may exceed its fair share, up to its
      * total bytes written divided by this value.
      */
-    private static final int EARNING_RATIO = 128;
+    private static final int BYTES_WRITTEN_PER_BUFFER_BYTE = 128;
 
     private final BufferBudget budget;
     private long written;
@@ -48,8 +48,9 @@ public final class KernelSendBuffer {
         if (size == 0 && !budget.hasManyStalled()) {
             return 0;
         }
-        long deserved = Math.max(SHARED / Math.max(1, budget.stalledConnections()), written / EARNING_RATIO);
-        int desired = Integer.highestOneBit(Math.clamp(deserved, MIN_SIZE, MAX_SIZE));
+        long allowed = Math.max(
+                SHARED_TOTAL_BYTES / Math.max(1, budget.stalledConnections()), written / BYTES_WRITTEN_PER_BUFFER_BYTE);
+        int desired = Integer.highestOneBit(Math.clamp(allowed, MIN_SIZE, MAX_SIZE));
         int changed = desired == size ? 0 : desired;
         size = desired;
         return changed;

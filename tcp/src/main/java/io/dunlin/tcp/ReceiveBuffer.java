@@ -10,7 +10,7 @@ final class ReceiveBuffer {
     private byte[] ring = Rings.EMPTY;
     private int first;
     private int size;
-    private @Nullable OutOfOrderRanges gaps;
+    private @Nullable OutOfOrderRanges outOfOrder;
 
     /** Returns the number of readable bytes. */
     int size() {
@@ -23,13 +23,13 @@ final class ReceiveBuffer {
 
     /** Returns the heap memory used to track out-of-order ranges, in bytes. */
     int overhead() {
-        return gaps == null ? 0 : OutOfOrderRanges.MEMORY;
+        return outOfOrder == null ? 0 : OutOfOrderRanges.MEMORY;
     }
 
     /** Returns the out-of-order ranges, or null if there are none. */
     @Nullable
-    OutOfOrderRanges gaps() {
-        return gaps == null || gaps.isEmpty() ? null : gaps;
+    OutOfOrderRanges outOfOrder() {
+        return outOfOrder == null || outOfOrder.isEmpty() ? null : outOfOrder;
     }
 
     /**
@@ -43,10 +43,10 @@ final class ReceiveBuffer {
     int put(int next, int from, Segment segment, int offset, int bytes) {
         int ahead = from - next;
         if (ahead > 0) {
-            if (gaps == null) {
-                gaps = new OutOfOrderRanges();
+            if (outOfOrder == null) {
+                outOfOrder = new OutOfOrderRanges();
             }
-            if (!gaps.add(from, from + bytes)) {
+            if (!outOfOrder.add(from, from + bytes)) {
                 return next;
             }
         }
@@ -62,9 +62,9 @@ final class ReceiveBuffer {
             return next;
         }
         int after = next + bytes;
-        while (gaps != null && !gaps.isEmpty()) {
-            int end = gaps.takeFrom(after);
-            if (end == after && !gaps.isEmpty() && Sequence.isAfter(gaps.left(0), after)) {
+        while (outOfOrder != null && !outOfOrder.isEmpty()) {
+            int end = outOfOrder.takeFrom(after);
+            if (end == after && !outOfOrder.isEmpty() && Sequence.isAfter(outOfOrder.left(0), after)) {
                 break;
             }
             after = end;
@@ -101,7 +101,7 @@ final class ReceiveBuffer {
      */
     void truncate(int bytes) {
         size = bytes;
-        gaps = null;
+        outOfOrder = null;
         shrinkTo(Rings.capacityFor(bytes));
     }
 
@@ -110,13 +110,13 @@ final class ReceiveBuffer {
      * out-of-order data is buffered.
      */
     void shrinkTo(int capacity) {
-        if (capacity < ring.length && gaps() == null) {
+        if (capacity < ring.length && outOfOrder() == null) {
             resize(size, capacity);
         }
     }
 
     /** Returns whether the ring buffer is allocated but empty, and can therefore be released. */
-    boolean isSpare() {
-        return size == 0 && gaps() == null && ring.length > 0;
+    boolean isReleasable() {
+        return size == 0 && outOfOrder() == null && ring.length > 0;
     }
 }

@@ -33,12 +33,12 @@ final class Receiver {
     private static final int ALWAYS_COMMITTED = 512;
 
     /** The number of full receive windows that the application must read before the window size is doubled. */
-    private static final int WINDOWS_PER_RAISE = 2;
+    private static final int GROWTH_WINDOWS = 2;
 
     // While many connections are stalled, receive windows start smaller and grow more slowly, because data discarded
     // here still occupies the sender's kernel buffers.
-    private static final int CAUTIOUS_INITIAL_WINDOW = 1 << 15;
-    private static final int CAUTIOUS_WINDOWS_PER_RAISE = 32;
+    private static final int REDUCED_INITIAL_WINDOW = 1 << 15;
+    private static final int REDUCED_GROWTH_WINDOWS = 32;
 
     private final ReceiveBuffer buffer = new ReceiveBuffer();
     private final BufferBudget budget;
@@ -89,7 +89,7 @@ final class Receiver {
 
     Receiver(BufferBudget budget) {
         this.budget = budget;
-        int first = budget.hasManyStalled() ? CAUTIOUS_INITIAL_WINDOW : TcpStack.INITIAL_WINDOW;
+        int first = budget.hasManyStalled() ? REDUCED_INITIAL_WINDOW : TcpStack.INITIAL_WINDOW;
         this.limit = Math.clamp(budget.share(0), minLimit, first);
     }
 
@@ -129,7 +129,7 @@ final class Receiver {
     /**
      * Returns whether any in-order data has been received whose acknowledgment is deferred because of memory pressure.
      */
-    boolean isWithholding() {
+    boolean isDeferringAck() {
         return committed != next;
     }
 
@@ -173,8 +173,8 @@ final class Receiver {
     }
 
     @Nullable
-    OutOfOrderRanges gaps() {
-        return buffer.gaps();
+    OutOfOrderRanges outOfOrder() {
+        return buffer.outOfOrder();
     }
 
     int duplicateLeft() {
@@ -202,14 +202,14 @@ final class Receiver {
         int begin = Sequence.later(from, next);
         int end = Sequence.isAfter(to, edge) ? edge : to;
         if (end - position() > buffer.capacity()) {
-            end = position() + affordable(end - position());
+            end = position() + reserveCapacity(end - position());
         }
         int bytes = end - begin;
         if (bytes <= 0) {
             isImmediate = true;
             return;
         }
-        boolean hadGaps = buffer.gaps() != null;
+        boolean hadGaps = buffer.outOfOrder() != null;
         int before = next;
         next = buffer.put(next, begin, segment, begin - from, bytes);
         // Acknowledge immediately if data is missing or a gap was filled (RFC 5681 section 4.2).
@@ -221,7 +221,7 @@ final class Receiver {
      * Returns how many of the {@code needed} bytes the receive buffer may hold within the memory budget. If the result
      * is less than {@code needed}, the receive window is also shrunk, because further data would be dropped too.
      */
-    private int affordable(int needed) {
+    private int reserveCapacity(int needed) {
         int held = buffer.capacity();
         int desired = Rings.capacityFor(needed);
         if (desired > minLimit && budget.hasBulk(desired - held)) {
@@ -245,8 +245,8 @@ final class Receiver {
         if (isPruned) {
             return;
         }
-        boolean withholds = buffer.size() > ALWAYS_COMMITTED && (edge != promised || budget.isUnderPressure());
-        commitTo(withholds ? position() + ALWAYS_COMMITTED : next, nowNanos);
+        boolean defersAck = buffer.size() > ALWAYS_COMMITTED && (edge != promised || budget.isUnderPressure());
+        commitTo(defersAck ? position() + ALWAYS_COMMITTED : next, nowNanos);
     }
 
     /**
@@ -319,7 +319,7 @@ final class Receiver {
             // retransmission.
             commitAll(nowNanos);
         }
-        if (isWithholding()) {
+        if (isDeferringAck()) {
             int position = position();
             int kept = committed - position + Math.min(next - committed, segment);
             buffer.truncate(kept);
@@ -359,17 +359,17 @@ final class Receiver {
 
     void skip(int bytes, long nowNanos) {
         isPeeked = false;
-        int taken = Math.min(bytes, buffer.size());
-        if (taken == 0) {
+        int consumed = Math.min(bytes, buffer.size());
+        if (consumed == 0) {
             return;
         }
-        buffer.skip(taken);
+        buffer.skip(consumed);
         if (isPruned && buffer.size() == 0) {
             isPruned = false;
             isImmediate = true;
         }
         commit(nowNanos);
-        adjustLimit(taken);
+        adjustLimit(consumed);
         int opened = position() + limit - edge;
         if (!isPruned && opened >= Math.min(limit / 2, 4 * segment) && edge - next < limit / 2) {
             isImmediate = true; // The peer may be waiting for a window update.
@@ -380,10 +380,10 @@ final class Receiver {
      * Autotunes the receive buffer. Doubles its size limit if the application reads fast enough, but keeps the limit
      * and the allocated capacity within the connection's share of the memory budget.
      */
-    private void adjustLimit(int taken) {
-        readSinceRaise += taken;
-        boolean isRaised = readSinceRaise > WINDOWS_PER_RAISE * limit
-                && (readSinceRaise > CAUTIOUS_WINDOWS_PER_RAISE * limit || !budget.hasManyStalled());
+    private void adjustLimit(int consumed) {
+        readSinceRaise += consumed;
+        boolean isRaised = readSinceRaise > GROWTH_WINDOWS * limit
+                && (readSinceRaise > REDUCED_GROWTH_WINDOWS * limit || !budget.hasManyStalled());
         if (isRaised) {
             readSinceRaise = 0;
         }

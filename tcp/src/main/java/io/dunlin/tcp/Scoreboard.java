@@ -27,7 +27,7 @@ final class Scoreboard {
     private int[] start = NO_NUMBERS; // Parallel ring buffers whose length is a power of two, or 0.
     private int[] end = NO_NUMBERS;
     private long[] sent = NO_TIMES;
-    private byte[] marks = NO_MARKS;
+    private byte[] segmentFlags = NO_MARKS;
     private int first;
     private int count;
     private int inFlight;
@@ -64,7 +64,7 @@ final class Scoreboard {
         start[at] = from;
         end[at] = to;
         sent[at] = nowNanos;
-        marks[at] = (byte) kind;
+        segmentFlags[at] = (byte) kind;
         inFlight += to - from;
     }
 
@@ -74,7 +74,7 @@ final class Scoreboard {
             start = new int[INITIAL_CAPACITY];
             end = new int[INITIAL_CAPACITY];
             sent = new long[INITIAL_CAPACITY];
-            marks = new byte[INITIAL_CAPACITY];
+            segmentFlags = new byte[INITIAL_CAPACITY];
             return;
         }
         start = unrolled(start);
@@ -83,10 +83,10 @@ final class Scoreboard {
         var flags = new byte[2 * capacity];
         for (int i = 0; i < capacity; i++) {
             times[i] = sent[first + i & capacity - 1];
-            flags[i] = marks[first + i & capacity - 1];
+            flags[i] = segmentFlags[first + i & capacity - 1];
         }
         sent = times;
-        marks = flags;
+        segmentFlags = flags;
         first = 0;
     }
 
@@ -101,7 +101,7 @@ final class Scoreboard {
     }
 
     /** Returns whether the scoreboard is empty but its arrays are still allocated, so that they can be released. */
-    boolean isSpare() {
+    boolean isReleasable() {
         return count == 0 && start.length > 0;
     }
 
@@ -109,7 +109,7 @@ final class Scoreboard {
         start = NO_NUMBERS;
         end = NO_NUMBERS;
         sent = NO_TIMES;
-        marks = NO_MARKS;
+        segmentFlags = NO_MARKS;
         first = 0;
     }
 
@@ -122,7 +122,7 @@ final class Scoreboard {
     /** Returns the index of the first segment that is marked lost and awaits retransmission, or -1 if there is none. */
     int firstLost() {
         for (int i = 0; lost > 0 && i < count; i++) {
-            if ((marks[at(i)] & LOST) != 0) {
+            if ((segmentFlags[at(i)] & LOST) != 0) {
                 return i;
             }
         }
@@ -132,7 +132,7 @@ final class Scoreboard {
     /** Returns the index of the last segment that was not selectively acknowledged, or -1 if there is none. */
     int last() {
         for (int i = count - 1; i >= 0; i--) {
-            if ((marks[at(i)] & SACKED) == 0) {
+            if ((segmentFlags[at(i)] & SACKED) == 0) {
                 return i;
             }
         }
@@ -149,24 +149,24 @@ final class Scoreboard {
 
     /** Returns the kind of a segment: {@link #SYN}, {@link #FIN}, or 0 for data. */
     int kind(int index) {
-        return marks[at(index)] & (SYN | FIN);
+        return segmentFlags[at(index)] & (SYN | FIN);
     }
 
     void markRetransmitted(int index, long nowNanos) {
         int at = at(index);
-        if ((marks[at] & LOST) != 0) {
-            marks[at] &= ~LOST;
+        if ((segmentFlags[at] & LOST) != 0) {
+            segmentFlags[at] &= ~LOST;
             lost--;
             inFlight += end[at] - start[at];
         }
-        marks[at] |= RETRANSMITTED;
+        segmentFlags[at] |= RETRANSMITTED;
         sent[at] = nowNanos;
     }
 
     /** Processes a cumulative acknowledgment of everything before {@code next}. */
     void acknowledge(int next, long nowNanos, long minRtt, Delivery delivery) {
         while (count > 0 && !Sequence.isAfter(end[first], next)) {
-            if ((marks[first] & SACKED) != 0) {
+            if ((segmentFlags[first] & SACKED) != 0) {
                 sacked--;
             } else {
                 deliver(first, nowNanos, minRtt, delivery);
@@ -177,7 +177,7 @@ final class Scoreboard {
         if (count > 0 && Sequence.isAfter(next, start[first])) {
             int part = next - start[first];
             start[first] = next;
-            if ((marks[first] & (SACKED | LOST)) == 0) {
+            if ((segmentFlags[first] & (SACKED | LOST)) == 0) {
                 inFlight -= part;
             }
             delivery.bytes += part;
@@ -212,9 +212,11 @@ final class Scoreboard {
             if (!Sequence.isBefore(start[at], right)) {
                 return;
             }
-            if ((marks[at] & SACKED) == 0 && !Sequence.isBefore(start[at], left) && !Sequence.isAfter(end[at], right)) {
+            if ((segmentFlags[at] & SACKED) == 0
+                    && !Sequence.isBefore(start[at], left)
+                    && !Sequence.isAfter(end[at], right)) {
                 deliver(at, nowNanos, minRtt, delivery);
-                marks[at] |= SACKED;
+                segmentFlags[at] |= SACKED;
                 sacked++;
             }
         }
@@ -223,14 +225,14 @@ final class Scoreboard {
     private void deliver(int at, long nowNanos, long minRtt, Delivery delivery) {
         int bytes = end[at] - start[at];
         delivery.bytes += bytes;
-        if ((marks[at] & LOST) != 0) {
-            marks[at] &= ~LOST;
+        if ((segmentFlags[at] & LOST) != 0) {
+            segmentFlags[at] &= ~LOST;
             lost--;
         } else {
             inFlight -= bytes;
         }
         long time = nowNanos - sent[at];
-        boolean isOriginal = (marks[at] & RETRANSMITTED) == 0;
+        boolean isOriginal = (segmentFlags[at] & RETRANSMITTED) == 0;
         if (!isOriginal && time < minRtt) {
             // The ACK arrived less than one minimum RTT after the retransmission, so it must be for an earlier
             // transmission (RFC 8985 section 6.2).
@@ -261,11 +263,11 @@ final class Scoreboard {
         long wait = 0;
         for (int i = 0; i < count; i++) {
             int at = at(i);
-            if ((marks[at] & (SACKED | LOST)) != 0) {
+            if ((segmentFlags[at] & (SACKED | LOST)) != 0) {
                 continue;
             }
             if (isNewer(sent[at], end[at], newest)) {
-                if ((marks[at] & RETRANSMITTED) == 0) {
+                if ((segmentFlags[at] & RETRANSMITTED) == 0) {
                     // Stop scanning: subsequent segments were sent even later, or will be checked once the preceding
                     // segments are acknowledged.
                     return wait;
@@ -283,7 +285,7 @@ final class Scoreboard {
     }
 
     private void markLost(int at) {
-        marks[at] |= LOST;
+        segmentFlags[at] |= LOST;
         lost++;
         inFlight -= end[at] - start[at];
     }
@@ -292,7 +294,7 @@ final class Scoreboard {
     void markAllLost() {
         for (int i = 0; i < count; i++) {
             int at = at(i);
-            if ((marks[at] & (SACKED | LOST)) == 0) {
+            if ((segmentFlags[at] & (SACKED | LOST)) == 0) {
                 markLost(at);
             }
         }
@@ -303,7 +305,7 @@ final class Scoreboard {
      * does not cover it.
      */
     boolean hasReneged() {
-        return count > 0 && (marks[first] & SACKED) != 0;
+        return count > 0 && (segmentFlags[first] & SACKED) != 0;
     }
 
     /** Splits the outstanding data into smaller segments, and marks them all for retransmission. */
@@ -337,8 +339,8 @@ final class Scoreboard {
     void clearSacked() {
         for (int i = 0; i < count; i++) {
             int at = at(i);
-            if ((marks[at] & SACKED) != 0) {
-                marks[at] &= ~SACKED;
+            if ((segmentFlags[at] & SACKED) != 0) {
+                segmentFlags[at] &= ~SACKED;
                 inFlight += end[at] - start[at];
             }
         }

@@ -51,7 +51,7 @@ public final class SctpRelay extends Flows {
     }
 
     @Override
-    boolean isTaken(int port) {
+    boolean isBound(int port) {
         return false;
     }
 
@@ -61,18 +61,18 @@ public final class SctpRelay extends Flows {
      * @param data a {@linkplain SctpPacket#isRight valid} SCTP packet, which is modified in place
      */
     @Override
-    boolean send(FourTuple ends, ByteBuffer data) {
+    boolean send(FourTuple tuple, ByteBuffer data) {
         int length = data.remaining();
-        if (length > MAX_PACKET - IpHeader.length(ends.remote())) {
+        if (length > MAX_PACKET - IpHeader.length(tuple.remote())) {
             // Too long to forward: a packet received over IPv4 can carry a longer payload than fits with an IPv6
             // header.
             return false;
         }
-        SctpPacket.lead(data, ends.localPort(), ends.remotePort());
-        if (IpHeader.length(ends.remote()) + length > mtu) {
-            fragmenter.cut(new IpPacket(ends.local(), ends.remote(), IpProtocol.SCTP, data), sink);
+        SctpPacket.lead(data, tuple.localPort(), tuple.remotePort());
+        if (IpHeader.length(tuple.remote()) + length > mtu) {
+            fragmenter.cut(new IpPacket(tuple.local(), tuple.remote(), IpProtocol.SCTP, data), sink);
         } else {
-            int at = IpHeader.write(packet, 0, length, HOP_LIMIT, IpProtocol.SCTP, ends.local(), ends.remote());
+            int at = IpHeader.write(packet, 0, length, HOP_LIMIT, IpProtocol.SCTP, tuple.local(), tuple.remote());
             packet.put(at, data, length);
             sink.accept(bytes.clear().limit(at + length));
         }
@@ -81,7 +81,7 @@ public final class SctpRelay extends Flows {
 
     /** Processes a received packet. A packet that is malformed or belongs to no flow is ignored. */
     public void take(Memory arrived, int bytes) {
-        int at = Transport.at(arrived, bytes);
+        int at = Transport.headerOffset(arrived, bytes);
         if (at != 0 && Transport.protocol(arrived, 0) == IpProtocol.SCTP && bytes - at >= SctpPacket.LENGTH) {
             boolean _ = take(arrived, arrived.u16(at), arrived.u16(at + 2), at, bytes - at);
         }

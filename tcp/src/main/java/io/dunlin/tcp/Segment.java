@@ -30,9 +30,9 @@ final class Segment {
      * The offsets of the payload chunks. A GRO packet has one chunk per coalesced segment, and all chunks except the
      * last have the same length.
      */
-    private final int[] pieces = new int[PacketBatch.MAX_SEGMENTS];
+    private final int[] chunks = new int[PacketBatch.MAX_SEGMENTS];
 
-    private int pieceLength;
+    private int chunkLength;
 
     /**
      * Parses a segment.
@@ -56,9 +56,9 @@ final class Segment {
         acknowledgment = TcpHeader.acknowledgment(bytes, at);
         flags = TcpHeader.flags(bytes, at);
         window = bytes.u16(at + WINDOW);
-        pieces[0] = at + headerLength;
-        pieceLength = length - headerLength;
-        dataLength = pieceLength;
+        chunks[0] = at + headerLength;
+        chunkLength = length - headerLength;
+        dataLength = chunkLength;
         options.read(bytes, at, headerLength);
         return true;
     }
@@ -78,7 +78,7 @@ final class Segment {
         }
         int next = batch.next(index);
         for (int i = 1; next != PacketBatch.NO_PACKET; i++) {
-            pieces[i] = batch.start(next);
+            chunks[i] = batch.start(next);
             dataLength += batch.length(next);
             next = batch.next(next);
         }
@@ -92,12 +92,12 @@ final class Segment {
 
     /** Copies part of the payload, starting at {@code offset}. */
     void copyTo(int offset, byte[] into, int at, int bytes) {
-        int piece = pieceLength == 0 ? 0 : offset / pieceLength;
-        int from = offset - piece * pieceLength;
+        int piece = chunkLength == 0 ? 0 : offset / chunkLength;
+        int from = offset - piece * chunkLength;
         int done = 0;
         while (done < bytes) {
-            int part = Math.min(bytes - done, pieceLength - from);
-            packet.get(pieces[piece] + from, into, at + done, part);
+            int part = Math.min(bytes - done, chunkLength - from);
+            packet.get(chunks[piece] + from, into, at + done, part);
             done += part;
             piece++;
             from = 0;

@@ -10,27 +10,27 @@ final class SegmentOutput {
     private static final int BLOCK_BYTES = 8;
 
     private final TcpStack stack;
-    private final FourTuple ends;
-    private final NegotiatedOptions extensions;
+    private final FourTuple tuple;
+    private final NegotiatedOptions options;
     private final Receiver receiver;
-    private final EcnState marks;
+    private final EcnState ecnState;
 
-    SegmentOutput(TcpStack stack, FourTuple ends, NegotiatedOptions extensions, Receiver receiver, EcnState marks) {
+    SegmentOutput(TcpStack stack, FourTuple tuple, NegotiatedOptions options, Receiver receiver, EcnState ecnState) {
         this.stack = stack;
-        this.ends = ends;
-        this.extensions = extensions;
+        this.tuple = tuple;
+        this.options = options;
         this.receiver = receiver;
-        this.marks = marks;
+        this.ecnState = ecnState;
     }
 
     /** Sends a SYN, or a SYN-ACK if the peer's SYN has been received. */
     void sendSyn(int sequence) {
-        boolean isSynAck = extensions.isKnown();
-        SegmentWriter writer = stack.writer().begin(ends);
-        extensions.writeSyn(writer, stack.segment(ends), stack.now());
-        int flags = TcpHeader.FLAG_SYN | (isSynAck ? TcpHeader.FLAG_ACK : 0) | marks.offer(isSynAck);
+        boolean isSynAck = options.isKnown();
+        SegmentWriter writer = stack.writer().begin(tuple);
+        options.writeSyn(writer, stack.segment(tuple), stack.now());
+        int flags = TcpHeader.FLAG_SYN | (isSynAck ? TcpHeader.FLAG_ACK : 0) | ecnState.offer(isSynAck);
         int window = isSynAck ? receiver.advertiseWindow(true) : receiver.initialWindow();
-        writer.send(ends, flags, sequence, isSynAck ? receiver.committed() : 0, window, TcpStack.NO_DATA, 0, 0);
+        writer.send(tuple, flags, sequence, isSynAck ? receiver.committed() : 0, window, TcpStack.NO_DATA, 0, 0);
     }
 
     /** Sends a segment without data. */
@@ -53,25 +53,25 @@ final class SegmentOutput {
      * @param segment the maximum segment size, in bytes
      */
     void sendNew(int flags, int sequence, SendBuffer buffer, int offset, int bytes, int segment) {
-        int ecn = marks.isEnabled() ? Ecn.ECT_0 : Ecn.NOT_ECT;
-        send(flags | marks.flags(true), ecn, sequence, buffer, offset, bytes, segment);
+        int ecn = ecnState.isEnabled() ? Ecn.ECT_0 : Ecn.NOT_ECT;
+        send(flags | ecnState.flags(true), ecn, sequence, buffer, offset, bytes, segment);
     }
 
     /** Sends a retransmission or a segment without data. */
     void send(int flags, int sequence, SendBuffer buffer, int offset, int bytes) {
-        send(flags | marks.flags(false), Ecn.NOT_ECT, sequence, buffer, offset, bytes, bytes);
+        send(flags | ecnState.flags(false), Ecn.NOT_ECT, sequence, buffer, offset, bytes, bytes);
     }
 
     private void send(int flags, int ecn, int sequence, SendBuffer buffer, int offset, int bytes, int segment) {
-        SegmentWriter writer = stack.writer().begin(ends).ecn(ecn);
-        extensions.write(writer, stack.now());
+        SegmentWriter writer = stack.writer().begin(tuple).ecn(ecn);
+        options.write(writer, stack.now());
         // Omit SACK blocks while the ACK for in-order data is deferred, because the peer would conclude that the
         // unacknowledged data was lost.
-        if (extensions.isSackEnabled() && bytes == 0 && !receiver.isWithholding()) {
+        if (options.isSackEnabled() && bytes == 0 && !receiver.isDeferringAck()) {
             addSackBlocks(writer);
         }
         writer.send(
-                ends,
+                tuple,
                 flags,
                 sequence,
                 receiver.committed(),
@@ -84,9 +84,9 @@ final class SegmentOutput {
 
     /** Adds SACK blocks for duplicate data (D-SACK, RFC 2883) and for out-of-order data. */
     private void addSackBlocks(SegmentWriter writer) {
-        @Nullable OutOfOrderRanges gaps = receiver.gaps();
+        @Nullable OutOfOrderRanges outOfOrder = receiver.outOfOrder();
         int duplicates = receiver.duplicateLeft() == receiver.duplicateRight() ? 0 : 1;
-        int blocks = Math.min(MAX_SACK_BLOCKS, duplicates + (gaps == null ? 0 : gaps.count()));
+        int blocks = Math.min(MAX_SACK_BLOCKS, duplicates + (outOfOrder == null ? 0 : outOfOrder.count()));
         if (blocks == 0) {
             return;
         }
@@ -98,9 +98,9 @@ final class SegmentOutput {
             writer.i32(receiver.duplicateLeft()).i32(receiver.duplicateRight());
             receiver.clearDuplicate();
         }
-        for (int i = 0; gaps != null && i < blocks - duplicates; i++) {
-            int at = gaps.sackOrder(i);
-            writer.i32(gaps.left(at)).i32(gaps.right(at));
+        for (int i = 0; outOfOrder != null && i < blocks - duplicates; i++) {
+            int at = outOfOrder.sackOrder(i);
+            writer.i32(outOfOrder.left(at)).i32(outOfOrder.right(at));
         }
     }
 }

@@ -15,7 +15,7 @@ final class SegmentSize {
 
     private int maxBytes;
     private int bytes;
-    private long narrowedAt;
+    private long reducedAt;
 
     void begin(int maxBytes) {
         this.maxBytes = maxBytes;
@@ -27,12 +27,12 @@ final class SegmentSize {
     }
 
     /** Reduces the MSS to fit a smaller path MTU. Returns whether the MSS changed. */
-    boolean narrow(int smaller, long nowNanos) {
+    boolean reduce(int smaller, long nowNanos) {
         if (smaller >= bytes) {
             return false;
         }
         bytes = smaller;
-        narrowedAt = nowNanos;
+        reducedAt = nowNanos;
         return true;
     }
 
@@ -41,12 +41,12 @@ final class SegmentSize {
      * the MSS was reduced.
      */
     boolean timedOut(int retries, long nowNanos) {
-        return retries == BLACK_HOLE_RETRIES && narrow(BASE_MSS, nowNanos);
+        return retries == BLACK_HOLE_RETRIES && reduce(BASE_MSS, nowNanos);
     }
 
     /** Restores the original MSS if the reduced value has expired. Returns whether the MSS changed. */
-    boolean widen(long nowNanos) {
-        if (bytes == maxBytes || nowNanos - narrowedAt < RAISE_INTERVAL) {
+    boolean restore(long nowNanos) {
+        if (bytes == maxBytes || nowNanos - reducedAt < RAISE_INTERVAL) {
             return false;
         }
         bytes = maxBytes;

@@ -24,10 +24,10 @@ final class SegmentWriter {
     }
 
     /** Starts a packet, and positions the writer at the TCP options. */
-    SegmentWriter begin(FourTuple ends) {
+    SegmentWriter begin(FourTuple tuple) {
         packet = outlet.memory();
         start = outlet.start();
-        at = start + IpHeader.length(ends.local()) + TcpHeader.LENGTH;
+        at = start + IpHeader.length(tuple.local()) + TcpHeader.LENGTH;
         ecn = Ecn.NOT_ECT;
         return this;
     }
@@ -57,7 +57,7 @@ final class SegmentWriter {
 
     /** Completes the headers, and sends one segment with the given bytes of a buffer. */
     void send(
-            FourTuple ends,
+            FourTuple tuple,
             int flags,
             int sequence,
             int acknowledgment,
@@ -65,7 +65,7 @@ final class SegmentWriter {
             SendBuffer data,
             int offset,
             int bytes) {
-        send(ends, flags, sequence, acknowledgment, window, data, offset, bytes, bytes);
+        send(tuple, flags, sequence, acknowledgment, window, data, offset, bytes, bytes);
     }
 
     /**
@@ -74,7 +74,7 @@ final class SegmentWriter {
      * @param segment the maximum segment size, in bytes
      */
     void send(
-            FourTuple ends,
+            FourTuple tuple,
             int flags,
             int sequence,
             int acknowledgment,
@@ -83,18 +83,18 @@ final class SegmentWriter {
             int offset,
             int bytes,
             int segment) {
-        int tcp = start + IpHeader.length(ends.local());
+        int tcp = start + IpHeader.length(tuple.local());
         int headerLength = at - tcp;
         if (at - start > MAX_HEADERS || (headerLength & 3) != 0) {
             throw new IllegalStateException("invalid TCP header length of " + headerLength + " bytes");
         }
         int length = headerLength + bytes;
         data.copyTo(offset, packet, at, bytes);
-        IpHeader.write(packet, start, length, HOP_LIMIT, IpProtocol.TCP, ends.local(), ends.remote());
+        IpHeader.write(packet, start, length, HOP_LIMIT, IpProtocol.TCP, tuple.local(), tuple.remote());
         if (ecn != Ecn.NOT_ECT) {
             Ecn.set(packet, start, ecn);
         }
-        TcpHeader.write(packet, tcp, ends.localPort(), ends.remotePort(), sequence, acknowledgment, flags);
+        TcpHeader.write(packet, tcp, tuple.localPort(), tuple.remotePort(), sequence, acknowledgment, flags);
         packet.u8(tcp + TcpHeader.DATA_OFFSET, headerLength >> 2 << 4);
         packet.u16(tcp + WINDOW, window);
         packet.u16(

@@ -30,19 +30,19 @@ final class SendBuffer {
 
     /** Appends as many bytes as fit, and returns the number of bytes appended. */
     int write(byte[] from, int at, int bytes) {
-        int taken = Math.min(bytes, remaining());
-        if (taken > 0) {
-            if (size + taken > ring.length) {
-                resize(Rings.capacityFor(size + taken));
+        int accepted = Math.min(bytes, remaining());
+        if (accepted > 0) {
+            if (size + accepted > ring.length) {
+                resize(Rings.capacityFor(size + accepted));
             }
             int mask = ring.length - 1;
             int start = first + size & mask;
-            int untilEnd = Math.min(taken, ring.length - start);
+            int untilEnd = Math.min(accepted, ring.length - start);
             System.arraycopy(from, at, ring, start, untilEnd);
-            System.arraycopy(from, at + untilEnd, ring, 0, taken - untilEnd);
-            size += taken;
+            System.arraycopy(from, at + untilEnd, ring, 0, accepted - untilEnd);
+            size += accepted;
         }
-        return taken;
+        return accepted;
     }
 
     int capacity() {
@@ -79,7 +79,7 @@ final class SendBuffer {
     }
 
     /** Returns whether the ring buffer is allocated but empty, and can therefore be released. */
-    boolean isSpare() {
+    boolean isReleasable() {
         return size == 0 && ring.length > 0;
     }
 

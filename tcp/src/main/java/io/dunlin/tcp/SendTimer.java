@@ -58,8 +58,8 @@ final class SendTimer {
         if (nowNanos < due) {
             return Reason.NOTHING;
         }
-        Reason taken = reason;
+        Reason expired = reason;
         clear();
-        return taken;
+        return expired;
     }
 }

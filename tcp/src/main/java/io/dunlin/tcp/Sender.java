@@ -62,11 +62,11 @@ final class Sender {
      * The recovery point: the value of SND.NXT when loss recovery started. Losses detected before this sequence number
      * is acknowledged belong to the same congestion event.
      */
-    private int roundEnd;
+    private int recoveryPoint;
 
     private boolean isInRound;
     private boolean isRecovering;
-    private boolean isLimited;
+    private boolean isCwndLimited;
     private boolean isAwaitingOutlet;
     private boolean isOverriding;
     private long lastSent;
@@ -157,15 +157,15 @@ final class Sender {
         releaseMemory();
     }
 
-    boolean hasSpareMemory() {
-        return buffer.isSpare() || scoreboard.isSpare();
+    boolean hasReleasableMemory() {
+        return buffer.isReleasable() || scoreboard.isReleasable();
     }
 
     void releaseMemory() {
-        if (buffer.isSpare()) {
+        if (buffer.isReleasable()) {
             buffer.clear();
         }
-        if (scoreboard.isSpare()) {
+        if (scoreboard.isReleasable()) {
             scoreboard.release();
         }
     }
@@ -203,7 +203,7 @@ final class Sender {
 
     /** Reduces the segment size to fit a smaller path MTU, and retransmits the outstanding data. */
     void shrink(int smaller, long nowNanos) {
-        if (size.narrow(smaller, nowNanos)) {
+        if (size.reduce(smaller, nowNanos)) {
             resegment(nowNanos);
             transmit(nowNanos);
         }
@@ -221,7 +221,7 @@ final class Sender {
         if (scoreboard.isEmpty() && lastSent > 0 && nowNanos - lastSent > rtt.timeout()) {
             cubic.onIdle();
         }
-        if (size.widen(nowNanos)) {
+        if (size.restore(nowNanos)) {
             cubic.segment(size.bytes());
         }
         isAwaitingOutlet = false;
@@ -236,11 +236,11 @@ final class Sender {
         int bytes = lost >= 0 ? scoreboard.end(lost) - scoreboard.start(lost) : nextBytes();
         boolean isFin = lost < 0 && bytes == 0 && maySendFin();
         if (bytes == 0 && !isFin) {
-            isLimited = false;
+            isCwndLimited = false;
             return false;
         }
         if (scoreboard.inFlight() > 0 && scoreboard.inFlight() + bytes > cubic.window()) {
-            isLimited = true;
+            isCwndLimited = true;
             return false;
         }
         int segments = output.segments();
@@ -278,11 +278,11 @@ final class Sender {
             return 0;
         }
         // Nagle's algorithm and silly window avoidance delay small segments (RFC 9293 sections 3.7.4 and 3.8.6.2.1).
-        boolean isWorthIt = bytes == size.bytes()
+        boolean shouldSend = bytes == size.bytes()
                 || bytes == unsent && (isNoDelay || isFinQueued || scoreboard.isEmpty())
                 || 2 * bytes >= window.maxWindow()
                 || isOverriding;
-        return isWorthIt ? bytes : 0;
+        return shouldSend ? bytes : 0;
     }
 
     private boolean maySendFin() {
@@ -354,7 +354,7 @@ final class Sender {
         if (probe.hasRepairedLoss(acknowledged, isNew, isDuplicate, ack.options.blocks) && !isInRound) {
             cubic.onCongestion();
         }
-        if (isInRound && !Sequence.isBefore(acknowledged, roundEnd)) {
+        if (isInRound && !Sequence.isBefore(acknowledged, recoveryPoint)) {
             isInRound = false;
             isRecovering = false;
         }
@@ -362,7 +362,7 @@ final class Sender {
             cubic.onCongestion();
         }
         long wait = findLost(nowNanos);
-        if (delivery.bytes > 0 && !isRecovering && isLimited) {
+        if (delivery.bytes > 0 && !isRecovering && isCwndLimited) {
             cubic.onAck(delivery.bytes, acknowledged, next, delivery.rttSample, nowNanos, rtt);
         }
         if (isNew || delivery.bytes > 0 || timer.isFor(Reason.PERSIST)) {
@@ -395,8 +395,10 @@ final class Sender {
             return 0;
         }
         long latest = delivery.rttSample > 0 ? delivery.rttSample : rtt.smoothed();
-        boolean isSure = !delivery.isReordered && (isRecovering || scoreboard.sackedCount() >= DUP_THRESHOLD);
-        long wait = scoreboard.findLost(delivery, latest + (isSure ? 0 : rtt.reorderingWindow()), nowNanos);
+        boolean skipsReorderingWindow =
+                !delivery.isReordered && (isRecovering || scoreboard.sackedCount() >= DUP_THRESHOLD);
+        long wait =
+                scoreboard.findLost(delivery, latest + (skipsReorderingWindow ? 0 : rtt.reorderingWindow()), nowNanos);
         if (scoreboard.hasLost() && !isInRound) {
             if (!ecn.isInRound()) {
                 cubic.onCongestion();
@@ -409,7 +411,7 @@ final class Sender {
 
     private void beginRound() {
         isInRound = true;
-        roundEnd = next;
+        recoveryPoint = next;
     }
 
     // ------------------------------------------------------------------ timers
@@ -436,9 +438,9 @@ final class Sender {
             return;
         }
         long timeout = rtt.timeout();
-        long early = 2 * rtt.smoothed() + (scoreboard.end(0) == next ? MAX_ACK_DELAY : 0);
-        boolean isProbe = isSackEnabled && !isInRound && !probe.isInFlight() && rtt.isKnown() && early < timeout;
-        timer.set(isProbe ? Reason.PROBE : Reason.TIMEOUT, nowNanos + (isProbe ? early : timeout));
+        long probeTimeout = 2 * rtt.smoothed() + (scoreboard.end(0) == next ? MAX_ACK_DELAY : 0);
+        boolean isProbe = isSackEnabled && !isInRound && !probe.isInFlight() && rtt.isKnown() && probeTimeout < timeout;
+        timer.set(isProbe ? Reason.PROBE : Reason.TIMEOUT, nowNanos + (isProbe ? probeTimeout : timeout));
     }
 
     /**

@@ -25,10 +25,10 @@ public final class TcpConnection {
     private static final int MAX_CHALLENGE_ACKS = 10; // The rate limit, in challenge ACKs per second.
 
     private final TcpStack stack;
-    private final FourTuple ends;
+    private final FourTuple tuple;
     private final Sender sender;
     private final Receiver receiver;
-    private final NegotiatedOptions extensions;
+    private final NegotiatedOptions negotiatedOptions;
     private final EcnState ecnState = new EcnState();
     private final SegmentOutput output;
     private final ConnectionMemory memory;
@@ -57,14 +57,14 @@ public final class TcpConnection {
     private long closeDeadline = NEVER;
 
     TcpConnection(
-            TcpStack stack, FourTuple ends, @Nullable TcpListener listener, int timestampOffset, Runnable changed) {
+            TcpStack stack, FourTuple tuple, @Nullable TcpListener listener, int timestampOffset, Runnable changed) {
         this.stack = stack;
-        this.ends = ends;
+        this.tuple = tuple;
         this.listener = listener;
         this.changed = changed;
-        this.extensions = new NegotiatedOptions(timestampOffset);
+        this.negotiatedOptions = new NegotiatedOptions(timestampOffset);
         this.receiver = new Receiver(stack.budget());
-        this.output = new SegmentOutput(stack, ends, extensions, receiver, ecnState);
+        this.output = new SegmentOutput(stack, tuple, negotiatedOptions, receiver, ecnState);
         this.sender = new Sender(output, ecnState, stack.budget());
         this.memory = new ConnectionMemory(stack.budget(), sender, receiver);
         this.state = listener == null ? TcpState.SYN_SENT : TcpState.SYN_RECEIVED;
@@ -82,19 +82,19 @@ public final class TcpConnection {
     }
 
     public IpAddress localAddress() {
-        return ends.local();
+        return tuple.local();
     }
 
     public int localPort() {
-        return ends.localPort();
+        return tuple.localPort();
     }
 
     public IpAddress remoteAddress() {
-        return ends.remote();
+        return tuple.remote();
     }
 
     public int remotePort() {
-        return ends.remotePort();
+        return tuple.remotePort();
     }
 
     /** Returns the oldest unacknowledged sequence number (SND.UNA). */
@@ -142,12 +142,12 @@ public final class TcpConnection {
      * is charged to the memory budget until the connection is closed.
      */
     public void chargeOverhead(int bytes) {
-        memory.ownerHolds(bytes);
+        memory.setApplicationOverhead(bytes);
         updateBookkeeping();
     }
 
-    FourTuple ends() {
-        return ends;
+    FourTuple tuple() {
+        return tuple;
     }
 
     /** Returns whether the handshake is complete and the connection is not closed. */
@@ -159,11 +159,11 @@ public final class TcpConnection {
      * Writes as many bytes as fit into the send buffer, starts sending them, and returns the number of bytes written.
      */
     public int write(byte[] from, int at, int bytes) {
-        int taken = add(from, at, bytes);
-        if (taken > 0) {
+        int count = add(from, at, bytes);
+        if (count > 0) {
             transmit();
         }
-        return taken;
+        return count;
     }
 
     /**
@@ -180,11 +180,11 @@ public final class TcpConnection {
      * buffer data that it has already read from its other socket.
      */
     public int addGranted(byte[] from, int at, int bytes) {
-        int taken = canSend() ? sender.write(from, at, bytes) : 0;
-        if (taken > 0) {
+        int count = canSend() ? sender.write(from, at, bytes) : 0;
+        if (count > 0) {
             updateBookkeeping();
         }
-        return taken;
+        return count;
     }
 
     /** Returns the number of bytes that were written and that the peer has not acknowledged yet. */
@@ -209,11 +209,11 @@ public final class TcpConnection {
 
     /** Reads received data without blocking. Returns the number of bytes read, or -1 at the end of the stream. */
     public int read(byte[] into, int at, int bytes) {
-        int taken = peek(into, at, bytes);
-        if (taken > 0) {
-            skip(taken);
+        int count = peek(into, at, bytes);
+        if (count > 0) {
+            skip(count);
         }
-        return taken;
+        return count;
     }
 
     /**
@@ -252,7 +252,7 @@ public final class TcpConnection {
         }
         int room = sender.writableBytes();
         if (room == 0 && unacknowledgedBytes() == 0) {
-            memory.writerStarves(stack.now());
+            memory.onWriterStarved(stack.now());
             updateBookkeeping();
         }
         return room;
@@ -294,7 +294,7 @@ public final class TcpConnection {
      * 2.17).
      */
     public void close() {
-        memory.ownerHolds(0);
+        memory.setApplicationOverhead(0);
         if (receiver.available() > 0) {
             abort();
             return;
@@ -310,7 +310,7 @@ public final class TcpConnection {
     /** Aborts the connection: sends a RST to the peer and discards unread data. */
     public void abort() {
         if (state != TcpState.CLOSED && state != TcpState.TIME_WAIT && state != TcpState.SYN_SENT) {
-            stack.reset(ends, sequenceWithoutData(), receiver.committed());
+            stack.reset(tuple, sequenceWithoutData(), receiver.committed());
         }
         if (receiver.available() > 0) {
             // Discard the FIN too, so that the application does not mistake the truncated stream for a complete one.
@@ -338,17 +338,17 @@ public final class TcpConnection {
 
     private void onSyn(Segment syn) {
         SegmentOptions options = syn.options;
-        extensions.onSyn(options, stack.now());
+        negotiatedOptions.onSyn(options, stack.now());
         ecnState.onSyn(syn);
         int offered = options.maximumSegment == 0 ? DEFAULT_MSS : options.maximumSegment;
-        segment = Math.max(MIN_MSS, Math.min(offered, stack.segment(ends))) - extensions.bytes();
-        receiver.begin(syn.sequence + 1, extensions.windowShift(), segment);
+        segment = Math.max(MIN_MSS, Math.min(offered, stack.segment(tuple))) - negotiatedOptions.bytes();
+        receiver.begin(syn.sequence + 1, negotiatedOptions.windowShift(), segment);
         sender.window().begin(syn);
     }
 
     private void established() {
         state = isFinQueued ? TcpState.FIN_WAIT_1 : TcpState.ESTABLISHED;
-        sender.established(segment, extensions.isSackEnabled(), stack.now());
+        sender.established(segment, negotiatedOptions.isSackEnabled(), stack.now());
         if (listener != null) {
             listener.established(this);
         }
@@ -363,7 +363,7 @@ public final class TcpConnection {
         } else if (state != TcpState.CLOSED) {
             onSegmentAfterSyn(segment);
         }
-        conclude();
+        finishEvent();
         changed.run();
     }
 
@@ -372,7 +372,7 @@ public final class TcpConnection {
         boolean isAcknowledgment = reply.has(TcpHeader.FLAG_ACK);
         if (isAcknowledgment && reply.acknowledgment != sender.next()) {
             if (!reply.has(TcpHeader.FLAG_RST)) {
-                stack.reset(ends, reply.acknowledgment, 0);
+                stack.reset(tuple, reply.acknowledgment, 0);
             }
             return;
         }
@@ -411,7 +411,7 @@ public final class TcpConnection {
             output.sendSyn(sender.unacknowledged());
             return;
         }
-        if (extensions.isOutdated(segment, stack.now())) {
+        if (negotiatedOptions.isOutdated(segment, stack.now())) {
             // The ACK is rate-limited; otherwise two peers that reject each other's timestamps would exchange ACKs
             // forever.
             challenge();
@@ -432,7 +432,7 @@ public final class TcpConnection {
         if (!segment.has(TcpHeader.FLAG_ACK)) {
             return;
         }
-        extensions.updateTimestamp(segment, receiver.next(), stack.now());
+        negotiatedOptions.updateTimestamp(segment, receiver.next(), stack.now());
         ecnState.onSegment(segment);
         if (onAcknowledgment(segment)) {
             onData(segment);
@@ -493,7 +493,7 @@ public final class TcpConnection {
         boolean isNewer = Sequence.isAfter(acknowledgment, sender.next());
         if (state == TcpState.SYN_RECEIVED) {
             if (acknowledgment != sender.next()) {
-                stack.reset(ends, acknowledgment, 0);
+                stack.reset(tuple, acknowledgment, 0);
                 return false;
             }
             established();
@@ -563,7 +563,7 @@ public final class TcpConnection {
      * must wait while the ACK for any data is deferred because of memory pressure.
      */
     private boolean isFinDue() {
-        return isFinNext() && !receiver.isWithholding();
+        return isFinNext() && !receiver.isDeferringAck();
     }
 
     private void onFin() {
@@ -585,14 +585,14 @@ public final class TcpConnection {
 
     /** Processes an ICMP error which reports that a packet was too big or the destination is unreachable. */
     void onIcmpError(int sequence, @Nullable TcpFailure reason, int mtu) {
-        boolean isOwn =
+        boolean isInFlight =
                 !Sequence.isBefore(sequence, sender.unacknowledged()) && Sequence.isBefore(sequence, sender.next());
-        if (!isOwn) {
+        if (!isInFlight) {
             // The ICMP error refers to a sequence number that is not in flight, so it may be spoofed (RFC 5927).
             return;
         }
         if (reason == null) {
-            int headers = stack.headers(ends) + extensions.bytes();
+            int headers = stack.headers(tuple) + negotiatedOptions.bytes();
             sender.shrink(Math.max(MIN_MSS, mtu - headers), stack.now());
             updateBookkeeping();
         } else if (state == TcpState.SYN_SENT) {
@@ -610,20 +610,22 @@ public final class TcpConnection {
         if (isFinDue()) {
             return 0;
         }
-        long housekeeping = Math.min(Math.min(closeDeadline, keepAliveDue()), Math.min(spareDue(), memory.due()));
+        long housekeeping = Math.min(Math.min(closeDeadline, keepAliveDue()), Math.min(idleReleaseDue(), memory.due()));
         return Math.min(housekeeping, Math.min(sender.due(), receiver.due()));
     }
 
-    private long spareDue() {
-        boolean hasSpare = sender.hasSpareMemory() || receiver.buffer().isSpare();
-        return hasSpare ? keepAlive.lastReceived() + (memory.isScarce() ? IDLE_UNDER_PRESSURE : IDLE) : NEVER;
+    private long idleReleaseDue() {
+        boolean hasSpare = sender.hasReleasableMemory() || receiver.buffer().isReleasable();
+        return hasSpare
+                ? keepAlive.lastReceived() + (memory.holdsBulkUnderPressure() ? IDLE_UNDER_PRESSURE : IDLE)
+                : NEVER;
     }
 
-    private void releaseSpare() {
-        if (sender.hasSpareMemory()) {
+    private void releaseIdleBuffers() {
+        if (sender.hasReleasableMemory()) {
             sender.releaseMemory();
         }
-        if (receiver.buffer().isSpare()) {
+        if (receiver.buffer().isReleasable()) {
             receiver.buffer().truncate(0);
         }
     }
@@ -650,8 +652,8 @@ public final class TcpConnection {
             changed.run();
             return;
         }
-        if (now >= spareDue()) {
-            releaseSpare();
+        if (now >= idleReleaseDue()) {
+            releaseIdleBuffers();
         }
         if (now >= keepAliveDue()) {
             keepAlive.onProbeSent();
@@ -666,14 +668,14 @@ public final class TcpConnection {
         if (isFinNew) {
             onFin();
         }
-        conclude();
+        finishEvent();
         if (isFinNew || isWriterDue) {
             changed.run();
         }
     }
 
     /** Sends a pending acknowledgment and updates the bookkeeping, after a segment or a timer was processed. */
-    private void conclude() {
+    private void finishEvent() {
         acknowledgeIfDue();
         if (state == TcpState.TIME_WAIT && !memory.admitsTimeWait()) {
             finish();

@@ -9,19 +9,19 @@ import org.jspecify.annotations.Nullable;
  * thread-safe: confined to the thread that uses its {@link TcpStack}.
  */
 public final class TcpRequest {
-    private final ConnectionInterceptor standIn;
-    private final FourTuple ends;
+    private final ConnectionInterceptor interceptor;
+    private final FourTuple tuple;
 
     /** The most recent SYN, without its data. A repeated SYN may have different sequence numbers. */
     private Segment syn;
 
-    TcpRequest(ConnectionInterceptor standIn, FourTuple ends, Segment syn) {
-        this.standIn = standIn;
-        this.ends = ends;
+    TcpRequest(ConnectionInterceptor interceptor, FourTuple tuple, Segment syn) {
+        this.interceptor = interceptor;
+        this.tuple = tuple;
         this.syn = copy(syn);
     }
 
-    void renew(Segment later) {
+    void updateSyn(Segment later) {
         syn = copy(later);
     }
 
@@ -38,8 +38,8 @@ public final class TcpRequest {
         return copy;
     }
 
-    FourTuple ends() {
-        return ends;
+    FourTuple tuple() {
+        return tuple;
     }
 
     Segment syn() {
@@ -48,20 +48,20 @@ public final class TcpRequest {
 
     /** Returns the client's address. */
     public IpAddress client() {
-        return ends.remote();
+        return tuple.remote();
     }
 
     public int clientPort() {
-        return ends.remotePort();
+        return tuple.remotePort();
     }
 
     /** Returns the address that the client is connecting to. */
     public IpAddress target() {
-        return ends.local();
+        return tuple.local();
     }
 
     public int targetPort() {
-        return ends.localPort();
+        return tuple.localPort();
     }
 
     /**
@@ -79,18 +79,18 @@ public final class TcpRequest {
      * @return the connection, or null if the request has already been handled
      */
     public @Nullable TcpConnection accept(Runnable changed) {
-        return standIn.accept(this, changed);
+        return interceptor.accept(this, changed);
     }
 
     /** Refuses the connection with a RST. */
     public void refuse() {
-        standIn.refuse(this);
+        interceptor.refuse(this);
     }
 
     /**
      * Drops the request without a response, as if the target did not exist. A retransmitted SYN creates a new request.
      */
     public void ignore() {
-        standIn.remove(this);
+        interceptor.remove(this);
     }
 }

@@ -32,7 +32,7 @@ public final class TcpStack {
     private final List<IpAddress> addresses;
     private final int mtu;
     private final RandomGenerator random;
-    private final InitialSequenceNumbers numbers;
+    private final InitialSequenceNumbers sequenceNumbers;
     private final Outlet outlet;
     private final BufferBudget budget;
     private final SegmentWriter writer;
@@ -88,8 +88,8 @@ public final class TcpStack {
         this.addresses = List.copyOf(addresses);
         this.mtu = mtu;
         this.random = random;
-        this.numbers = new InitialSequenceNumbers(random);
-        this.connections = new FourTupleTable<>(TcpConnection::ends, random.nextLong());
+        this.sequenceNumbers = new InitialSequenceNumbers(random);
+        this.connections = new FourTupleTable<>(TcpConnection::tuple, random.nextLong());
         this.outlet = outlet;
         this.writer = new SegmentWriter(outlet);
     }
@@ -121,13 +121,13 @@ public final class TcpStack {
     }
 
     /** Returns the combined length of the IP header and a TCP header without options. */
-    int headers(FourTuple ends) {
-        return IpHeader.length(ends.local()) + TcpHeader.LENGTH;
+    int headers(FourTuple tuple) {
+        return IpHeader.length(tuple.local()) + TcpHeader.LENGTH;
     }
 
     /** Returns the maximum payload of a segment without options. */
-    int segment(FourTuple ends) {
-        return mtu - headers(ends);
+    int segment(FourTuple tuple) {
+        return mtu - headers(tuple);
     }
 
     // ------------------------------------------------------------------ application calls
@@ -159,13 +159,14 @@ public final class TcpStack {
      */
     public @Nullable TcpConnection connectFrom(
             IpAddress local, int ownPort, IpAddress remote, int port, Runnable changed) {
-        FourTuple ends = ownPort == 0 ? findFreePort(local, remote, port) : new FourTuple(local, ownPort, remote, port);
-        if (ends == null || connections.get(ends) != null || !budget.admitsConnection()) {
+        FourTuple tuple =
+                ownPort == 0 ? findFreePort(local, remote, port) : new FourTuple(local, ownPort, remote, port);
+        if (tuple == null || connections.get(tuple) != null || !budget.admitsConnection()) {
             return null;
         }
-        var connection = new TcpConnection(this, ends, null, numbers.timestampOffset(ends), changed);
+        var connection = new TcpConnection(this, tuple, null, sequenceNumbers.timestampOffset(tuple), changed);
         connections.add(connection);
-        connection.connect(numbers.next(ends, now));
+        connection.connect(sequenceNumbers.next(tuple, now));
         return connection;
     }
 
@@ -173,10 +174,10 @@ public final class TcpStack {
     private @Nullable FourTuple findFreePort(IpAddress local, IpAddress remote, int port) {
         int first = random.nextInt(EphemeralPorts.COUNT);
         for (int i = 0; i < EphemeralPorts.COUNT; i++) {
-            int own = EphemeralPorts.FIRST + (first + i) % EphemeralPorts.COUNT;
-            var ends = new FourTuple(local, own, remote, port);
-            if (connections.get(ends) == null && !listeners.containsKey(own)) {
-                return ends;
+            int localPort = EphemeralPorts.FIRST + (first + i) % EphemeralPorts.COUNT;
+            var tuple = new FourTuple(local, localPort, remote, port);
+            if (connections.get(tuple) == null && !listeners.containsKey(localPort)) {
+                return tuple;
             }
         }
         return null;
@@ -191,15 +192,15 @@ public final class TcpStack {
      * @return the listener, or null if the address and port are in use
      */
     public @Nullable TcpListener listen(@Nullable IpAddress address, int port, int backlog, Runnable changed) {
-        int own = port;
-        while (own == 0 || port == 0 && listeners.containsKey(own)) {
-            own = EphemeralPorts.any(random);
+        int localPort = port;
+        while (localPort == 0 || port == 0 && listeners.containsKey(localPort)) {
+            localPort = EphemeralPorts.any(random);
         }
-        List<TcpListener> onPort = listeners.computeIfAbsent(own, _ -> new ArrayList<>());
+        List<TcpListener> onPort = listeners.computeIfAbsent(localPort, _ -> new ArrayList<>());
         if (onPort.stream().anyMatch(other -> address == null || other.isAt(address))) {
             return null;
         }
-        var listener = new TcpListener(this, address, own, Math.max(1, backlog), changed);
+        var listener = new TcpListener(this, address, localPort, Math.max(1, backlog), changed);
         onPort.add(listener);
         return listener;
     }
@@ -281,7 +282,7 @@ public final class TcpStack {
     /** Processes a received packet. A packet that is corrupt or addressed to another host is ignored. */
     public void take(Memory packet, int bytes, long nowNanos) {
         now = nowNanos;
-        int ip = Transport.at(packet, bytes);
+        int ip = Transport.headerOffset(packet, bytes);
         int protocol = ip == 0 ? 0 : Transport.protocol(packet, 0);
         if (protocol == IpProtocol.TCP) {
             if (segment.read(packet, ip, bytes - ip) && Segment.isChecksumValid(packet, 0, ip, bytes - ip)) {
@@ -294,7 +295,7 @@ public final class TcpStack {
 
     private void onIcmpError(Memory packet, @Nullable IcmpError error) {
         TcpConnection sender =
-                error == null || error.protocol() != IpProtocol.TCP ? null : connections.get(error.ends());
+                error == null || error.protocol() != IpProtocol.TCP ? null : connections.get(error.tuple());
         if (error != null && sender != null) {
             sender.onIcmpError(TcpHeader.sequence(packet, error.transport()), error.reason(), error.mtu());
         }
@@ -315,13 +316,13 @@ public final class TcpStack {
         if (connection != null) {
             connection.finish();
         }
-        var ends = new FourTuple(
+        var tuple = new FourTuple(
                 IpHeader.destination(packet, ip),
                 segment.destinationPort,
                 IpHeader.source(packet, ip),
                 segment.sourcePort);
-        if (standIn != null || addresses.contains(ends.local()) || Loopback.isBetween(ends.local(), ends.remote())) {
-            onUnmatchedSegment(ends);
+        if (standIn != null || addresses.contains(tuple.local()) || Loopback.isBetween(tuple.local(), tuple.remote())) {
+            onUnmatchedSegment(tuple);
         }
     }
 
@@ -334,33 +335,33 @@ public final class TcpStack {
     }
 
     /** Processes a segment that belongs to no connection (RFC 9293 sections 3.10.7.1 and 3.10.7.2). */
-    private void onUnmatchedSegment(FourTuple ends) {
+    private void onUnmatchedSegment(FourTuple tuple) {
         if (segment.has(TcpHeader.FLAG_RST)) {
             return;
         }
-        TcpListener listener = listenerAt(ends);
+        TcpListener listener = listenerAt(tuple);
         boolean isInitialSyn = segment.has(TcpHeader.FLAG_SYN) && !segment.has(TcpHeader.FLAG_ACK);
         if (isInitialSyn && standIn != null) {
-            standIn.onSyn(ends, segment);
+            standIn.onSyn(tuple, segment);
         } else if (listener == null || !isInitialSyn || !budget.admitsConnection()) {
-            refuse(ends, segment);
+            refuse(tuple, segment);
         } else if (listener.hasCapacity()) {
-            var _ = acceptSyn(ends, listener, segment);
+            var _ = acceptSyn(tuple, listener, segment);
         }
     }
 
     /** Creates a connection for an incoming SYN, and sends the SYN-ACK. */
-    TcpConnection acceptSyn(FourTuple ends, TcpListener listener, Segment syn) {
-        var connection = new TcpConnection(this, ends, listener, numbers.timestampOffset(ends), () -> {});
+    TcpConnection acceptSyn(FourTuple tuple, TcpListener listener, Segment syn) {
+        var connection = new TcpConnection(this, tuple, listener, sequenceNumbers.timestampOffset(tuple), () -> {});
         connections.add(connection);
         listener.begin(connection);
-        connection.accept(syn, numbers.next(ends, now));
+        connection.accept(syn, sequenceNumbers.next(tuple, now));
         return connection;
     }
 
-    private @Nullable TcpListener listenerAt(FourTuple ends) {
-        for (TcpListener each : listeners.getOrDefault(ends.localPort(), List.of())) {
-            if (each.isAt(ends.local())) {
+    private @Nullable TcpListener listenerAt(FourTuple tuple) {
+        for (TcpListener each : listeners.getOrDefault(tuple.localPort(), List.of())) {
+            if (each.isAt(tuple.local())) {
                 return each;
             }
         }
@@ -368,13 +369,13 @@ public final class TcpStack {
     }
 
     /** Responds with a RST to a segment for a closed port. */
-    void refuse(FourTuple ends, Segment refused) {
+    void refuse(FourTuple tuple, Segment refused) {
         if (refused.has(TcpHeader.FLAG_ACK)) {
-            reset(ends, refused.acknowledgment, 0);
+            reset(tuple, refused.acknowledgment, 0);
         } else {
-            writer.begin(ends)
+            writer.begin(tuple)
                     .send(
-                            ends,
+                            tuple,
                             TcpHeader.FLAG_RST | TcpHeader.FLAG_ACK,
                             0,
                             refused.sequence + refused.length(),
@@ -386,9 +387,9 @@ public final class TcpStack {
     }
 
     /** Sends a RST for a connection that does not exist or is being aborted. */
-    void reset(FourTuple ends, int sequence, int acknowledgment) {
+    void reset(FourTuple tuple, int sequence, int acknowledgment) {
         int flags = TcpHeader.FLAG_RST | (acknowledgment == 0 ? 0 : TcpHeader.FLAG_ACK);
-        writer.begin(ends).send(ends, flags, sequence, acknowledgment, 0, NO_DATA, 0, 0);
+        writer.begin(tuple).send(tuple, flags, sequence, acknowledgment, 0, NO_DATA, 0, 0);
     }
 
     // ------------------------------------------------------------------ timers

@@ -12,15 +12,15 @@ final class Transport {
     private Transport() {}
 
     /** Returns the offset of the transport header, or 0 if the packet is malformed or a fragment. */
-    static int at(Memory packet, int bytes) {
-        return at(packet, 0, bytes);
+    static int headerOffset(Memory packet, int bytes) {
+        return headerOffset(packet, 0, bytes);
     }
 
     /**
      * Returns the offset of the transport header relative to the IP header at {@code ip}, or 0 if the packet is
      * malformed or a fragment.
      */
-    static int at(Memory packet, int ip, int bytes) {
+    static int headerOffset(Memory packet, int ip, int bytes) {
         int version = bytes == 0 ? 0 : IpHeader.version(packet, ip);
         if (version == 4 && Ipv4Header.checkLength(bytes)) {
             int header = Ipv4Header.headerLength(packet, ip);
@@ -47,8 +47,8 @@ final class Transport {
         if (batch.next(index) != PacketBatch.NO_PACKET) {
             return batch.protocol(index) == IpProtocol.TCP ? batch.transport(index) : 0;
         }
-        int at = at(memory, ip, batch.length(index));
-        return at > 0 && protocol(memory, ip) == IpProtocol.TCP ? ip + at : 0;
+        int headerOffset = headerOffset(memory, ip, batch.length(index));
+        return headerOffset > 0 && protocol(memory, ip) == IpProtocol.TCP ? ip + headerOffset : 0;
     }
 
     /** Returns the packet's protocol number; see {@link io.dunlin.vxlan.wire.IpProtocol}. */

@@ -21,29 +21,29 @@ public final class UdpFlow {
     private static final int DATAGRAM_OVERHEAD = 64;
 
     private final Flows stack;
-    private final FourTuple ends;
+    private final FourTuple tuple;
     private final Runnable changed;
 
     /** The unread datagrams. The queue is allocated when the first one arrives. */
     private @Nullable Queue<byte[]> queue;
 
     private int bytes;
-    private boolean isRefused;
+    private boolean isPortUnreachable;
     private boolean isClosed;
 
-    UdpFlow(Flows stack, FourTuple ends, Runnable changed) {
+    UdpFlow(Flows stack, FourTuple tuple, Runnable changed) {
         this.stack = stack;
-        this.ends = ends;
+        this.tuple = tuple;
         this.changed = changed;
     }
 
-    FourTuple ends() {
-        return ends;
+    FourTuple tuple() {
+        return tuple;
     }
 
     /** Returns the flow's source port. */
     public int port() {
-        return ends.localPort();
+        return tuple.localPort();
     }
 
     /**
@@ -53,7 +53,7 @@ public final class UdpFlow {
      * @return false if the datagram exceeds the UDP maximum or the flow is closed
      */
     public boolean send(ByteBuffer data) {
-        return !isClosed && stack.send(ends, data);
+        return !isClosed && stack.send(tuple, data);
     }
 
     /** Returns whether a datagram of the given length fits into the queue. */
@@ -75,8 +75,8 @@ public final class UdpFlow {
         stack.countQueued(more);
     }
 
-    void refused() {
-        isRefused = true;
+    void onPortUnreachable() {
+        isPortUnreachable = true;
         changed.run();
     }
 
@@ -91,8 +91,8 @@ public final class UdpFlow {
 
     /** Returns whether an ICMP port unreachable error has arrived since the last call. */
     public boolean takeRefusal() {
-        boolean was = isRefused;
-        isRefused = false;
+        boolean was = isPortUnreachable;
+        isPortUnreachable = false;
         return was;
     }
 

@@ -29,7 +29,7 @@ final class UdpPaths {
     private final Path full;
 
     /** The destinations with a reduced MTU, from the oldest entry to the newest. */
-    private final SequencedMap<IpAddress, Path> narrow = new LinkedHashMap<>();
+    private final SequencedMap<IpAddress, Path> reducedPaths = new LinkedHashMap<>();
 
     UdpPaths(int mtu, RandomGenerator random) {
         this.random = random;
@@ -37,23 +37,24 @@ final class UdpPaths {
     }
 
     Path to(IpAddress destination) {
-        return narrow.isEmpty() ? full : narrow.getOrDefault(destination, full);
+        return reducedPaths.isEmpty() ? full : reducedPaths.getOrDefault(destination, full);
     }
 
     /** Records the path MTU reported by an ICMP error. A report that would increase the path MTU is ignored. */
     void learn(IpAddress destination, int reported, long nowNanos) {
         int mtu = Math.max(reported, destination.isIpv4() ? MIN_IPV4_MTU : MIN_IPV6_MTU);
         if (mtu < to(destination).mtu()) {
-            narrow.putLast(destination, new Path(mtu, new Fragmenter(mtu, random.nextInt()), nowNanos));
-            if (narrow.size() > MAX_PATHS) {
-                narrow.pollFirstEntry();
+            reducedPaths.putLast(destination, new Path(mtu, new Fragmenter(mtu, random.nextInt()), nowNanos));
+            if (reducedPaths.size() > MAX_PATHS) {
+                reducedPaths.pollFirstEntry();
             }
         }
     }
 
     void expire(long nowNanos) {
-        while (!narrow.isEmpty() && nowNanos - narrow.firstEntry().getValue().learnedNanos() > LIFETIME) {
-            narrow.pollFirstEntry();
+        while (!reducedPaths.isEmpty()
+                && nowNanos - reducedPaths.firstEntry().getValue().learnedNanos() > LIFETIME) {
+            reducedPaths.pollFirstEntry();
         }
     }
 }

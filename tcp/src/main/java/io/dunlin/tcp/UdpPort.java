@@ -23,7 +23,7 @@ public final class UdpPort {
     private final Runnable changed;
     private final Queue<Datagram> queue = new ArrayDeque<>();
     private int bytes;
-    private boolean isRefused;
+    private boolean isPortUnreachable;
 
     /** The connected peer, or null if datagrams from any sender are accepted. */
     private @Nullable FourTuple peer;
@@ -77,9 +77,9 @@ public final class UdpPort {
     }
 
     /** Records an ICMP port unreachable error for a datagram sent from this port. */
-    void refused(IpAddress remote, int remotePort) {
+    void onPortUnreachable(IpAddress remote, int remotePort) {
         if (peer != null && acceptsFrom(remote, remotePort)) {
-            isRefused = true;
+            isPortUnreachable = true;
             changed.run();
         }
     }
@@ -95,8 +95,8 @@ public final class UdpPort {
 
     /** Returns whether an ICMP port unreachable error for the connected peer has arrived since the last call. */
     public boolean takeRefusal() {
-        boolean was = isRefused;
-        isRefused = false;
+        boolean was = isPortUnreachable;
+        isPortUnreachable = false;
         return was;
     }
 

@@ -34,7 +34,7 @@ public final class UdpStack extends Flows {
     private final Memory packet;
     private final UdpPaths paths;
     private final Map<Integer, UdpPort> ports = new HashMap<>();
-    private final RateLimit refusals = new RateLimit(MAX_ICMP_ERRORS_PER_SECOND);
+    private final RateLimit icmpErrorLimit = new RateLimit(MAX_ICMP_ERRORS_PER_SECOND);
 
     /**
      * Creates a UDP stack.
@@ -61,15 +61,15 @@ public final class UdpStack extends Flows {
      * @return the port, or null if it is in use
      */
     public @Nullable UdpPort open(@Nullable IpAddress address, int port, Runnable changed) {
-        int own = port;
-        while (own == 0 || port == 0 && ports.containsKey(own)) {
-            own = EphemeralPorts.any(random); // Port randomization (RFC 6056).
+        int local = port;
+        while (local == 0 || port == 0 && ports.containsKey(local)) {
+            local = EphemeralPorts.any(random); // Port randomization (RFC 6056).
         }
-        if (ports.containsKey(own)) {
+        if (ports.containsKey(local)) {
             return null;
         }
-        var opened = new UdpPort(this, address, own, changed);
-        ports.put(own, opened);
+        var opened = new UdpPort(this, address, local, changed);
+        ports.put(local, opened);
         return opened;
     }
 
@@ -91,33 +91,33 @@ public final class UdpStack extends Flows {
     }
 
     boolean send(@Nullable IpAddress from, int port, IpAddress to, int toPort, byte[] data) {
-        for (IpAddress own : Loopback.is(to) ? List.of(to) : addresses) {
-            if (own.isIpv4() == to.isIpv4() && (from == null || from.equals(own))) {
-                return send(new FourTuple(own, port, to, toPort), ByteBuffer.wrap(data));
+        for (IpAddress local : Loopback.is(to) ? List.of(to) : addresses) {
+            if (local.isIpv4() == to.isIpv4() && (from == null || from.equals(local))) {
+                return send(new FourTuple(local, port, to, toPort), ByteBuffer.wrap(data));
             }
         }
         return false;
     }
 
     @Override
-    boolean isTaken(int port) {
+    boolean isBound(int port) {
         return ports.containsKey(port);
     }
 
     @Override
-    boolean send(FourTuple ends, ByteBuffer data) {
+    boolean send(FourTuple tuple, ByteBuffer data) {
         int length = data.remaining();
-        if (length <= longest(ends.remote())) {
-            sink.send(packet, write(packet, ends, data));
+        if (length <= longest(tuple.remote())) {
+            sink.send(packet, write(packet, tuple, data));
             return true;
         }
-        if (length > maxDatagram(ends.remote())) {
+        if (length > maxDatagram(tuple.remote())) {
             return false;
         }
-        int header = IpHeader.length(ends.remote());
+        int header = IpHeader.length(tuple.remote());
         var whole = new byte[header + UdpHeader.LENGTH + length];
-        ByteBuffer payload = ByteBuffer.wrap(whole, header, write(Memory.of(whole), ends, data) - header);
-        paths.to(ends.remote()).fragmenter().cut(ends.local(), ends.remote(), IpProtocol.UDP, payload, fragment -> {
+        ByteBuffer payload = ByteBuffer.wrap(whole, header, write(Memory.of(whole), tuple, data) - header);
+        paths.to(tuple.remote()).fragmenter().cut(tuple.local(), tuple.remote(), IpProtocol.UDP, payload, fragment -> {
             packet.put(0, fragment, fragment.remaining());
             sink.send(packet, fragment.remaining());
         });
@@ -125,10 +125,10 @@ public final class UdpStack extends Flows {
     }
 
     /** Writes a datagram as one IP packet, and returns the packet's length. */
-    private static int write(Memory into, FourTuple ends, ByteBuffer data) {
+    private static int write(Memory into, FourTuple tuple, ByteBuffer data) {
         int length = UdpHeader.LENGTH + data.remaining();
-        int at = IpHeader.write(into, 0, length, HOP_LIMIT, IpProtocol.UDP, ends.local(), ends.remote());
-        UdpHeader.writeUnsummed(into, at, ends.localPort(), ends.remotePort(), length);
+        int at = IpHeader.write(into, 0, length, HOP_LIMIT, IpProtocol.UDP, tuple.local(), tuple.remote());
+        UdpHeader.writeUnsummed(into, at, tuple.localPort(), tuple.remotePort(), length);
         into.put(at + UdpHeader.LENGTH, data, data.remaining());
         into.u16(
                 at + UdpHeader.CHECKSUM,
@@ -140,7 +140,7 @@ public final class UdpStack extends Flows {
     /** Processes a received packet. A packet that is corrupt or addressed to another host is ignored. */
     public void take(Memory arrived, int bytes, long nowNanos) {
         paths.expire(nowNanos);
-        int at = Transport.at(arrived, bytes);
+        int at = Transport.headerOffset(arrived, bytes);
         int protocol = at == 0 ? 0 : Transport.protocol(arrived, 0);
         if (protocol == IpProtocol.UDP) {
             onDatagram(arrived, at, bytes, nowNanos);
@@ -159,13 +159,13 @@ public final class UdpStack extends Flows {
         if (take(arrived, sourcePort, destinationPort, at + UdpHeader.LENGTH, length)) {
             return;
         }
-        IpAddress own = IpHeader.destination(arrived, 0);
-        if (!isOwn(own, IpHeader.source(arrived, 0))) {
+        IpAddress local = IpHeader.destination(arrived, 0);
+        if (!isOwn(local, IpHeader.source(arrived, 0))) {
             return;
         }
         UdpPort port = ports.get(destinationPort);
-        if (port == null || !port.isAt(own)) {
-            refuse(arrived, bytes, nowNanos);
+        if (port == null || !port.isAt(local)) {
+            sendPortUnreachable(arrived, bytes, nowNanos);
             return;
         }
         port.enqueue(new UdpPort.Datagram(
@@ -192,17 +192,17 @@ public final class UdpStack extends Flows {
     /**
      * Sends an ICMP port unreachable error (RFC 1122 section 4.1.3.1), subject to a rate limit (RFC 4443 section 2.4).
      */
-    private void refuse(Memory arrived, int bytes, long nowNanos) {
-        IpAddress own = IpHeader.destination(arrived, 0);
+    private void sendPortUnreachable(Memory arrived, int bytes, long nowNanos) {
+        IpAddress local = IpHeader.destination(arrived, 0);
         IpAddress sender = IpHeader.source(arrived, 0);
-        if (!refusals.allows(nowNanos) || sender.toInetAddress().isMulticastAddress()) {
+        if (!icmpErrorLimit.allows(nowNanos) || sender.toInetAddress().isMulticastAddress()) {
             return;
         }
-        boolean isIpv4 = own.isIpv4();
-        int quoted = Math.min(bytes, MAX_ICMP_ERROR - IpHeader.length(own) - IcmpHeader.LENGTH);
+        boolean isIpv4 = local.isIpv4();
+        int quoted = Math.min(bytes, MAX_ICMP_ERROR - IpHeader.length(local) - IcmpHeader.LENGTH);
         int length = IcmpHeader.LENGTH + quoted;
-        int at =
-                IpHeader.write(packet, 0, length, HOP_LIMIT, isIpv4 ? IpProtocol.ICMP : IpProtocol.ICMPV6, own, sender);
+        int at = IpHeader.write(
+                packet, 0, length, HOP_LIMIT, isIpv4 ? IpProtocol.ICMP : IpProtocol.ICMPV6, local, sender);
         if (isIpv4) {
             IcmpHeader.write(packet, at, IcmpHeader.UNREACHABLE, IcmpHeader.PORT_UNREACHABLE, 0);
         } else {
@@ -222,17 +222,17 @@ public final class UdpStack extends Flows {
             return;
         }
         if (error.reason() == null) {
-            paths.learn(error.ends().remote(), error.mtu(), nowNanos);
+            paths.learn(error.tuple().remote(), error.mtu(), nowNanos);
         } else if (error.protocol() == IpProtocol.UDP && error.reason() == TcpFailure.REFUSED) {
-            FourTuple ends = error.ends();
-            UdpFlow flow = flow(ends);
+            FourTuple tuple = error.tuple();
+            UdpFlow flow = flow(tuple);
             if (flow != null) {
-                flow.refused();
+                flow.onPortUnreachable();
                 return;
             }
-            UdpPort port = ports.get(ends.localPort());
-            if (port != null && isOwn(ends.local(), ends.remote())) {
-                port.refused(ends.remote(), ends.remotePort());
+            UdpPort port = ports.get(tuple.localPort());
+            if (port != null && isOwn(tuple.local(), tuple.remote())) {
+                port.onPortUnreachable(tuple.remote(), tuple.remotePort());
             }
         }
     }

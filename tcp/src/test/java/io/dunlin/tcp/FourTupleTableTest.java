@@ -21,7 +21,7 @@ class FourTupleTableTest {
     void behavesLikeAMap() {
         var random = new Random(1);
         var stack = new TcpStack(LOCAL, 1500, random, (_, _) -> {});
-        var table = new FourTupleTable<>(TcpConnection::ends, random.nextLong());
+        var table = new FourTupleTable<>(TcpConnection::tuple, random.nextLong());
         Map<FourTuple, TcpConnection> expected = new HashMap<>();
         for (int i = 0; i < STEPS; i++) {
             int version = random.nextInt(2);

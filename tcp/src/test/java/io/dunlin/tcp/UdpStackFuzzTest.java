@@ -60,7 +60,8 @@ class UdpStackFuzzTest {
         private void hear(Memory packet, int bytes) {
             answers++;
             assertThat(bytes).isLessThanOrEqualTo(576);
-            assertThat(Transport.at(Memory.of(packet.toArray(0, bytes)), bytes)).isEqualTo(20);
+            assertThat(Transport.headerOffset(Memory.of(packet.toArray(0, bytes)), bytes))
+                    .isEqualTo(20);
             assertThat(IpHeader.destination(packet, 0)).isEqualTo(PEER);
         }
 

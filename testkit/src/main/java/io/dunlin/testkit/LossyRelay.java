@@ -183,9 +183,9 @@ public final class LossyRelay implements AutoCloseable {
     /** One direction of the relay. Confined to the relay's thread, except for the counters. */
     private static final class Direction {
         @SuppressWarnings("ArrayRecordComponent") // Instances are never compared.
-        private record Held(byte[] datagram, int after, long untilNanos) {
-            Held passed() {
-                return new Held(datagram, after - 1, untilNanos);
+        private record DelayedDatagram(byte[] datagram, int after, long untilNanos) {
+            DelayedDatagram passed() {
+                return new DelayedDatagram(datagram, after - 1, untilNanos);
             }
         }
 
@@ -195,10 +195,10 @@ public final class LossyRelay implements AutoCloseable {
         private final Faults faults;
         private final @Nullable Link link;
         private final Random random;
-        private final List<Held> held = new ArrayList<>();
+        private final List<DelayedDatagram> held = new ArrayList<>();
 
         /** The datagrams that are queued or in transit on the link, in order. */
-        private final Queue<Held> onLink = new ArrayDeque<>();
+        private final Queue<DelayedDatagram> onLink = new ArrayDeque<>();
 
         /** The time at which the link finishes transmitting the queued datagrams. */
         private long freeNanos = System.nanoTime();
@@ -225,7 +225,7 @@ public final class LossyRelay implements AutoCloseable {
         void relayAll() throws IOException {
             while (in.receive(datagram.clear()) != null) {
                 relay(datagram.flip());
-                held.replaceAll(Held::passed);
+                held.replaceAll(DelayedDatagram::passed);
                 release();
             }
             release();
@@ -234,7 +234,7 @@ public final class LossyRelay implements AutoCloseable {
         /** Returns the time until the next delayed datagram is due to be sent, in nanoseconds. */
         long waitNanos() {
             long wait = held.isEmpty() ? Long.MAX_VALUE : HOLD_NANOS / 4;
-            Held next = onLink.peek();
+            DelayedDatagram next = onLink.peek();
             return next == null ? wait : Math.min(wait, next.untilNanos - System.nanoTime());
         }
 
@@ -243,27 +243,27 @@ public final class LossyRelay implements AutoCloseable {
             // Always draw the same amount of random numbers per datagram, so that the faults depend only on the seed
             // and the datagram's position in the stream.
             boolean dropped = random.nextDouble() < faults.drop;
-            boolean doubled = random.nextDouble() < faults.duplicate;
-            boolean late = random.nextDouble() < faults.delay;
+            boolean duplicated = random.nextDouble() < faults.duplicate;
+            boolean delayed = random.nextDouble() < faults.delay;
             int others = 1 + random.nextInt(3);
-            boolean damaged = random.nextDouble() < faults.damage;
-            double place = random.nextDouble();
-            if (dropped || doubled || late || damaged) {
+            boolean corrupted = random.nextDouble() < faults.damage;
+            double position = random.nextDouble();
+            if (dropped || duplicated || delayed || corrupted) {
                 faulty++;
             }
             if (dropped) {
                 return;
             }
-            if (damaged) {
-                int bit = (int) (place * 8 * bytes.remaining());
+            if (corrupted) {
+                int bit = (int) (position * 8 * bytes.remaining());
                 bytes.put(bit / 8, (byte) (bytes.get(bit / 8) ^ 1 << bit % 8));
             }
-            if (doubled) {
+            if (duplicated) {
                 send(bytes.duplicate());
             }
-            if (late && held.size() < MAX_HELD) {
+            if (delayed && held.size() < MAX_HELD) {
                 // Add 1 because the countdown of passing datagrams is also decremented for this datagram.
-                held.add(new Held(copy(bytes), others + 1, System.nanoTime() + HOLD_NANOS));
+                held.add(new DelayedDatagram(copy(bytes), others + 1, System.nanoTime() + HOLD_NANOS));
             } else {
                 send(bytes);
             }
@@ -289,19 +289,19 @@ public final class LossyRelay implements AutoCloseable {
                 return;
             }
             freeNanos = free + link.nanos(length);
-            onLink.add(new Held(copy(bytes), 0, freeNanos + link.delay.toNanos()));
+            onLink.add(new DelayedDatagram(copy(bytes), 0, freeNanos + link.delay.toNanos()));
         }
 
         private void release() throws IOException {
             var each = held.iterator();
             while (each.hasNext()) {
-                Held next = each.next();
+                DelayedDatagram next = each.next();
                 if (next.after <= 0 || System.nanoTime() - next.untilNanos >= 0) {
                     send(ByteBuffer.wrap(next.datagram));
                     each.remove();
                 }
             }
-            for (Held next = onLink.peek();
+            for (DelayedDatagram next = onLink.peek();
                     next != null && System.nanoTime() - next.untilNanos >= 0;
                     next = onLink.peek()) {
                 out.send(ByteBuffer.wrap(next.datagram), to);

@@ -30,7 +30,7 @@ public final class AddressMap<V> {
      */
     private static final int MAX_DEPTH = 20;
 
-    private static final int NEIGHBOUR_BITS = 6; // a 64-bit bitmap covers 2^6 addresses
+    private static final int BLOCK_BITS = 6; // a 64-bit bitmap covers 2^6 addresses
 
     /**
      * The position, within a hash slot's key, of the long that holds the scope (a VNI or 0) in its low 32 bits and the
@@ -68,7 +68,7 @@ public final class AddressMap<V> {
     /** Returns the value for the address, or null if there is none. */
     @SuppressWarnings("unchecked") // values are only stored through an Edit<V>
     public @Nullable V get(int scope, long high, long low) {
-        long hash = hash(scope, high, low >>> NEIGHBOUR_BITS);
+        long hash = hash(scope, high, low >>> BLOCK_BITS);
         return (V) directory[directoryIndex(hash, depth)].get(scope, high, low, hash);
     }
 
@@ -97,8 +97,8 @@ public final class AddressMap<V> {
         return (int) (hash >>> 1 >>> (63 - depth)); // two shifts, because Java treats a shift by 64 as a shift by 0
     }
 
-    private static long hash(int scope, long high, long neighbourhood) {
-        long hash = neighbourhood * 0x9E37_79B9_7F4A_7C15L
+    private static long hash(int scope, long high, long block) {
+        long hash = block * 0x9E37_79B9_7F4A_7C15L
                 ^ Long.rotateLeft(high * 0xC2B2_AE3D_27D4_EB4FL, 31)
                 ^ scope * 0x1656_67B1_9E37_79F9L;
         hash = (hash ^ hash >>> 32) * 0xD6E8_FEB8_6659_FD93L;
@@ -168,12 +168,12 @@ public final class AddressMap<V> {
          * absent, returns the bitwise complement of the insertion point.
          */
         int find(int scope, long high, long low, long hash) {
-            long neighbourhood = low >>> NEIGHBOUR_BITS;
+            long block = low >>> BLOCK_BITS;
             int mask = slots() - 1;
             int slot = (int) hash & mask;
             while (!isFree(slot)) {
                 int key = slot * WIDTH;
-                if (keys[key + LOW] == neighbourhood && keys[key + HIGH] == high && (int) keys[key + SCOPE] == scope) {
+                if (keys[key + LOW] == block && keys[key + HIGH] == high && (int) keys[key + SCOPE] == scope) {
                     return slot;
                 }
                 slot = slot + 1 & mask;
@@ -186,7 +186,7 @@ public final class AddressMap<V> {
             int key = free * WIDTH;
             keys[key + SCOPE] = (long) count << Integer.SIZE | Integer.toUnsignedLong(scope);
             keys[key + HIGH] = high;
-            keys[key + LOW] = low >>> NEIGHBOUR_BITS;
+            keys[key + LOW] = low >>> BLOCK_BITS;
             usedSlots++;
         }
 
@@ -206,7 +206,7 @@ public final class AddressMap<V> {
                 System.arraycopy(values, index, values, index + 1, count - index);
                 count++;
                 keys[slot * WIDTH + PRESENT] = present | bit(low);
-                moveFirst(slot, 1);
+                shiftValueIndexes(slot, 1);
             }
             values[index] = value;
             return added;
@@ -218,7 +218,7 @@ public final class AddressMap<V> {
             int index = first(slot) + rank(present, low);
             System.arraycopy(values, index + 1, values, index, count - index - 1);
             values[--count] = null;
-            moveFirst(slot, -1);
+            shiftValueIndexes(slot, -1);
             if (present == bit(low)) {
                 free(slot);
             } else {
@@ -230,7 +230,7 @@ public final class AddressMap<V> {
          * Updates the hash slots' indexes into the value array after an insertion or removal in the given slot has
          * shifted the later values.
          */
-        private void moveFirst(int slot, int by) {
+        private void shiftValueIndexes(int slot, int by) {
             long first = first(slot);
             for (int key = 0; key < keys.length; key += WIDTH) {
                 if (keys[key + PRESENT] != 0 && keys[key + SCOPE] >>> Integer.SIZE > first) {
@@ -317,12 +317,12 @@ public final class AddressMap<V> {
         /** Returns the value for the address, including uncommitted changes, or null if there is none. */
         @SuppressWarnings("unchecked") // values are only stored by put()
         public @Nullable V get(int scope, long high, long low) {
-            long hash = hash(scope, high, low >>> NEIGHBOUR_BITS);
+            long hash = hash(scope, high, low >>> BLOCK_BITS);
             return (V) directory[directoryIndex(hash, depth)].get(scope, high, low, hash);
         }
 
         public void put(int scope, long high, long low, V value) {
-            long hash = hash(scope, high, low >>> NEIGHBOUR_BITS);
+            long hash = hash(scope, high, low >>> BLOCK_BITS);
             while (true) {
                 Page page = own(directoryIndex(hash, depth));
                 int slot = page.find(scope, high, low, hash);
@@ -340,7 +340,7 @@ public final class AddressMap<V> {
 
         /** Removes the address. Does nothing if it is absent. */
         public void remove(int scope, long high, long low) {
-            long hash = hash(scope, high, low >>> NEIGHBOUR_BITS);
+            long hash = hash(scope, high, low >>> BLOCK_BITS);
             int index = directoryIndex(hash, depth);
             Page page = directory[index];
             if (page.get(scope, high, low, hash) != null) {

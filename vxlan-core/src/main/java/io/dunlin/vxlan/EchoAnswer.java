@@ -33,9 +33,9 @@ public final class EchoAnswer {
         Memory memory = batch.memory();
         int ip = batch.start(index);
         int icmp = batch.transport(index);
-        boolean whole = !Ipv4Header.isFragment(memory, ip);
+        boolean isUnfragmented = !Ipv4Header.isFragment(memory, ip);
         if (batch.protocol(index) != IpProtocol.ICMP
-                || !whole
+                || !isUnfragmented
                 || IcmpHeader.type(memory, icmp) != IcmpHeader.ECHO_REQUEST
                 || IcmpHeader.code(memory, icmp) != 0
                 || !IcmpHeader.isChecksumRightIpv4(memory, icmp, batch.start(index) + batch.length(index) - icmp)) {
@@ -51,9 +51,10 @@ public final class EchoAnswer {
         Memory memory = batch.memory();
         int ip = batch.start(index);
         int icmp = batch.transport(index);
-        boolean whole = icmp == ip + Ipv6Header.LENGTH; // an IPv6 packet without extension headers cannot be a fragment
+        boolean isUnfragmented =
+                icmp == ip + Ipv6Header.LENGTH; // an IPv6 packet without extension headers cannot be a fragment
         if (batch.protocol(index) != IpProtocol.ICMPV6
-                || !whole
+                || !isUnfragmented
                 || IcmpHeader.type(memory, icmp) != IcmpHeader.V6_ECHO_REQUEST
                 || IcmpHeader.code(memory, icmp) != 0
                 || !IcmpHeader.isChecksumRightIpv6(memory, ip, icmp, batch.length(index) - Ipv6Header.LENGTH)) {

@@ -11,26 +11,26 @@ public final class EspRoom {
     private static final int HEADER = 16;
     private static final int TRAILER = 2;
     private static final int ALIGNMENT = 4;
-    private static final int CHECK_VALUE = 16;
+    private static final int ICV_LENGTH = 16;
 
     /** The number of bytes that ESP encryption adds before the VXLAN header. */
     public static final int BEFORE = HEADER + UdpHeader.LENGTH;
     /**
      * The maximum number of bytes that ESP encryption appends to a packet: padding, trailer and integrity check value.
      */
-    public static final int MOST_BEHIND = ALIGNMENT - 1 + TRAILER + CHECK_VALUE;
+    public static final int MOST_BEHIND = ALIGNMENT - 1 + TRAILER + ICV_LENGTH;
 
     private EspRoom() {}
 
     /** Returns the size in bytes of the datagram that results from encrypting a VXLAN packet of {@code bytes} bytes. */
     public static int sealed(int bytes) {
-        int text = UdpHeader.LENGTH + bytes + TRAILER;
-        return HEADER + text + (-text & ALIGNMENT - 1) + CHECK_VALUE;
+        int plaintext = UdpHeader.LENGTH + bytes + TRAILER;
+        return HEADER + plaintext + (-plaintext & ALIGNMENT - 1) + ICV_LENGTH;
     }
 
     /** Returns the size of the largest VXLAN packet that fits in a datagram of {@code bytes} bytes after encryption. */
-    static int largest(int bytes) {
-        int text = bytes - HEADER - CHECK_VALUE & -ALIGNMENT;
-        return text - TRAILER - UdpHeader.LENGTH;
+    static int maxPlaintextSize(int bytes) {
+        int plaintext = bytes - HEADER - ICV_LENGTH & -ALIGNMENT;
+        return plaintext - TRAILER - UdpHeader.LENGTH;
     }
 }

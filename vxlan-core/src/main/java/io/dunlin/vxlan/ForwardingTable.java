@@ -114,7 +114,7 @@ public final class ForwardingTable {
 
         public void putRoute(Vni vni, IpAddress address, Route route) {
             releaseVtep(vni, address);
-            Route kept = route instanceof Route.Remote remote ? count(vni, remote, 1) : route;
+            Route kept = route instanceof Route.Remote remote ? adjustReferenceCount(vni, remote, 1) : route;
             routeEdit.put(vni.value(), address.high(), address.low(), kept);
         }
 
@@ -125,7 +125,7 @@ public final class ForwardingTable {
 
         private void releaseVtep(Vni vni, IpAddress address) {
             if (routeEdit.get(vni.value(), address.high(), address.low()) instanceof Route.Remote before) {
-                count(vni, before, -1);
+                adjustReferenceCount(vni, before, -1);
             }
         }
 
@@ -133,7 +133,7 @@ public final class ForwardingTable {
          * Adjusts a VTEP's reference count when a route to it is added or removed, and returns the route instance to
          * store. Routes without an explicit MAC address are deduplicated to one shared instance per VTEP.
          */
-        private Route.Remote count(Vni vni, Route.Remote route, int change) {
+        private Route.Remote adjustReferenceCount(Vni vni, Route.Remote route, int change) {
             IpAddress to = route.vtep();
             Vtep before = vtepEdit.get(vni.value(), to.high(), to.low());
             Route.Remote shared = before == null ? new Route.Remote(to) : before.shared();

@@ -31,35 +31,35 @@ import java.util.Arrays;
  *       that the underlay did not modify them.
  * </ul>
  *
- * <p>Up to {@value #LANES} interleaved flows are coalesced at the same time. Packets within a flow are never reordered:
+ * <p>Up to {@value #BUCKETS} interleaved flows are coalesced at the same time. Packets within a flow are never reordered:
  * a packet that cannot be coalesced completes the flow's pending GRO packet.
  */
 public final class GroCoalescer {
-    private static final int LANES = 16;
+    private static final int BUCKETS = 16;
     private static final int NO_CHECKSUM = 0;
     private static final int MAX_PACKET = 65_535;
 
-    private static final int LAST_ONLY = TcpHeader.FLAG_PSH | TcpHeader.FLAG_FIN;
+    private static final int LAST_SEGMENT_FLAGS = TcpHeader.FLAG_PSH | TcpHeader.FLAG_FIN;
 
     // The state of the GRO packets under construction, one per hash bucket. The flow hash selects the bucket.
-    private final int[] first = new int[LANES];
-    private final int[] last = new int[LANES];
-    private final int[] network = new int[LANES];
+    private final int[] first = new int[BUCKETS];
+    private final int[] last = new int[BUCKETS];
+    private final int[] network = new int[BUCKETS];
     /** The header length of each segment, in bytes. */
-    private final int[] headers = new int[LANES];
+    private final int[] headers = new int[BUCKETS];
 
-    private final int[] parts = new int[LANES];
-    private final int[] payload = new int[LANES];
-    private final int[] nextSequence = new int[LANES];
-    private final int[] nextIdentification = new int[LANES];
-    private final boolean[] verified = new boolean[LANES];
+    private final int[] segmentCounts = new int[BUCKETS];
+    private final int[] payload = new int[BUCKETS];
+    private final int[] nextSequence = new int[BUCKETS];
+    private final int[] nextIdentification = new int[BUCKETS];
+    private final boolean[] verified = new boolean[BUCKETS];
 
     /** The batch index of the first segment of each GRO packet that has more than one segment. */
-    private final int[] joined;
+    private final int[] coalesced;
 
-    private final SegmentTrain train = new SegmentTrain();
+    private final GsoSegmentMatcher segmentMatcher = new GsoSegmentMatcher();
     private final int maxDatagrams;
-    private int joinedCount;
+    private int coalescedCount;
     private long segments;
 
     /**
@@ -78,14 +78,14 @@ public final class GroCoalescer {
      */
     GroCoalescer(int capacity, int maxDatagrams) {
         this.maxDatagrams = maxDatagrams;
-        joined = new int[capacity];
+        coalesced = new int[capacity];
         begin();
     }
 
     /** Resets the state for a new batch. */
     public void begin() {
         Arrays.fill(first, PacketBatch.NO_PACKET);
-        joinedCount = 0;
+        coalescedCount = 0;
         segments = 0;
     }
 
@@ -96,25 +96,25 @@ public final class GroCoalescer {
      * @param vni the packet's network, needed because different networks may use the same addresses
      */
     public void add(PacketBatch batch, int index, int vni) {
-        int lane = lane(batch.flow(index));
-        int bytesBefore = joinableHeaders(batch, index);
-        if (bytesBefore == 0) {
-            first[lane] = PacketBatch.NO_PACKET;
+        int bucket = bucket(batch.flow(index));
+        int headerLength = coalescibleHeaderLength(batch, index);
+        if (headerLength == 0) {
+            first[bucket] = PacketBatch.NO_PACKET;
             return;
         }
-        if (first[lane] != PacketBatch.NO_PACKET
-                && network[lane] == vni
-                && hasMatchingHeaders(batch, index, lane, bytesBefore)
-                && follows(batch, index, lane)) {
-            if (!verified[lane]) {
-                verified[lane] = isChecksumValid(batch, first[lane]);
+        if (first[bucket] != PacketBatch.NO_PACKET
+                && network[bucket] == vni
+                && hasMatchingHeaders(batch, index, bucket, headerLength)
+                && follows(batch, index, bucket)) {
+            if (!verified[bucket]) {
+                verified[bucket] = isChecksumValid(batch, first[bucket]);
             }
-            if (verified[lane]) {
-                joinIfChecksumValid(batch, index, lane);
+            if (verified[bucket]) {
+                coalesceIfChecksumValid(batch, index, bucket);
                 return;
             }
         }
-        open(batch, index, lane, bytesBefore, vni);
+        startGroPacket(batch, index, bucket, headerLength, vni);
     }
 
     /**
@@ -122,9 +122,9 @@ public final class GroCoalescer {
      * of the previously added packet. The matched fields are not compared again.
      */
     public void addRepeating(PacketBatch batch, int index, int vni) {
-        int lane = lane(batch.flow(index));
-        if (first[lane] != PacketBatch.NO_PACKET && verified[lane] && follows(batch, index, lane)) {
-            joinIfChecksumValid(batch, index, lane);
+        int bucket = bucket(batch.flow(index));
+        if (first[bucket] != PacketBatch.NO_PACKET && verified[bucket] && follows(batch, index, bucket)) {
+            coalesceIfChecksumValid(batch, index, bucket);
         } else {
             add(batch, index, vni);
         }
@@ -138,37 +138,38 @@ public final class GroCoalescer {
      * @return the index after the last coalesced packet
      */
     public int addTrain(PacketBatch batch, int index) {
-        int lane = lane(batch.flow(index));
-        if (first[lane] == PacketBatch.NO_PACKET || !batch.isPart(index) || batch.isChecksumPartial(index)) {
+        int bucket = bucket(batch.flow(index));
+        if (first[bucket] == PacketBatch.NO_PACKET || !batch.isPart(index) || batch.isChecksumPartial(index)) {
             return index + 1;
         }
         int bytes = batch.length(index);
         int maxSegments = batch.protocol(index) == IpProtocol.TCP ? PacketBatch.MAX_SEGMENTS : maxDatagrams;
-        int remaining = Math.min(maxSegments - parts[lane], (MAX_PACKET - headers[lane] - payload[lane]) / bytes);
-        int end = train.end(batch, index, headers[lane], Math.min(batch.count(), index + 1 + remaining));
+        int remaining =
+                Math.min(maxSegments - segmentCounts[bucket], (MAX_PACKET - headers[bucket] - payload[bucket]) / bytes);
+        int end = segmentMatcher.end(batch, index, headers[bucket], Math.min(batch.count(), index + 1 + remaining));
         for (int i = index + 1; i < end; i++) {
-            batch.strip(i, VxlanEncap.OVERHEAD + headers[lane]);
-            batch.join(first[lane], i - 1, i);
+            batch.strip(i, VxlanEncap.OVERHEAD + headers[bucket]);
+            batch.join(first[bucket], i - 1, i);
         }
-        advance(lane, end - 1, end - 1 - index, bytes);
+        advance(bucket, end - 1, end - 1 - index, bytes);
         return end;
     }
 
-    private void advance(int lane, int lastPart, int count, int bytesOfEach) {
-        last[lane] = lastPart;
-        parts[lane] += count;
-        payload[lane] += count * bytesOfEach;
-        nextSequence[lane] += count * bytesOfEach;
-        nextIdentification[lane] = nextIdentification[lane] + count & 0xffff;
+    private void advance(int bucket, int lastPart, int count, int bytesOfEach) {
+        last[bucket] = lastPart;
+        segmentCounts[bucket] += count;
+        payload[bucket] += count * bytesOfEach;
+        nextSequence[bucket] += count * bytesOfEach;
+        nextIdentification[bucket] = nextIdentification[bucket] + count & 0xffff;
         segments += count;
     }
 
-    private static int lane(int flow) {
-        return (flow ^ flow >>> 16) & LANES - 1;
+    private static int bucket(int flow) {
+        return (flow ^ flow >>> 16) & BUCKETS - 1;
     }
 
     /** Returns the packet's header length in bytes, or 0 if the packet cannot be coalesced. */
-    private static int joinableHeaders(PacketBatch batch, int index) {
+    private static int coalescibleHeaderLength(PacketBatch batch, int index) {
         if (batch.isSuperPacket(index)) {
             return 0;
         }
@@ -185,7 +186,7 @@ public final class GroCoalescer {
         int bytes = batch.length(index) - (transport - ip);
         boolean joinable = switch (batch.protocol(index)) {
             case IpProtocol.TCP -> {
-                int flags = TcpHeader.flags(memory, transport) & ~(LAST_ONLY | TcpHeader.FLAG_ECE);
+                int flags = TcpHeader.flags(memory, transport) & ~(LAST_SEGMENT_FLAGS | TcpHeader.FLAG_ECE);
                 yield flags == TcpHeader.FLAG_ACK && TcpHeader.headerLength(memory, transport) < bytes;
             }
             case IpProtocol.UDP ->
@@ -201,15 +202,15 @@ public final class GroCoalescer {
      * Returns whether the packet's IP header and ports match those of the pending GRO packet. {@link HeaderRun}
      * compares the same fields.
      */
-    private boolean hasMatchingHeaders(PacketBatch batch, int index, int lane, int bytesBefore) {
+    private boolean hasMatchingHeaders(PacketBatch batch, int index, int bucket, int headerLength) {
         Memory memory = batch.memory();
-        int head = first[lane];
+        int head = first[bucket];
         int ip = batch.start(index);
         int headIp = batch.start(head);
         boolean ipv4 = IpHeader.version(memory, ip) == 4;
         return batch.protocol(index) == batch.protocol(head)
                 && ipv4 == (IpHeader.version(memory, headIp) == 4)
-                && bytesBefore == headers[lane]
+                && headerLength == headers[bucket]
                 && (ipv4 ? Ipv4Header.areAlike(memory, headIp, ip) : Ipv6Header.areAlike(memory, headIp, ip))
                 && UdpHeader.ports(memory, batch.transport(index)) == UdpHeader.ports(memory, batch.transport(head));
     }
@@ -218,37 +219,37 @@ public final class GroCoalescer {
      * Returns whether a packet with matching headers is the next segment in sequence for the pending GRO packet, and
      * fits within the GRO size limits.
      */
-    private boolean follows(PacketBatch batch, int index, int lane) {
+    private boolean follows(PacketBatch batch, int index, int bucket) {
         Memory memory = batch.memory();
-        int head = first[lane];
+        int head = first[bucket];
         int ip = batch.start(index);
         int transport = batch.transport(index);
-        int bytes = batch.length(index) - headers[lane];
+        int bytes = batch.length(index) - headers[bucket];
         if (bytes <= 0
-                || bytes > batch.length(head) - headers[lane]
-                || parts[lane] == PacketBatch.MAX_SEGMENTS
-                || headers[lane] + payload[lane] + bytes > MAX_PACKET) {
+                || bytes > batch.length(head) - headers[bucket]
+                || segmentCounts[bucket] == PacketBatch.MAX_SEGMENTS
+                || headers[bucket] + payload[bucket] + bytes > MAX_PACKET) {
             return false;
         }
         if (IpHeader.version(memory, ip) == 4
                 && (Ipv4Header.fragment(memory, ip) & Ipv4Header.DONT_FRAGMENT) == 0
-                && Ipv4Header.identification(memory, ip) != nextIdentification[lane]) {
+                && Ipv4Header.identification(memory, ip) != nextIdentification[bucket]) {
             return false;
         }
         return batch.protocol(head) == IpProtocol.TCP
-                ? TcpHeader.sequence(memory, transport) == nextSequence[lane]
+                ? TcpHeader.sequence(memory, transport) == nextSequence[bucket]
                         && TcpHeader.areAlike(
-                                memory, batch.transport(head), transport, headers[lane] - (transport - ip))
-                : parts[lane] < maxDatagrams
+                                memory, batch.transport(head), transport, headers[bucket] - (transport - ip))
+                : segmentCounts[bucket] < maxDatagrams
                         && UdpHeader.datagramLength(memory, transport) == UdpHeader.LENGTH + bytes
                         && UdpHeader.checksum(memory, transport) != NO_CHECKSUM;
     }
 
-    private void joinIfChecksumValid(PacketBatch batch, int index, int lane) {
+    private void coalesceIfChecksumValid(PacketBatch batch, int index, int bucket) {
         if (isChecksumValid(batch, index)) {
-            join(batch, index, lane);
+            coalesce(batch, index, bucket);
         } else {
-            first[lane] = PacketBatch.NO_PACKET;
+            first[bucket] = PacketBatch.NO_PACKET;
         }
     }
 
@@ -264,50 +265,50 @@ public final class GroCoalescer {
                 + InternetChecksum.sum(memory, transport, bytes));
     }
 
-    private void join(PacketBatch batch, int index, int lane) {
+    private void coalesce(PacketBatch batch, int index, int bucket) {
         Memory memory = batch.memory();
-        int head = first[lane];
-        int bytes = batch.length(index) - headers[lane];
-        if (parts[lane] == 1) {
-            batch.setSegmentSize(head, payload[lane]);
-            joined[joinedCount++] = head;
+        int head = first[bucket];
+        int bytes = batch.length(index) - headers[bucket];
+        if (segmentCounts[bucket] == 1) {
+            batch.setSegmentSize(head, payload[bucket]);
+            coalesced[coalescedCount++] = head;
             segments++;
         }
         boolean ends = bytes < batch.segmentSize(head);
         if (batch.protocol(index) == IpProtocol.TCP) {
-            int ending = TcpHeader.flags(memory, batch.transport(index)) & LAST_ONLY;
+            int ending = TcpHeader.flags(memory, batch.transport(index)) & LAST_SEGMENT_FLAGS;
             if (ending != 0) {
                 int transport = batch.transport(head);
                 TcpHeader.setFlags(memory, transport, TcpHeader.flags(memory, transport) | ending);
                 ends = true;
             }
         }
-        batch.strip(index, headers[lane]);
-        batch.join(head, last[lane], index);
-        advance(lane, index, 1, bytes);
+        batch.strip(index, headers[bucket]);
+        batch.join(head, last[bucket], index);
+        advance(bucket, index, 1, bytes);
         if (ends) {
-            first[lane] = PacketBatch.NO_PACKET;
+            first[bucket] = PacketBatch.NO_PACKET;
         }
     }
 
-    private void open(PacketBatch batch, int index, int lane, int bytesBefore, int vni) {
+    private void startGroPacket(PacketBatch batch, int index, int bucket, int headerLength, int vni) {
         Memory memory = batch.memory();
         int ip = batch.start(index);
         int transport = batch.transport(index);
         boolean tcp = batch.protocol(index) == IpProtocol.TCP;
-        if (tcp && (TcpHeader.flags(memory, transport) & LAST_ONLY) != 0) {
-            first[lane] = PacketBatch.NO_PACKET;
+        if (tcp && (TcpHeader.flags(memory, transport) & LAST_SEGMENT_FLAGS) != 0) {
+            first[bucket] = PacketBatch.NO_PACKET;
             return;
         }
-        first[lane] = index;
-        last[lane] = index;
-        parts[lane] = 1;
-        network[lane] = vni;
-        headers[lane] = bytesBefore;
-        verified[lane] = false;
-        payload[lane] = batch.length(index) - bytesBefore;
-        nextSequence[lane] = tcp ? TcpHeader.sequence(memory, transport) + payload[lane] : 0;
-        nextIdentification[lane] =
+        first[bucket] = index;
+        last[bucket] = index;
+        segmentCounts[bucket] = 1;
+        network[bucket] = vni;
+        headers[bucket] = headerLength;
+        verified[bucket] = false;
+        payload[bucket] = batch.length(index) - headerLength;
+        nextSequence[bucket] = tcp ? TcpHeader.sequence(memory, transport) + payload[bucket] : 0;
+        nextIdentification[bucket] =
                 IpHeader.version(memory, ip) == 4 ? Ipv4Header.identification(memory, ip) + 1 & 0xffff : 0;
     }
 
@@ -317,8 +318,8 @@ public final class GroCoalescer {
      */
     public void finish(PacketBatch batch) {
         Memory memory = batch.memory();
-        for (int i = 0; i < joinedCount; i++) {
-            int head = joined[i];
+        for (int i = 0; i < coalescedCount; i++) {
+            int head = coalesced[i];
             int ip = batch.start(head);
             int transport = batch.transport(head);
             int total = batch.totalLength(head);

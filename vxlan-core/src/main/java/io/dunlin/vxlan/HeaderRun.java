@@ -21,20 +21,20 @@ import io.dunlin.vxlan.wire.VxlanHeader;
  * SYN never takes the fast path, because {@link MssClamp} must inspect it.
  */
 public final class HeaderRun {
-    private static final int BEFORE_IP = VxlanHeader.LENGTH + EthernetHeader.LENGTH;
+    private static final int IP_OFFSET = VxlanHeader.LENGTH + EthernetHeader.LENGTH;
 
     private int first = PacketBatch.NO_PACKET;
     private int firstIp;
     private int maxLength;
 
     /**
-     * The cached pseudo-header checksum for a packet of {@link #unfinishedLength} bytes, used to detect partial
+     * The cached pseudo-header checksum for a packet of {@link #partialChecksumLength} bytes, used to detect partial
      * checksums as in {@link PeerOffloads}. Caching pays off because consecutive packets of a flow usually have the
      * same length.
      */
-    private int unfinished;
+    private int partialChecksum;
 
-    private int unfinishedLength;
+    private int partialChecksumLength;
 
     /** Creates an instance that matches no packet until {@link #begin} is called. */
     public HeaderRun() {}
@@ -63,7 +63,7 @@ public final class HeaderRun {
             first = index;
             firstIp = ip;
             maxLength = batch.length(index);
-            unfinishedLength = 0;
+            partialChecksumLength = 0;
         } else {
             end();
         }
@@ -85,46 +85,46 @@ public final class HeaderRun {
         }
         Memory memory = batch.memory();
         int at = batch.start(index);
-        int ip = at + BEFORE_IP;
-        int bytes = batch.length(index) - BEFORE_IP;
+        int ip = at + IP_OFFSET;
+        int bytes = batch.length(index) - IP_OFFSET;
         int ipHeader = batch.transport(first) - firstIp;
         int transport = ip + ipHeader;
         if (bytes > maxLength
                 || bytes < ipHeader + UdpHeader.LENGTH
-                || !VxlanHeader.areEqual(memory, firstIp - BEFORE_IP, at)
+                || !VxlanHeader.areEqual(memory, firstIp - IP_OFFSET, at)
                 || !EthernetHeader.areEqual(memory, firstIp - EthernetHeader.LENGTH, at + VxlanHeader.LENGTH)
                 || UdpHeader.ports(memory, firstIp + ipHeader) != UdpHeader.ports(memory, transport)
-                || !(ipHeader == Ipv4Header.LENGTH ? repeatsIpv4(memory, ip, bytes) : repeatsIpv6(memory, ip, bytes))
+                || !(ipHeader == Ipv4Header.LENGTH ? matchesIpv4(memory, ip, bytes) : matchesIpv6(memory, ip, bytes))
                 || !(batch.protocol(first) == IpProtocol.TCP
                         ? isTcp(memory, transport, bytes - ipHeader)
                         : isUdp(memory, transport, bytes - ipHeader))) {
             return false;
         }
-        batch.strip(index, BEFORE_IP);
+        batch.strip(index, IP_OFFSET);
         batch.setTransport(index, batch.protocol(first), transport);
         batch.setFlow(index, batch.flow(first));
-        markUnfinished(batch, index, bytes);
+        markPartialChecksum(batch, index, bytes);
         return true;
     }
 
-    private void markUnfinished(PacketBatch batch, int index, int bytes) {
-        if (bytes != unfinishedLength) {
-            unfinished = PeerOffloads.unfinished(batch, index);
-            unfinishedLength = bytes;
+    private void markPartialChecksum(PacketBatch batch, int index, int bytes) {
+        if (bytes != partialChecksumLength) {
+            partialChecksum = PeerOffloads.partialChecksum(batch, index);
+            partialChecksumLength = bytes;
         }
-        int at = PeerOffloads.checksumAt(batch, index);
-        if (batch.memory().u16(at) == unfinished) {
+        int at = PeerOffloads.checksumOffset(batch, index);
+        if (batch.memory().u16(at) == partialChecksum) {
             batch.setChecksumPartial(index, batch.transport(index), at);
         }
     }
 
-    private boolean repeatsIpv4(Memory memory, int ip, int bytes) {
+    private boolean matchesIpv4(Memory memory, int ip, int bytes) {
         return Ipv4Header.areAlike(memory, firstIp, ip)
                 && Ipv4Header.totalLength(memory, ip) == bytes
                 && Ipv4Header.isChecksumRight(memory, ip, Ipv4Header.LENGTH);
     }
 
-    private boolean repeatsIpv6(Memory memory, int ip, int bytes) {
+    private boolean matchesIpv6(Memory memory, int ip, int bytes) {
         return Ipv6Header.areAlike(memory, firstIp, ip)
                 && Ipv6Header.payloadLength(memory, ip) == bytes - Ipv6Header.LENGTH;
     }

@@ -28,6 +28,6 @@ public final class InnerMtu {
      */
     public static int of(int underlayMtu, boolean ipv4Underlay, boolean isEncrypted) {
         int datagram = underlayMtu - (ipv4Underlay ? Ipv4Header.LENGTH : Ipv6Header.LENGTH) - UdpHeader.LENGTH;
-        return (isEncrypted ? EspRoom.largest(datagram) : datagram) - VxlanEncap.OVERHEAD;
+        return (isEncrypted ? EspRoom.maxPlaintextSize(datagram) : datagram) - VxlanEncap.OVERHEAD;
     }
 }

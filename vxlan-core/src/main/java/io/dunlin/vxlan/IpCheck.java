@@ -76,7 +76,7 @@ public final class IpCheck {
         if (!Ipv4Header.isChecksumRight(memory, ip, header)) {
             return DropReason.IPV4_CHECKSUM;
         }
-        if (header > Ipv4Header.LENGTH && !areOptionsLegal(memory, ip, header)) {
+        if (header > Ipv4Header.LENGTH && !areOptionsValid(memory, ip, header)) {
             return DropReason.IPV4_OPTION;
         }
         int source = Ipv4Header.source(memory, ip);
@@ -97,7 +97,7 @@ public final class IpCheck {
         int fragment = Ipv4Header.fragment(memory, ip);
         int offset = (fragment & Ipv4Header.OFFSET_MASK) << 3;
         boolean more = (fragment & Ipv4Header.MORE_FRAGMENTS) != 0;
-        if ((more || offset != 0) && !isFragmentLegal(protocol, header, offset, payload, more)) {
+        if ((more || offset != 0) && !isFragmentValid(protocol, header, offset, payload, more)) {
             return DropReason.IP_FRAGMENT;
         }
         long from = FlowHash.address(source);
@@ -132,20 +132,20 @@ public final class IpCheck {
 
         int next = Ipv6Header.nextHeader(memory, ip);
         int at = ip + Ipv6Header.LENGTH;
-        int left = total - Ipv6Header.LENGTH;
+        int remaining = total - Ipv6Header.LENGTH;
         int offset = 0;
         boolean more = false;
         boolean seenFragment = false;
-        int inFront = 0; // length of the extension headers that are repeated in every fragment
+        int unfragmentableLength = 0; // length of the extension headers that are repeated in every fragment
         int fragmentBytes = 0; // bytes after the fragment header, including further extension headers
         for (int extensions = 0; Ipv6Extension.isExtension(next); extensions++) {
             // The hop-by-hop options header is only allowed in first position (RFC 8200 section 4.1).
             boolean misplaced = next == Ipv6Extension.HOP_BY_HOP && extensions > 0;
-            if (misplaced || extensions == MAX_EXTENSIONS || !Ipv6Extension.checkLength(left)) {
+            if (misplaced || extensions == MAX_EXTENSIONS || !Ipv6Extension.checkLength(remaining)) {
                 return DropReason.IPV6_EXTENSION;
             }
             int length = Ipv6Extension.headerLength(memory, at, next);
-            if (length > left) {
+            if (length > remaining) {
                 return DropReason.IPV6_EXTENSION;
             }
             if (next == Ipv6Extension.ROUTING && Ipv6Extension.routingType(memory, at) == 0) {
@@ -156,24 +156,24 @@ public final class IpCheck {
                     return DropReason.IPV6_EXTENSION;
                 }
                 seenFragment = true;
-                inFront = at - ip - Ipv6Header.LENGTH;
-                fragmentBytes = left - length;
+                unfragmentableLength = at - ip - Ipv6Header.LENGTH;
+                fragmentBytes = remaining - length;
                 offset = Ipv6Extension.fragmentOffset(memory, at);
                 more = Ipv6Extension.moreFragments(memory, at);
             }
             next = Ipv6Extension.nextHeader(memory, at);
             at += length;
-            left -= length;
+            remaining -= length;
             if (offset != 0) {
                 break; // a non-initial fragment has no further headers
             }
         }
-        if ((more || offset != 0) && !isFragmentLegal(next, inFront, offset, fragmentBytes, more)) {
+        if ((more || offset != 0) && !isFragmentValid(next, unfragmentableLength, offset, fragmentBytes, more)) {
             return DropReason.IP_FRAGMENT;
         }
         long from = FlowHash.address(sourceHigh, sourceLow);
         long to = FlowHash.address(destinationHigh, destinationLow);
-        return validateTransport(batch, i, from, to, next, at, left, offset, more);
+        return validateTransport(batch, i, from, to, next, at, remaining, offset, more);
     }
 
     /**
@@ -183,7 +183,7 @@ public final class IpCheck {
      * @param counted the header bytes included in the reassembled packet's length field: the IPv4 header, or the IPv6
      *     extension headers
      */
-    private static boolean isFragmentLegal(int protocol, int counted, int offset, int payload, boolean more) {
+    private static boolean isFragmentValid(int protocol, int counted, int offset, int payload, boolean more) {
         return payload > 0
                 && (!more || (payload & 7) == 0)
                 && counted + offset + payload <= MAX_PACKET
@@ -229,7 +229,7 @@ public final class IpCheck {
         return icmpv6Type >= IcmpHeader.V6_ROUTER_SOLICITATION && icmpv6Type <= IcmpHeader.V6_REDIRECT;
     }
 
-    private static boolean areOptionsLegal(Memory memory, int ip, int header) {
+    private static boolean areOptionsValid(Memory memory, int ip, int header) {
         int at = Ipv4Header.LENGTH;
         while (at < header) {
             int kind = Ipv4Header.optionByte(memory, ip, at);

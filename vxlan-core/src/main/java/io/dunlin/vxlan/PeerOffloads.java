@@ -24,9 +24,9 @@ public final class PeerOffloads {
      * that is longer than {@code mtu} was never segmented, so it is marked as a GSO packet if it can be segmented.
      */
     public static void check(PacketBatch batch, int index, int mtu) {
-        boolean isPartial = isUnfinished(batch, index);
+        boolean isPartial = hasPartialChecksum(batch, index);
         if (isPartial) {
-            batch.setChecksumPartial(index, batch.transport(index), checksumAt(batch, index));
+            batch.setChecksumPartial(index, batch.transport(index), checksumOffset(batch, index));
         }
         if (batch.isSuperPacket(index)) {
             if (isPartial) {
@@ -41,18 +41,18 @@ public final class PeerOffloads {
         }
     }
 
-    private static boolean isUnfinished(PacketBatch batch, int index) {
+    private static boolean hasPartialChecksum(PacketBatch batch, int index) {
         int transport = batch.transport(index);
         int protocol = batch.protocol(index);
         return transport != PacketBatch.NO_TRANSPORT
                 && (protocol == IpProtocol.TCP || protocol == IpProtocol.UDP)
-                && batch.memory().u16(checksumAt(batch, index)) == unfinished(batch, index)
+                && batch.memory().u16(checksumOffset(batch, index)) == partialChecksum(batch, index)
                 // a fragment never has a partial checksum, because Linux computes the checksum before fragmenting
                 && !Segmenter.isFragment(batch.memory(), batch.start(index), transport);
     }
 
     /** Returns the value that the checksum field of a TCP or UDP packet holds if the checksum is partial. */
-    static int unfinished(PacketBatch batch, int index) {
+    static int partialChecksum(PacketBatch batch, int index) {
         int ip = batch.start(index);
         int bytes = batch.length(index) - (batch.transport(index) - ip);
         return InternetChecksum.partial(
@@ -60,7 +60,7 @@ public final class PeerOffloads {
     }
 
     /** Returns the offset of the TCP or UDP checksum field. */
-    static int checksumAt(PacketBatch batch, int index) {
+    static int checksumOffset(PacketBatch batch, int index) {
         return batch.transport(index)
                 + (batch.protocol(index) == IpProtocol.TCP ? TcpHeader.CHECKSUM : UdpHeader.CHECKSUM);
     }

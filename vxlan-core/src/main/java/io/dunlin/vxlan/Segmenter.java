@@ -25,15 +25,15 @@ import io.dunlin.vxlan.wire.UdpHeader;
  */
 public final class Segmenter {
     /** The maximum number of bytes that encapsulation prepends to a segment. */
-    private static final int MAX_BEFORE = EspRoom.BEFORE + VxlanEncap.OVERHEAD;
+    private static final int MAX_ENCAPSULATION_LENGTH = EspRoom.BEFORE + VxlanEncap.OVERHEAD;
 
     /** The UDP checksum value that means "no checksum" (RFC 768). */
     private static final int NO_CHECKSUM = 0;
 
     /** A placeholder for the length in the pseudo-header sum; each segment adds its own length later. */
-    private static final int LENGTH_FOLLOWS = 0;
+    private static final int LENGTH_PLACEHOLDER = 0;
 
-    private static final int LAST_ONLY = TcpHeader.FLAG_PSH | TcpHeader.FLAG_FIN;
+    private static final int LAST_SEGMENT_FLAGS = TcpHeader.FLAG_PSH | TcpHeader.FLAG_FIN;
 
     private Segmenter() {}
 
@@ -76,7 +76,7 @@ public final class Segmenter {
             return false;
         }
         int headers = headers(batch, index);
-        return headers <= PacketBatch.HEAD_ROOM - MAX_BEFORE
+        return headers <= PacketBatch.HEAD_ROOM - MAX_ENCAPSULATION_LENGTH
                 && PacketBatch.segmentsOf(batch.length(index) - headers, batch.segmentSize(index))
                         <= PacketBatch.MAX_SEGMENTS;
     }
@@ -175,16 +175,16 @@ public final class Segmenter {
         int sequence = TcpHeader.sequence(memory, tcp);
         int flags = TcpHeader.flags(memory, tcp);
         long sum = TcpHeader.sumOfShared(memory, tcp, header)
-                + InternetChecksum.pseudoHeader(memory, ip, IpProtocol.TCP, LENGTH_FOLLOWS);
+                + InternetChecksum.pseudoHeader(memory, ip, IpProtocol.TCP, LENGTH_PLACEHOLDER);
         int segments = batch.segments(index);
         for (int k = 0; k < segments; k++) {
             int payload = batch.bodyLength(index, k);
-            int here = k == segments - 1 ? flags : flags & ~LAST_ONLY;
+            int segmentFlags = k == segments - 1 ? flags : flags & ~LAST_SEGMENT_FLAGS;
             TcpHeader.setOwn(
                     memory,
                     batch.head(index, k) + before + (tcp - ip),
                     sequence + k * batch.segmentSize(index),
-                    k == 0 ? here : here & ~TcpHeader.FLAG_CWR,
+                    k == 0 ? segmentFlags : segmentFlags & ~TcpHeader.FLAG_CWR,
                     sum
                             + InternetChecksum.word(header + payload)
                             + InternetChecksum.sum(memory, batch.body(index, k), payload));
@@ -195,15 +195,15 @@ public final class Segmenter {
         Memory memory = batch.memory();
         int ip = batch.start(index);
         int udp = batch.transport(index);
-        boolean summed = batch.isChecksumPartial(index) || UdpHeader.checksum(memory, udp) != NO_CHECKSUM;
+        boolean hasChecksum = batch.isChecksumPartial(index) || UdpHeader.checksum(memory, udp) != NO_CHECKSUM;
         long sum = UdpHeader.sumOfPorts(memory, udp)
-                + InternetChecksum.pseudoHeader(memory, ip, IpProtocol.UDP, LENGTH_FOLLOWS);
+                + InternetChecksum.pseudoHeader(memory, ip, IpProtocol.UDP, LENGTH_PLACEHOLDER);
         int segments = batch.segments(index);
         for (int k = 0; k < segments; k++) {
             int header = batch.head(index, k) + before + (udp - ip);
             int length = UdpHeader.LENGTH + batch.bodyLength(index, k);
             UdpHeader.setDatagramLength(memory, header, length);
-            if (summed) {
+            if (hasChecksum) {
                 int checksum = InternetChecksum.finish(sum
                         + 2 * InternetChecksum.word(length)
                         + InternetChecksum.sum(memory, batch.body(index, k), length - UdpHeader.LENGTH));

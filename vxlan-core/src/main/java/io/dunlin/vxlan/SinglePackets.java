@@ -16,10 +16,10 @@ import io.dunlin.vxlan.wire.UdpHeader;
  * (6.6.44 and 6.10.3) reject valid GSO packets, and some accept fewer datagrams per packet than others.
  */
 public final class SinglePackets {
-    private static final int LAST_ONLY = TcpHeader.FLAG_PSH | TcpHeader.FLAG_FIN;
+    private static final int LAST_SEGMENT_FLAGS = TcpHeader.FLAG_PSH | TcpHeader.FLAG_FIN;
 
     /** A placeholder for the length in the pseudo-header sum; each packet adds its own length later. */
-    private static final int LENGTH_FOLLOWS = 0;
+    private static final int LENGTH_PLACEHOLDER = 0;
 
     private SinglePackets() {}
 
@@ -32,7 +32,7 @@ public final class SinglePackets {
             Segmenter.cut(batch, index, 0);
             device.send(batch, index, index + 1);
         } else {
-            sendParts(batch, index, device);
+            sendSegments(batch, index, device);
         }
     }
 
@@ -40,7 +40,7 @@ public final class SinglePackets {
      * Splits a GRO packet back into its segments and sends them individually. Each segment's headers are rebuilt in
      * place from those of the first segment, with updated lengths, sequence numbers, IP identifications and checksums.
      */
-    private static void sendParts(PacketBatch batch, int index, PacketDevice device) {
+    private static void sendSegments(PacketBatch batch, int index, PacketDevice device) {
         Memory memory = batch.memory();
         int ip = batch.start(index);
         int beforeTransport = batch.transport(index) - ip;
@@ -69,13 +69,13 @@ public final class SinglePackets {
                 Ipv6Header.setPayloadLength(memory, at, bytes);
             }
             int payload = batch.length(part) - headers;
-            long sum = InternetChecksum.pseudoHeader(memory, at, protocol, LENGTH_FOLLOWS)
+            long sum = InternetChecksum.pseudoHeader(memory, at, protocol, LENGTH_PLACEHOLDER)
                     + InternetChecksum.word(bytes)
                     + InternetChecksum.sum(memory, at + headers, payload);
             if (tcp) {
                 sum += TcpHeader.sumOfShared(memory, transport, bytes - payload);
                 boolean isLast = next == PacketBatch.NO_PACKET;
-                TcpHeader.setOwn(memory, transport, sequence, isLast ? flags : flags & ~LAST_ONLY, sum);
+                TcpHeader.setOwn(memory, transport, sequence, isLast ? flags : flags & ~LAST_SEGMENT_FLAGS, sum);
                 sequence += payload;
             } else {
                 UdpHeader.setDatagramLength(memory, transport, bytes);

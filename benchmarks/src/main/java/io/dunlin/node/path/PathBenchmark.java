@@ -42,12 +42,12 @@ public class PathBenchmark {
         IPV4("10.0.0.2", "10.0.0.3"),
         IPV6("fd00::2", "fd00::3");
 
-        private final String here;
-        private final String there;
+        private final String localAddress;
+        private final String remoteAddress;
 
-        Version(String here, String there) {
-            this.here = here;
-            this.there = there;
+        Version(String localAddress, String remoteAddress) {
+            this.localAddress = localAddress;
+            this.remoteAddress = remoteAddress;
         }
 
         private byte[] packet(String source, String destination) {
@@ -72,11 +72,11 @@ public class PathBenchmark {
 
     @Setup
     public void build() throws IOException {
-        long hereMac = Frames.macOf(version.here);
-        long thereMac = Frames.macOf(version.there);
-        device = new ReplayDevice(version.packet(version.here, version.there));
-        byte[] datagram =
-                Frames.vxlan(VNI, Frames.ethernet(hereMac, thereMac, version.packet(version.there, version.here)));
+        long hereMac = Frames.macOf(version.localAddress);
+        long thereMac = Frames.macOf(version.remoteAddress);
+        device = new ReplayDevice(version.packet(version.localAddress, version.remoteAddress));
+        byte[] datagram = Frames.vxlan(
+                VNI, Frames.ethernet(hereMac, thereMac, version.packet(version.remoteAddress, version.localAddress)));
         socket = new ReplaySocket(datagram, datagram.length, VTEP);
         outboundBatch = new PacketBatch(BATCH, 65_535);
         inboundBatch = new PacketBatch(BATCH, 65_535);
@@ -90,8 +90,8 @@ public class PathBenchmark {
         table = ForwardingTable.empty().with(edit -> {
             var vni = new Vni(VNI);
             edit.putNetwork(new ForwardingTable.Network(vni, 1450, false, null, null));
-            edit.putRoute(vni, IpAddress.parse(version.here), new Route.Local(device, hereMac));
-            edit.putRoute(vni, IpAddress.parse(version.there), new Route.Remote(VTEP));
+            edit.putRoute(vni, IpAddress.parse(version.localAddress), new Route.Local(device, hereMac));
+            edit.putRoute(vni, IpAddress.parse(version.remoteAddress), new Route.Remote(VTEP));
         });
         outboundBatch();
         inboundBatch();

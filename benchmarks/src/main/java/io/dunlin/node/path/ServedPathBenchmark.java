@@ -58,7 +58,7 @@ public class ServedPathBenchmark {
     private static final int UDP_DESTINATION = 22;
     private static final int FRAME = 8 + 14;
     /** The length of the precomputed random sequence of flows that the benchmark cycles through. */
-    private static final int DRAWN = 1 << 20;
+    private static final int SEQUENCE_LENGTH = 1 << 20;
 
     @Param({"1000", "1000000"})
     private int count;
@@ -70,7 +70,7 @@ public class ServedPathBenchmark {
     private OutboundPath outbound;
     private InboundPath inbound;
     private ForwardingTable table;
-    private int[] drawn;
+    private int[] flowSequence;
     private int next;
     private boolean isInOrder;
     private int waiting;
@@ -79,7 +79,7 @@ public class ServedPathBenchmark {
     @Setup
     public void build() throws IOException {
         int clients = (count + PORTS - 1) / PORTS;
-        drawn = new Random(1).ints(DRAWN, 0, count).toArray();
+        flowSequence = new Random(1).ints(SEQUENCE_LENGTH, 0, count).toArray();
         table = ForwardingTable.empty().with(edit -> {
             edit.putNetwork(new ForwardingTable.Network(NETWORK, 1450, false, null, null));
             edit.putRoute(NETWORK, IpAddress.parse(BACKEND), new Route.Remote(VTEP));
@@ -135,7 +135,7 @@ public class ServedPathBenchmark {
     }
 
     private int flow() {
-        int n = isInOrder ? next : drawn[next & DRAWN - 1];
+        int n = isInOrder ? next : flowSequence[next & SEQUENCE_LENGTH - 1];
         next++;
         return n;
     }
@@ -205,9 +205,9 @@ public class ServedPathBenchmark {
             for (int i = 0; i < waiting; i++) {
                 int n = flow();
                 byte[] packet = packets[n / PORTS];
-                int at = batch.nextStart();
-                batch.memory().put(at, packet, 0, packet.length);
-                batch.memory().u16(at + UDP_SOURCE, FIRST_PORT + n % PORTS);
+                int offset = batch.nextStart();
+                batch.memory().put(offset, packet, 0, packet.length);
+                batch.memory().u16(offset + UDP_SOURCE, FIRST_PORT + n % PORTS);
                 batch.append(packet.length);
             }
             return waiting;
@@ -262,9 +262,9 @@ public class ServedPathBenchmark {
             for (int i = 0; i < waiting; i++) {
                 int n = flow();
                 byte[] datagram = datagrams[n / PORTS];
-                int at = batch.nextStart();
-                batch.memory().put(at, datagram, 0, datagram.length);
-                batch.memory().u16(at + FRAME + UDP_DESTINATION, FIRST_PORT + n % PORTS);
+                int offset = batch.nextStart();
+                batch.memory().put(offset, datagram, 0, datagram.length);
+                batch.memory().u16(offset + FRAME + UDP_DESTINATION, FIRST_PORT + n % PORTS);
                 int index = batch.append(datagram.length);
                 batch.setPeer(index, VTEP.high(), VTEP.low());
             }

@@ -35,8 +35,8 @@ public class SuperPacketPathBenchmark {
     private static final int SEGMENTS = 44;
     private static final int SEGMENT = 1398;
     private static final int VNI = 4096;
-    private static final String HERE = "10.0.0.2";
-    private static final String THERE = "10.0.0.3";
+    private static final String LOCAL_ADDRESS = "10.0.0.2";
+    private static final String REMOTE_ADDRESS = "10.0.0.3";
     private static final IpAddress VTEP = IpAddress.parse("192.0.2.2");
     private static final byte[] TIMESTAMPS = Frames.bytes(1, 1, 8, 10, 0, 0, 0, 1, 0, 0, 0, 2);
     private static final int IP_HEADER = 20;
@@ -53,13 +53,14 @@ public class SuperPacketPathBenchmark {
 
     @Setup
     public void build() throws IOException {
-        long hereMac = Frames.macOf(HERE);
-        long thereMac = Frames.macOf(THERE);
-        device = new ReplayDevice(packet(HERE, THERE, 0, SEGMENTS * SEGMENT), SEGMENT, IP_HEADER);
-        byte[] first = Frames.vxlan(VNI, Frames.ethernet(hereMac, thereMac, packet(THERE, HERE, 0, SEGMENT)));
+        long hereMac = Frames.macOf(LOCAL_ADDRESS);
+        long thereMac = Frames.macOf(REMOTE_ADDRESS);
+        device = new ReplayDevice(packet(LOCAL_ADDRESS, REMOTE_ADDRESS, 0, SEGMENTS * SEGMENT), SEGMENT, IP_HEADER);
+        byte[] first = Frames.vxlan(
+                VNI, Frames.ethernet(hereMac, thereMac, packet(REMOTE_ADDRESS, LOCAL_ADDRESS, 0, SEGMENT)));
         var datagrams = ByteBuffer.allocate(SEGMENTS * first.length);
         for (int k = 0; k < SEGMENTS; k++) {
-            byte[] packet = packet(THERE, HERE, k * SEGMENT, SEGMENT);
+            byte[] packet = packet(REMOTE_ADDRESS, LOCAL_ADDRESS, k * SEGMENT, SEGMENT);
             datagrams.put(Frames.vxlan(VNI, Frames.ethernet(hereMac, thereMac, packet)));
         }
         socket = new ReplaySocket(datagrams.array(), first.length, VTEP);
@@ -75,8 +76,8 @@ public class SuperPacketPathBenchmark {
         table = ForwardingTable.empty().with(edit -> {
             var vni = new Vni(VNI);
             edit.putNetwork(new ForwardingTable.Network(vni, 1450, false, null, null));
-            edit.putRoute(vni, IpAddress.parse(HERE), new Route.Local(device, hereMac));
-            edit.putRoute(vni, IpAddress.parse(THERE), new Route.Remote(VTEP));
+            edit.putRoute(vni, IpAddress.parse(LOCAL_ADDRESS), new Route.Local(device, hereMac));
+            edit.putRoute(vni, IpAddress.parse(REMOTE_ADDRESS), new Route.Remote(VTEP));
         });
         outboundSuperPacket();
         inboundSuperPacket();

@@ -82,10 +82,10 @@ final class Namespaces {
     }
 
     /** Returns the names of all namespaces that start with the given prefix. */
-    static List<String> all(String beginning) throws IOException {
+    static List<String> all(String namePrefix) throws IOException {
         var names = new ArrayList<String>();
         if (Files.isDirectory(DIRECTORY)) {
-            try (var found = Files.newDirectoryStream(DIRECTORY, beginning + "*")) {
+            try (var found = Files.newDirectoryStream(DIRECTORY, namePrefix + "*")) {
                 found.forEach(path -> names.add(path.getFileName().toString()));
             }
         }

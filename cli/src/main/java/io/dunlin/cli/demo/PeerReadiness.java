@@ -57,7 +57,10 @@ final class PeerReadiness {
         return status.networks().stream()
                 .filter(network -> network.name().equals(Topology.BACKEND))
                 .flatMap(network -> network.endpoints().stream())
-                .collect(Collectors.toMap(StatusReply.Place::name, StatusReply.Place::addresses, (first, _) -> first));
+                .collect(Collectors.toMap(
+                        StatusReply.EndpointLocation::name,
+                        StatusReply.EndpointLocation::addresses,
+                        (first, _) -> first));
     }
 
     private StatusReply status() throws IOException {

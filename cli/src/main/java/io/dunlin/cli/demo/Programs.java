@@ -26,10 +26,10 @@ final class Programs implements AutoCloseable {
     private boolean closed;
 
     /** Thrown when a child process cannot be started or is stopped because the demo is shutting down. */
-    static final class Stopped extends IOException {
+    static final class StoppedException extends IOException {
         private static final long serialVersionUID = 1;
 
-        Stopped() {
+        StoppedException() {
             super("stopped");
         }
     }
@@ -69,7 +69,7 @@ final class Programs implements AutoCloseable {
                 throw new IOException(String.join(" ", command) + ": timed out after " + timeout.toSeconds() + " s");
             }
             if (isClosed()) {
-                throw new Stopped(); // the shutdown stopped the program, so ignore its exit code
+                throw new StoppedException(); // the shutdown stopped the program, so ignore its exit code
             }
             var took = Duration.ofNanos(System.nanoTime() - start);
             return new Outcome(command, process.exitValue(), text(output), text(errors), took);
@@ -94,7 +94,7 @@ final class Programs implements AutoCloseable {
     Process start(ProcessBuilder program) throws IOException {
         synchronized (running) {
             if (closed) {
-                throw new Stopped();
+                throw new StoppedException();
             }
             running.removeIf(process -> !process.isAlive());
             var process = program.start();
@@ -128,13 +128,13 @@ final class Programs implements AutoCloseable {
 
     @Override
     public void close() {
-        List<Process> left;
+        List<Process> remaining;
         synchronized (running) {
             closed = true;
-            left = running.stream().filter(Process::isAlive).toList();
+            remaining = running.stream().filter(Process::isAlive).toList();
         }
-        left.forEach(Process::destroy); // signal all of them first, so that they exit in parallel
-        left.forEach(this::stop);
+        remaining.forEach(Process::destroy); // signal all of them first, so that they exit in parallel
+        remaining.forEach(this::stop);
     }
 
     private static FutureTask<String> captured(InputStream stream) {

@@ -111,7 +111,7 @@ final class ServiceCheck {
     void checkFailover(Runnable kill, Topology.Workload victim, List<Topology.Workload> others, DemoReport report)
             throws IOException {
         var requests = new LinkedBlockingQueue<Request>();
-        var asking = Thread.ofVirtual().start(() -> requestContinuously(requests));
+        var requester = Thread.ofVirtual().start(() -> requestContinuously(requests));
         try {
             var before = new ArrayList<Request>();
             while (before.size() < REQUESTS_BEFORE_KILL) {
@@ -132,11 +132,11 @@ final class ServiceCheck {
                 (request.beganNanos() - found < 0 ? meanwhile : after).add(request);
             }
             var answers = after.stream().map(Request::answer).toList();
-            boolean inTurn = isRoundRobin(answers, names(others));
+            boolean isBalanced = isRoundRobin(answers, names(others));
             add(
                     report,
                     "kill -9 of " + victim.host() + "'s node, the leader",
-                    lost(before) == 0 && inTurn,
+                    lost(before) == 0 && isBalanced,
                     String.format(
                             Locale.ROOT,
                             "detected after %.1f s: %d of %d requests lost until then, %d of %d afterwards: %s",
@@ -145,9 +145,9 @@ final class ServiceCheck {
                             meanwhile.size(),
                             lost(after),
                             after.size(),
-                            inTurn ? text(answers.subList(0, others.size())) + " in turn" : text(answers)));
+                            isBalanced ? text(answers.subList(0, others.size())) + " in turn" : text(answers)));
         } finally {
-            asking.interrupt();
+            requester.interrupt();
         }
     }
 

@@ -45,9 +45,9 @@ final class SwarmSetup {
         Workload first = topology.onNodes().getFirst();
         String name = role + "-token";
         Path token = lab.state().resolve(name);
-        String ask = "swarm join-token --quiet " + role;
-        console.show(first.host(), ask + " > " + name);
-        Files.writeString(token, console.run(first.host(), ask));
+        String tokenCommand = "swarm join-token --quiet " + role;
+        console.show(first.host(), tokenCommand + " > " + name);
+        Files.writeString(token, console.run(first.host(), tokenCommand));
         String join = "swarm join --token-file %s " + first.vtep();
         console.show(joiners.getFirst().host(), join.formatted(name) + also(joiners));
         return joiners.stream()

@@ -51,8 +51,8 @@ public final class GossipAgent {
         var events = new EventLines(out);
         try {
             // start without seeds and join afterwards, so that the result of the join can be reported
-            GossipConfig alone = config.seeds(List.of());
-            var agent = new GossipAgent(Gossip.start(alone, new EventPrinter(events)), events);
+            GossipConfig withoutSeeds = config.seeds(List.of());
+            var agent = new GossipAgent(Gossip.start(withoutSeeds, new EventPrinter(events)), events);
             events.event("ready")
                     .with("addr", HostPort.text(agent.gossip.local().address()))
                     .emit();
@@ -150,7 +150,7 @@ public final class GossipAgent {
                 execute(line.strip());
             }
         } catch (IOException e) {
-            refuse("standard input", e);
+            reject("standard input", e);
         }
     }
 
@@ -171,15 +171,15 @@ public final class GossipAgent {
                 case "keyring" -> keyring(rest);
                 case "stats" -> printStats();
                 case "leave" -> close();
-                default -> refuse("", new BadInput("unknown command: expected one of " + COMMANDS));
+                default -> reject("", new BadInput("unknown command: expected one of " + COMMANDS));
             }
         } catch (BadInput | IllegalArgumentException | IllegalStateException e) {
-            refuse(words[0], e);
+            reject(words[0], e);
         }
     }
 
     /** Reports a failed command. The arguments are omitted because they may contain a key. */
-    private void refuse(String command, Throwable failure) {
+    private void reject(String command, Throwable failure) {
         events.event("refused")
                 .with("command", command)
                 .with("err", OneLine.of(failure))
@@ -214,7 +214,7 @@ public final class GossipAgent {
             if (delivery != Gossip.Delivery.DELIVERED) {
                 String outcome =
                         delivery == null ? "closed" : delivery.toString().toLowerCase(Locale.ROOT);
-                refuse("reliable", new BadInput("to \"" + OneLine.of(name) + "\": " + outcome.replace('_', ' ')));
+                reject("reliable", new BadInput("to \"" + OneLine.of(name) + "\": " + outcome.replace('_', ' ')));
             }
         });
     }

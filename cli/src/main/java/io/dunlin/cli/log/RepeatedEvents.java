@@ -68,15 +68,15 @@ final class RepeatedEvents {
 
     /** Expires the events first seen at least a minute ago, and returns a summary for each one that was repeated. */
     List<LogRecord> due(Instant now) {
-        return take(now.minus(WINDOW), now);
+        return expire(now.minus(WINDOW), now);
     }
 
     /** Expires all events and returns their summaries. Called at shutdown. */
     List<LogRecord> drain(Instant now) {
-        return take(Instant.MAX, now);
+        return expire(Instant.MAX, now);
     }
 
-    private List<LogRecord> take(Instant until, Instant now) {
+    private List<LogRecord> expire(Instant until, Instant now) {
         var counts = new ArrayList<LogRecord>();
         recent.entrySet().removeIf(entry -> {
             Occurrences occurrences = entry.getValue();

@@ -89,7 +89,7 @@ public final class NetworkText {
         return lines;
     }
 
-    private static String usage(PoolsReply.Figures pool) {
+    private static String usage(PoolsReply.PoolUsage pool) {
         return pool.pool() + ": " + pool.granted() + " of " + pool.size() + " granted, " + pool.quarantined()
                 + " in quarantine";
     }

@@ -69,7 +69,7 @@ public final class ServiceText {
 
     private static String published(ServicesReply.Service service) {
         PublishedPorts ports = service.endpoint();
-        return ports == null ? "" : ports.text();
+        return ports == null ? "" : ports.format();
     }
 
     private static String count(ServicesReply.Tasks tasks) {

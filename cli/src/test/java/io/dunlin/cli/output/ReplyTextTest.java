@@ -79,9 +79,9 @@ class ReplyTextTest {
 
     @Test
     void poolsAreFollowedByNetworksAndTheirSubnets() {
-        var subnet = new PoolsReply.Figures("10.0.0.0/24", "253", "1", "0", "252");
+        var subnet = new PoolsReply.PoolUsage("10.0.0.0/24", "253", "1", "0", "252");
         var pools = new PoolsReply(
-                List.of(new PoolsReply.Figures("VNIs 4096 to 16777215", "16773120", "0", "0", "16773120")),
+                List.of(new PoolsReply.PoolUsage("VNIs 4096 to 16777215", "16773120", "0", "0", "16773120")),
                 List.of(new PoolsReply.Network(
                         "backend", 7, List.of("10.0.0.0/24"), false, false, "n", List.of(subnet))));
         assertThat(NetworkText.pools(pools))

@@ -38,7 +38,7 @@ public record StoredAddresses(Path file, String node, IpamConfig ranges, long ti
                     + ", encrypted "
                     + record.isEncrypted() + ", internal " + record.isInternal() + ", owner " + record.owner()
                     + ", since "
-                    + Instant.ofEpochMilli(record.sinceMillis()));
+                    + Instant.ofEpochMilli(record.createdAtMillis()));
             ledger.allocations(name)
                     .forEach((holder, holding) -> lines.add("  " + holder.name() + " of " + holder.node() + " has "
                             + holding.addresses() + " by attempt " + holding.attempt()));

@@ -36,18 +36,18 @@ final class ClientConnection implements Response.Client {
     /** Returns the request, or empty if the client sent none or the request was rejected for its size. */
     Optional<JsonNode> read() throws IOException {
         try {
-            Optional<String> first = server.within(channel, lines::read);
+            Optional<String> first = server.withTimeout(channel, lines::read);
             if (first.isEmpty()) {
                 return Optional.empty();
             }
             framing = Framing.of(first.get());
-            return Optional.of(server.within(channel, () -> framing.request(first.get(), lines)));
+            return Optional.of(server.withTimeout(channel, () -> framing.request(first.get(), lines)));
         } catch (JacksonException e) {
             throw new BadInput("not JSON: " + describe(e), e);
         } catch (LineTooLongException e) {
             sendError(HttpStatus.BAD_REQUEST, TOO_LARGE);
             channel.shutdownOutput();
-            return server.within(channel, () -> {
+            return server.withTimeout(channel, () -> {
                 lines.drain();
                 return Optional.empty();
             });
@@ -89,7 +89,7 @@ final class ClientConnection implements Response.Client {
     private void write(HttpStatus status, String line) throws IOException {
         String text = isHeadSent ? line : framing.head(status) + line;
         isHeadSent = true;
-        server.within(channel, () -> {
+        server.withTimeout(channel, () -> {
             lines.write(text);
             return true;
         });

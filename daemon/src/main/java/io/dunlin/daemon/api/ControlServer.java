@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>It waits in the kernel's backlog until fewer than {@link #MAX_CONNECTIONS} are being served.
  *   <li>{@link ClientConnection} reads the request. A client that stalls here is disconnected if others are waiting.
  *   <li>The request's name is looked up in the {@link RouteTable}.
- *   <li>The request waits for a place in its {@link Lane}. Queries have their own, so that {@code status} responds while commands wait for a quorum.
+ *   <li>The request waits for a place in its {@link ConcurrencyLimiter}. Queries have their own, so that {@code status} responds while commands wait for a quorum.
  *   <li>The {@link Route} binds the JSON to a record and calls the handler, and the reply is sent.
  * </ol>
  */
@@ -69,9 +69,9 @@ public final class ControlServer implements AutoCloseable {
             "\"control\" in the configuration file, or XDG_RUNTIME_DIR",
             "another name or \"control\" path");
 
-    private final Lane queries = new Lane(MAX_QUERIES);
-    private final Lane commands = new Lane(MAX_COMMANDS);
-    private final Lane streams = new Lane(MAX_STREAMS);
+    private final ConcurrencyLimiter queries = new ConcurrencyLimiter(MAX_QUERIES);
+    private final ConcurrencyLimiter commands = new ConcurrencyLimiter(MAX_COMMANDS);
+    private final ConcurrencyLimiter streams = new ConcurrencyLimiter(MAX_STREAMS);
     private final ErrorLog errors = new ErrorLog("control socket");
     private volatile Routing routing;
     private @Nullable LocalServer server;
@@ -195,14 +195,14 @@ public final class ControlServer implements AutoCloseable {
         if (route.kind() != Operation.Kind.QUERY && client.isReadOnly()) {
             throw new BadInput("request " + route.name() + " cannot be sent with GET: use POST");
         }
-        Lane lane = switch (route.kind()) {
+        ConcurrencyLimiter lane = switch (route.kind()) {
             case QUERY -> queries;
             case COMMAND -> commands;
             case STREAM -> streams;
         };
         if (route.kind() != Operation.Kind.STREAM) {
-            lane.enter(server, channel);
-        } else if (!lane.tryEnter(channel)) {
+            lane.acquire(server, channel);
+        } else if (!lane.tryAcquire(channel)) {
             client.sendError(
                     HttpStatus.SERVICE_UNAVAILABLE,
                     MAX_STREAMS
@@ -218,7 +218,7 @@ public final class ControlServer implements AutoCloseable {
                     .handle(request)
                     .sendTo(client);
         } finally {
-            lane.leave(channel);
+            lane.release(channel);
         }
     }
 

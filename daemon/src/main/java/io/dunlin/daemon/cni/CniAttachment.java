@@ -50,8 +50,8 @@ record CniAttachment(String configuration, String container, String network, Obj
 
     /** Returns whether the namespace path still refers to the container's namespace. */
     boolean hasNamespace() {
-        long now = inode(namespace());
-        return now != NONE && now == inode;
+        long currentInode = inode(namespace());
+        return currentInode != NONE && currentInode == inode;
     }
 
     /** Returns a copy with the allocated addresses, so that the container gets the same ones after a node restart. */

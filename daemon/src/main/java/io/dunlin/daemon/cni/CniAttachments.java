@@ -22,15 +22,15 @@ import java.util.function.UnaryOperator;
 /** Attaches containers to overlay networks and detaches them. */
 final class CniAttachments {
     private final NetworkReconciler networks;
-    private final JoinPolicy participation;
+    private final JoinPolicy joinPolicy;
     private final CniState state;
 
     /** The names of the networks that were created implicitly when a container was attached. */
     private final Set<String> created = new HashSet<>(); // guarded by this
 
-    CniAttachments(NetworkReconciler networks, JoinPolicy participation, CniState state) {
+    CniAttachments(NetworkReconciler networks, JoinPolicy joinPolicy, CniState state) {
         this.networks = networks;
-        this.participation = participation;
+        this.joinPolicy = joinPolicy;
         this.state = state;
     }
 
@@ -38,7 +38,7 @@ final class CniAttachments {
     synchronized void restore(Consumer<String> log) {
         for (CniAttachment each : state.all()) {
             if (!each.hasNamespace()) {
-                forget(each, log); // the container no longer exists, for example after a reboot
+                discard(each, log); // the container no longer exists, for example after a reboot
                 continue;
             }
             if (isDesired(networks.wanted(), each)) {
@@ -56,7 +56,7 @@ final class CniAttachments {
         }
     }
 
-    private void forget(CniAttachment attachment, Consumer<String> log) {
+    private void discard(CniAttachment attachment, Consumer<String> log) {
         try {
             state.remove(attachment);
         } catch (IOException e) { // a full disk must not prevent the other containers from being restored
@@ -86,7 +86,7 @@ final class CniAttachments {
     }
 
     private DesiredState joined(DesiredState desired, String network) {
-        DesiredState inSwarm = participation.joined(desired, network);
+        DesiredState inSwarm = joinPolicy.joined(desired, network);
         return inSwarm.network(network).isPresent() ? inSwarm : inSwarm.create(NetworkSpec.named(network));
     }
 
@@ -116,7 +116,7 @@ final class CniAttachments {
      * command, or if it has services.
      */
     private DesiredState left(DesiredState desired, String network) {
-        DesiredState left = participation.left(desired, network);
+        DesiredState left = joinPolicy.left(desired, network);
         boolean isOnlyForContainers = created.contains(network)
                 && left.network(network).stream()
                         .allMatch(existing -> existing.services().isEmpty());
@@ -146,7 +146,7 @@ final class CniAttachments {
         Optional<Attached> existing = attached(attachment);
         if (existing.isEmpty()) {
             String reason = networks.pendingReason(
-                            new StateDiff.Item(StateDiff.Kind.ENDPOINT, attachment.network(), attachment.name()))
+                            new StateDiff.ResourceId(StateDiff.Kind.ENDPOINT, attachment.network(), attachment.name()))
                     .orElse("it was removed immediately after it was created");
             applyRemoval(desired -> without(desired, attachment));
             throw new CniException(CniException.TRY_AGAIN_LATER, "endpoint " + attachment.name() + ": " + reason);
@@ -182,7 +182,7 @@ final class CniAttachments {
         return find(configuration, container, device)
                 .flatMap(this::attached)
                 .orElseThrow(() -> new CniException(
-                        CniException.NOT_AS_ATTACHED,
+                        CniException.ATTACHMENT_MISMATCH,
                         "container " + container + " has no interface " + device + " in network " + configuration));
     }
 
@@ -207,7 +207,7 @@ final class CniAttachments {
     record ValidAttachment(String container, String device) {}
 
     /** Removes the attachments of a network configuration that the runtime does not list as valid (CNI GC). */
-    synchronized void collect(String configuration, List<ValidAttachment> valid) throws IOException {
+    synchronized void collectGarbage(String configuration, List<ValidAttachment> valid) throws IOException {
         for (CniAttachment each : state.all()) {
             if (each.configuration().equals(configuration)
                     && !valid.contains(new ValidAttachment(each.container(), each.device()))) {

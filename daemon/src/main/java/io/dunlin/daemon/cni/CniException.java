@@ -13,7 +13,7 @@ final class CniException extends Exception {
      * The error code for an interface that is missing or does not match its recorded attachment. Codes from 100 up are
      * plugin-specific.
      */
-    static final int NOT_AS_ATTACHED = 100;
+    static final int ATTACHMENT_MISMATCH = 100;
 
     private final int code;
 

@@ -58,7 +58,7 @@ record CniHandler(CniAttachments attachments) {
             case "DEL" -> attachments.remove(call.configuration(), call.container(), call.device());
             case "CHECK" ->
                 InterfaceCheck.require(attachments.check(call.configuration(), call.container(), call.device()));
-            case "GC" -> attachments.collect(call.configuration(), valid(call));
+            case "GC" -> attachments.collectGarbage(call.configuration(), valid(call));
             case "STATUS" -> {} // nothing to check: a node that can respond is ready
             default ->
                 throw new CniException(

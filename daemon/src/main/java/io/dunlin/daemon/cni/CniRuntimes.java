@@ -22,10 +22,10 @@ public record CniRuntimes(Path directory) implements Integration {
 
     @Override
     public ClusterMode.Session startSession(
-            JoinPolicy participation, NetworkReconciler networks, NodePlan plan, Consumer<String> log) {
+            JoinPolicy joinPolicy, NetworkReconciler networks, NodePlan plan, Consumer<String> log) {
         Path file = directory.resolve(STATE);
         try {
-            var attachments = new CniAttachments(networks, participation, new CniState(file));
+            var attachments = new CniAttachments(networks, joinPolicy, new CniState(file));
             attachments.restore(log);
             return () -> List.of(new CniHandler(attachments).route());
         } catch (IOException e) {

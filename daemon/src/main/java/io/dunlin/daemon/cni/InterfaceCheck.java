@@ -36,7 +36,7 @@ final class InterfaceCheck {
         }
         if (fault.isPresent()) {
             throw new CniException(
-                    CniException.NOT_AS_ATTACHED,
+                    CniException.ATTACHMENT_MISMATCH,
                     "interface " + attachment.device() + " of container " + attachment.container() + " " + fault.get());
         }
     }

@@ -66,7 +66,7 @@ public final class PlanCheck {
                     .findFirst()
                     .ifPresent(endpoint -> {
                         throw new BadInput(
-                                endpoint.place() + "endpoint \"" + endpoint.name()
+                                endpoint.errorPrefix() + "endpoint \"" + endpoint.name()
                                         + "\" needs a TUN device, which \"socket: portable\" does not support: remove the endpoint or the socket setting");
                     });
         }
@@ -80,15 +80,15 @@ public final class PlanCheck {
         var ports = new HashMap<String, String>();
         for (var network : plan.networks()) {
             String name = network.spec().name();
-            String first = names.put(name, network.place());
+            String first = names.put(name, network.errorPrefix());
             if (first != null) {
-                throw new BadInput(network.place() + "network \"" + name + "\" is already defined ("
+                throw new BadInput(network.errorPrefix() + "network \"" + name + "\" is already defined ("
                         + withoutColon(first) + "): use a unique name");
             }
             @Nullable Vni vni = network.spec().vni();
             String other = vni == null ? null : vnis.put(vni.value(), name);
             if (other != null) {
-                throw new BadInput(network.place() + "VNI " + vni + " of network \"" + name
+                throw new BadInput(network.errorPrefix() + "VNI " + vni + " of network \"" + name
                         + "\" is already used by network \"" + other + "\": use a unique VNI");
             }
             subnets(network);
@@ -109,13 +109,13 @@ public final class PlanCheck {
             String owner = "service \"" + port.spec().service() + "\"";
             PublishedPort requested = port.spec().port();
             if (requested.published() == 0 && !requested.isOnHost()) {
-                throw new BadInput(port.place() + owner + " publishes " + requested
+                throw new BadInput(port.errorPrefix() + owner + " publishes " + requested
                         + " without a host port: specify one, as in 8080:80 (only swarm managers assign host ports)");
             }
             String other = taken.put(port.name(), owner);
             if (other != null) {
-                throw new BadInput(port.place() + "port " + port.name() + " of " + owner + " is already in use by "
-                        + other + ": choose another port");
+                throw new BadInput(port.errorPrefix() + "port " + port.name() + " of " + owner
+                        + " is already in use by " + other + ": choose another port");
             }
         }
     }
@@ -156,7 +156,7 @@ public final class PlanCheck {
         for (Cidr subnet : network.spec().subnets()) {
             IpAddress own = dataPath();
             if (subnet.contains(own)) {
-                throw new BadInput(network.place() + "subnet " + subnet + " contains the data-path address " + own
+                throw new BadInput(network.errorPrefix() + "subnet " + subnet + " contains the data-path address " + own
                         + ": overlay and underlay addresses must not overlap");
             }
         }
@@ -169,12 +169,12 @@ public final class PlanCheck {
         var spec = network.spec();
         int overhead = InnerMtu.overhead(underlay, dataPath().isIpv4(), spec.isEncrypted());
         if (spec.mtu() > underlay - overhead) {
-            throw new BadInput(network.place() + "inner MTU " + spec.mtu() + " does not fit: underlay " + underlay
+            throw new BadInput(network.errorPrefix() + "inner MTU " + spec.mtu() + " does not fit: underlay " + underlay
                     + " − " + overhead + " leaves " + (underlay - overhead));
         }
         for (Cidr subnet : spec.subnets()) {
             if (!subnet.base().isIpv4() && underlay - overhead < IPV6_MINIMUM_MTU) {
-                throw new BadInput(network.place() + "underlay MTU " + underlay + " − " + overhead + " leaves "
+                throw new BadInput(network.errorPrefix() + "underlay MTU " + underlay + " − " + overhead + " leaves "
                         + (underlay - overhead) + ", less than the " + IPV6_MINIMUM_MTU + " that IPv6 (" + subnet
                         + ") needs");
             }
@@ -187,12 +187,12 @@ public final class PlanCheck {
         }
         String name = network.spec().name();
         if (network.hasGateway()) {
-            throw new BadInput(network.place() + "network \"" + name
+            throw new BadInput(network.errorPrefix() + "network \"" + name
                     + "\" is internal and cannot have a gateway: remove \"gateway\" or \"internal\"");
         }
         for (var endpoint : network.endpoints()) {
             if (network.options(endpoint).hasGateway()) {
-                throw new BadInput(endpoint.place() + "network \"" + name + "\" is internal, so endpoint \""
+                throw new BadInput(endpoint.errorPrefix() + "network \"" + name + "\" is internal, so endpoint \""
                         + endpoint.name() + "\" cannot have a gateway: remove its \"gateway\"");
             }
         }
@@ -203,9 +203,14 @@ public final class PlanCheck {
         var addresses = new HashMap<IpAddress, String>();
         for (var endpoint : network.endpoints()) {
             String name = endpoint.spec().name();
-            name(network, new Named("endpoint", name, endpoint.place()), names);
+            name(network, new Named("endpoint", name, endpoint.errorPrefix()), names);
             addresses(
-                    network, endpoint.place(), "endpoint", name, endpoint.spec().addresses(), addresses);
+                    network,
+                    endpoint.errorPrefix(),
+                    "endpoint",
+                    name,
+                    endpoint.spec().addresses(),
+                    addresses);
             device(endpoint);
             routes(endpoint);
             tun(endpoint);
@@ -214,10 +219,16 @@ public final class PlanCheck {
             String name = remote.spec().name();
             if (remote.spec().addresses().isEmpty()) {
                 throw new BadInput(
-                        remote.place() + "endpoint \"" + name + "\" has no address (e.g. addresses: [10.0.0.2])");
+                        remote.errorPrefix() + "endpoint \"" + name + "\" has no address (e.g. addresses: [10.0.0.2])");
             }
-            name(network, new Named("endpoint", name, remote.place()), names);
-            addresses(network, remote.place(), "endpoint", name, remote.spec().addresses(), addresses);
+            name(network, new Named("endpoint", name, remote.errorPrefix()), names);
+            addresses(
+                    network,
+                    remote.errorPrefix(),
+                    "endpoint",
+                    name,
+                    remote.spec().addresses(),
+                    addresses);
             vtep(remote);
         }
         services(network, addresses);
@@ -228,8 +239,14 @@ public final class PlanCheck {
         var names = new HashMap<String, Named>();
         for (var service : network.services()) {
             String name = service.spec().name();
-            name(network, new Named("service", name, service.place()), names);
-            addresses(network, service.place(), "service", name, service.spec().vips(), addresses);
+            name(network, new Named("service", name, service.errorPrefix()), names);
+            addresses(
+                    network,
+                    service.errorPrefix(),
+                    "service",
+                    name,
+                    service.spec().vips(),
+                    addresses);
         }
     }
 
@@ -308,7 +325,7 @@ public final class PlanCheck {
         };
         String other = devices.put(where + " " + spec.device(), spec.name());
         if (other != null) {
-            throw new BadInput(endpoint.place() + "device " + spec.device() + " in " + where
+            throw new BadInput(endpoint.errorPrefix() + "device " + spec.device() + " in " + where
                     + " is already used by endpoint \"" + other + "\": set a different \"device\" for one of them");
         }
     }
@@ -318,7 +335,7 @@ public final class PlanCheck {
         if (spec.place() instanceof EndpointSpec.Place.InMemory) {
             return;
         }
-        String owner = endpoint.place() + "endpoint \"" + spec.name() + "\"";
+        String owner = endpoint.errorPrefix() + "endpoint \"" + spec.name() + "\"";
         if (!DEVICE.matcher(spec.device()).matches()) {
             throw new BadInput(owner + ": device name \"" + spec.device()
                     + "\" must be 1 to 15 printable ASCII characters, without space, \"/\", \":\" and \"%\"");
@@ -335,7 +352,7 @@ public final class PlanCheck {
             boolean ipv4 = route.base().isIpv4();
             if (!endpoint.spec().addresses().isEmpty()
                     && endpoint.spec().addresses().stream().noneMatch(address -> address.isIpv4() == ipv4)) {
-                throw new BadInput(endpoint.place() + "route " + route + " needs an " + (ipv4 ? "IPv4" : "IPv6")
+                throw new BadInput(endpoint.errorPrefix() + "route " + route + " needs an " + (ipv4 ? "IPv4" : "IPv6")
                         + " address, but endpoint \"" + endpoint.spec().name() + "\" has "
                         + endpoint.spec().addresses());
             }
@@ -346,19 +363,19 @@ public final class PlanCheck {
         @Nullable IpAddress vtep = remote.spec().vtep();
         IpAddress own = dataPath();
         if (vtep == null) {
-            throw new BadInput(remote.place() + "\"vtep\" is missing (e.g. vtep: 192.168.39.2)");
+            throw new BadInput(remote.errorPrefix() + "\"vtep\" is missing (e.g. vtep: 192.168.39.2)");
         }
         if (!isUnicast(vtep)) {
-            throw new BadInput(remote.place() + "VTEP " + vtep + " is not a unicast address");
+            throw new BadInput(remote.errorPrefix() + "VTEP " + vtep + " is not a unicast address");
         }
         if (vtep.equals(own)) {
-            throw new BadInput(
-                    remote.place() + "VTEP " + vtep + " is this node's own data-path address: list the endpoint under"
-                            + " \"endpoints\", or specify the VTEP of its host");
+            throw new BadInput(remote.errorPrefix() + "VTEP " + vtep
+                    + " is this node's own data-path address: list the endpoint under"
+                    + " \"endpoints\", or specify the VTEP of its host");
         }
         if (vtep.isIpv4() != own.isIpv4()) {
-            throw new BadInput(remote.place() + "VTEP " + vtep + " cannot be reached from the data-path address " + own
-                    + ": both must be IPv4 or both IPv6");
+            throw new BadInput(remote.errorPrefix() + "VTEP " + vtep + " cannot be reached from the data-path address "
+                    + own + ": both must be IPv4 or both IPv6");
         }
     }
 

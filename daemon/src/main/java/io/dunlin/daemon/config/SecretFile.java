@@ -32,7 +32,7 @@ public final class SecretFile {
      * @param hint instructions for creating the file, shown if it does not exist
      * @throws BadInput if the file cannot be read
      */
-    public static byte[] read(Path file, int most, String hint) {
+    public static byte[] read(Path file, int maxBytes, String hint) {
         if (Files.isDirectory(file)) {
             throw new BadInput("key file " + file + " is a directory: specify the file that contains the key");
         }
@@ -42,7 +42,7 @@ public final class SecretFile {
                         + " is a device or pipe that other users can access: specify a regular file");
             }
             try (var in = Files.newInputStream(file)) {
-                return in.readNBytes(most + 1);
+                return in.readNBytes(maxBytes + 1);
             }
         } catch (NoSuchFileException e) {
             throw new BadInput("key file " + file + " does not exist: " + hint, e);

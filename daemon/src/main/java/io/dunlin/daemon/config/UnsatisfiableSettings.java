@@ -91,13 +91,13 @@ public final class UnsatisfiableSettings {
         if (needsAllocator || base.isMulticastAddress() || base.isLoopbackAddress()) {
             new AddressPlan(Subnet.parse(subnet.toString()), null, null)
                     .refusal()
-                    .ifPresent(refusal -> found.add(network.place() + "network \"" + network.name() + "\": "
+                    .ifPresent(refusal -> found.add(network.errorPrefix() + "network \"" + network.name() + "\": "
                             + refusal.message() + ": choose another subnet"));
         }
     }
 
     private void endpoint(DesiredNetwork network, DesiredNetwork.Endpoint endpoint) {
-        String prefix = endpoint.place() + "endpoint \"" + endpoint.name() + "\": ";
+        String prefix = endpoint.errorPrefix() + "endpoint \"" + endpoint.name() + "\": ";
         if (endpoint.spec().device().equals("lo")) {
             found.add(prefix + "device lo already exists in every namespace: choose another name");
         }
@@ -121,7 +121,7 @@ public final class UnsatisfiableSettings {
         if (requested.protocol() == IpProtocol.UDP
                 && requested.published() == plan.node().port()
                 && isOnDataPath) {
-            found.add(port.place() + "published port " + port.name()
+            found.add(port.errorPrefix() + "published port " + port.name()
                     + " is this node's data-path port: choose another one");
         }
     }
@@ -137,7 +137,7 @@ public final class UnsatisfiableSettings {
             if (subnet.base().isIpv4()) {
                 long usable = (1L << (subnet.base().bits() - subnet.prefix())) - RESERVED_IPV4;
                 if (needed > usable) {
-                    found.add(network.place() + "network \"" + network.name() + "\" needs " + needed
+                    found.add(network.errorPrefix() + "network \"" + network.name() + "\" needs " + needed
                             + " addresses, but subnet " + subnet + " has " + usable + ": choose a larger one");
                 }
             }

@@ -55,7 +55,7 @@ public record FileReload(Supplier<NodePlan> file, PlanRules rules, NetworkReconc
     }
 
     /** A network, endpoint or service that is still pending, and the reason. */
-    public record Waiting(StateDiff.Item item, String why) {}
+    public record Waiting(StateDiff.ResourceId item, String why) {}
 
     /**
      * Returns what {@link #run} would do, without changing anything.
@@ -64,9 +64,10 @@ public record FileReload(Supplier<NodePlan> file, PlanRules rules, NetworkReconc
      */
     public Outcome check() {
         NodePlan plan = read();
-        DesiredState now = networks.wanted();
+        DesiredState current = networks.wanted();
         return new Outcome(
-                StateDiff.between(now.networks(), rules.reload(now, plan).networks()),
+                StateDiff.between(
+                        current.networks(), rules.reload(current, plan).networks()),
                 rules.needsRestart(plan),
                 List.of());
     }
@@ -89,10 +90,10 @@ public record FileReload(Supplier<NodePlan> file, PlanRules rules, NetworkReconc
                 .map(ReconcileLoop.Progress::tried)
                 .toList());
         var waiting = new ArrayList<Waiting>();
-        for (StateDiff.Item item : change.progress().keySet()) {
+        for (StateDiff.ResourceId item : change.progress().keySet()) {
             networks.pendingReason(item).ifPresent(why -> waiting.add(new Waiting(item, why)));
         }
-        return new Outcome(change.difference(), rules.needsRestart(plan), waiting);
+        return new Outcome(change.diff(), rules.needsRestart(plan), waiting);
     }
 
     private NodePlan read() {
@@ -102,9 +103,9 @@ public record FileReload(Supplier<NodePlan> file, PlanRules rules, NetworkReconc
         return plan;
     }
 
-    private static void await(List<CompletableFuture<@Nullable Void>> some) throws InterruptedException {
+    private static void await(List<CompletableFuture<@Nullable Void>> futures) throws InterruptedException {
         try {
-            CompletableFuture.allOf(some.toArray(CompletableFuture[]::new))
+            CompletableFuture.allOf(futures.toArray(CompletableFuture[]::new))
                     .get(APPLY_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException | ExecutionException e) {
             // Safe to ignore: the caller reports the reason for each resource that is still pending.

@@ -32,7 +32,7 @@ public record PlanRules(NodePlan plan) implements DesiredState.Rules {
     }
 
     @Override
-    public List<String> deadEnds(List<DesiredNetwork> networks) {
+    public List<String> unsatisfiable(List<DesiredNetwork> networks) {
         return UnsatisfiableSettings.ofNetworks(plan.networks(networks));
     }
 
@@ -60,10 +60,11 @@ public record PlanRules(NodePlan plan) implements DesiredState.Rules {
 
     /** Returns the keys of the changed settings that take effect only after a restart. */
     public List<String> needsRestart(NodePlan file) {
-        Map<String, String> now = plan.settings();
-        return Stream.concat(now.keySet().stream(), file.settings().keySet().stream())
+        Map<String, String> current = plan.settings();
+        return Stream.concat(current.keySet().stream(), file.settings().keySet().stream())
                 .distinct()
-                .filter(key -> !now.getOrDefault(key, "").equals(file.settings().getOrDefault(key, "")))
+                .filter(key ->
+                        !current.getOrDefault(key, "").equals(file.settings().getOrDefault(key, "")))
                 .sorted()
                 .toList();
     }

@@ -42,13 +42,13 @@ public record DockerDaemon(Path directory) implements Integration {
 
     @Override
     public ClusterMode.Session startSession(
-            JoinPolicy participation, NetworkReconciler networks, NodePlan plan, Consumer<String> log) {
+            JoinPolicy joinPolicy, NetworkReconciler networks, NodePlan plan, Consumer<String> log) {
         if (plan.docker().isEmpty()) {
             return List::of;
         }
         try {
             return new RunningPlugin(
-                    DockerDriver.start(networks, participation, plan.docker().get(), directory, log));
+                    DockerDriver.start(networks, joinPolicy, plan.docker().get(), directory, log));
         } catch (IOException e) {
             throw new BadInput("docker: " + OneLine.reason(e), e);
         }

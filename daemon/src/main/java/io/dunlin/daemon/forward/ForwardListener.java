@@ -22,7 +22,7 @@ public record ForwardListener(
     private static final String SOCKET = "s";
 
     /** Listens on a TCP port of the host. */
-    public static ForwardListener at(HostPort address) throws IOException {
+    public static ForwardListener bind(HostPort address) throws IOException {
         var listener = ServerSocketChannel.open();
         try {
             return new ForwardListener(listener.bind(resolve(address)), null);
@@ -58,7 +58,7 @@ public record ForwardListener(
     }
 
     /** Returns the listen address: {@code ADDRESS:PORT}, or the path of a Unix domain socket. */
-    public String text() throws IOException {
+    public String listenAddress() throws IOException {
         return listener.getLocalAddress() instanceof InetSocketAddress address
                 ? HostPort.text(address)
                 : String.valueOf(listener.getLocalAddress());

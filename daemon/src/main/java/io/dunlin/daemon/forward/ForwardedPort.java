@@ -37,7 +37,7 @@ public final class ForwardedPort implements Forwarding {
     /** The delay after a failed accept, which is usually caused by running out of file descriptors. */
     private static final Duration ACCEPT_BACKOFF = Duration.ofMillis(100);
 
-    private final ForwardListener entrance;
+    private final ForwardListener forwardListener;
     private final ServerSocketChannel listener;
     private final Dialer dialer;
     private final BufferBudget budget;
@@ -48,13 +48,13 @@ public final class ForwardedPort implements Forwarding {
     /**
      * Starts accepting connections.
      *
-     * @param entrance the listening socket, which is closed with this object
+     * @param forwardListener the listening socket, which is closed with this object
      * @param budget the memory budget that each connection is charged to
      * @param errors receives a message for each failed connection; may be called from any thread
      */
-    public ForwardedPort(ForwardListener entrance, Dialer dialer, BufferBudget budget, Consumer<String> errors) {
-        this.entrance = entrance;
-        this.listener = entrance.listener();
+    public ForwardedPort(ForwardListener forwardListener, Dialer dialer, BufferBudget budget, Consumer<String> errors) {
+        this.forwardListener = forwardListener;
+        this.listener = forwardListener.listener();
         this.dialer = dialer;
         this.budget = budget;
         this.errors = errors;
@@ -62,8 +62,8 @@ public final class ForwardedPort implements Forwarding {
     }
 
     @Override
-    public String text() throws IOException {
-        return entrance.text();
+    public String listenAddress() throws IOException {
+        return forwardListener.listenAddress();
     }
 
     private void accept() {
@@ -136,14 +136,14 @@ public final class ForwardedPort implements Forwarding {
     }
 
     private interface Sink {
-        void write(byte[] data, int at, int bytes) throws IOException;
+        void write(byte[] data, int offset, int bytes) throws IOException;
     }
 
     private Sink sinkOf(SocketChannel client) {
         var sendBuffer = new KernelSendBuffer(budget);
         OutputStream stream = Channels.newOutputStream(client);
-        return (data, at, bytes) -> {
-            stream.write(data, at, bytes);
+        return (data, offset, bytes) -> {
+            stream.write(data, offset, bytes);
             int size = sendBuffer.wrote(bytes);
             if (size > 0) {
                 client.setOption(StandardSocketOptions.SO_SNDBUF, size);
@@ -166,12 +166,12 @@ public final class ForwardedPort implements Forwarding {
         }
     }
 
-    private interface Copying {
+    private interface CopyTask {
         void run() throws IOException;
     }
 
     /** Copies one direction until end of stream. On an I/O error, both connections are reset. */
-    private static void relay(SocketChannel client, Socket workload, Copying copying) {
+    private static void relay(SocketChannel client, Socket workload, CopyTask copying) {
         try {
             copying.run();
         } catch (IOException e) {
@@ -197,7 +197,7 @@ public final class ForwardedPort implements Forwarding {
     /** Stops accepting connections and resets the open ones. */
     @Override
     public void close() throws IOException {
-        entrance.close();
+        forwardListener.close();
         clients.forEach(ForwardedPort::reset);
     }
 }

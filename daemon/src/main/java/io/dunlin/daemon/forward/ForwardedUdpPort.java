@@ -62,7 +62,7 @@ public final class ForwardedUdpPort implements Forwarding {
     }
 
     @Override
-    public String text() throws IOException {
+    public String listenAddress() throws IOException {
         return HostPort.text((InetSocketAddress) channel.getLocalAddress());
     }
 

@@ -69,7 +69,7 @@ public record ForwardingSpec(
             }
             SocketFactory overlay = endpoint.socketFactory();
             return new ForwardedPort(
-                    listen == null ? ForwardListener.privateSocket() : ForwardListener.at(listen),
+                    listen == null ? ForwardListener.privateSocket() : ForwardListener.bind(listen),
                     target == null ? new SocksProxy(overlay) : Dialer.to(target, overlay),
                     endpoint.socketHost().budget(),
                     errors);

@@ -90,12 +90,12 @@ public record SocksProxy(SocketFactory overlay) implements Dialer {
                     case IPV4 -> IPV4_BYTES;
                     case IPV6 -> IPV6_BYTES;
                     case NAME -> in.readUnsignedByte();
-                    default -> throw refused(out, ADDRESS_TYPE_NOT_SUPPORTED, "unsupported address type " + kind);
+                    default -> throw reject(out, ADDRESS_TYPE_NOT_SUPPORTED, "unsupported address type " + kind);
                 }];
         in.readFully(host);
         int port = in.readUnsignedShort();
         if (command != CONNECT) {
-            throw refused(out, COMMAND_NOT_SUPPORTED, "unsupported command " + command + ": only CONNECT is supported");
+            throw reject(out, COMMAND_NOT_SUPPORTED, "unsupported command " + command + ": only CONNECT is supported");
         }
         try {
             return new HostPort(
@@ -104,11 +104,11 @@ public record SocksProxy(SocketFactory overlay) implements Dialer {
                             : InetAddress.getByAddress(host).getHostAddress(),
                     port);
         } catch (IllegalArgumentException e) {
-            throw refused(out, UNKNOWN_HOST, String.valueOf(e.getMessage()));
+            throw reject(out, UNKNOWN_HOST, String.valueOf(e.getMessage()));
         }
     }
 
-    private static IOException refused(OutputStream out, byte reply, String what) throws IOException {
+    private static IOException reject(OutputStream out, byte reply, String what) throws IOException {
         reply(out, reply);
         return new IOException("rejected a SOCKS request: " + what);
     }

@@ -62,12 +62,12 @@ public final class TemporaryNode implements ForwardingNode {
     public static TemporaryNode join(
             GossipConfig gossip, @Nullable String network, Readiness readiness, Consumer<String> progress)
             throws IOException, InterruptedException {
-        ClusterDiscovery contact = ClusterDiscovery.find(gossip, progress);
+        ClusterDiscovery discovery = ClusterDiscovery.find(gossip, progress);
         var started = new TemporaryNode(OverlayNode.start(NodeConfig.named(gossip.name())
                 .dataPath(gossip.listen().host())
-                .port(contact.dataPathPort())
+                .port(discovery.dataPathPort())
                 .workers(1)
-                .gossip(contact.gossip())));
+                .gossip(discovery.gossip())));
         try {
             readiness.await(started.node);
             started.attach(network, started.networks());
@@ -94,8 +94,9 @@ public final class TemporaryNode implements ForwardingNode {
         return known;
     }
 
-    private synchronized void attach(@Nullable String requested, List<PoolsStatus.Network> there) throws IOException {
-        PoolsStatus.Network known = choose(requested, there);
+    private synchronized void attach(@Nullable String requested, List<PoolsStatus.Network> knownNetworks)
+            throws IOException {
+        PoolsStatus.Network known = choose(requested, knownNetworks);
         if (known.isEncrypted() && node.keys().isEmpty()) {
             throw new BadInput("network " + known.name()
                     + " is encrypted with static keys: omit --join and run the command on one of its nodes");
@@ -128,9 +129,9 @@ public final class TemporaryNode implements ForwardingNode {
 
     /** Returns a human-readable message with the node's name and addresses. */
     public synchronized String joinMessage() {
-        Endpoint here = Optional.ofNullable(endpoint).orElseThrow();
+        Endpoint attached = Optional.ofNullable(endpoint).orElseThrow();
         return "joined the cluster as node " + node.name() + ", with "
-                + here.spec().addresses().stream().map(IpAddress::toString).collect(Collectors.joining(" and "));
+                + attached.spec().addresses().stream().map(IpAddress::toString).collect(Collectors.joining(" and "));
     }
 
     @Override
@@ -147,7 +148,9 @@ public final class TemporaryNode implements ForwardingNode {
                 return; // already closed
             }
             forwarding = desired.open(endpoint, errors);
-            onStart.accept(forwarding.text(), node.networks().getFirst().spec().name());
+            onStart.accept(
+                    forwarding.listenAddress(),
+                    node.networks().getFirst().spec().name());
         }
         try {
             watchPaths(errors);

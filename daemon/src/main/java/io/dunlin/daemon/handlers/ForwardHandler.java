@@ -54,7 +54,7 @@ final class ForwardHandler {
             throws IOException {
         Thread watcher = client.interruptOnDisconnect();
         try (forwarding) {
-            client.send(StreamReply.listening(forwarding.text(), network));
+            client.send(StreamReply.listening(forwarding.listenAddress(), network));
             while (true) {
                 client.send(StreamReply.ofLine(failures.take()));
             }

@@ -93,14 +93,14 @@ public final class Routes {
      *
      * @param reload reloads the node's configuration file
      * @param mayReveal whether clients may read encryption keys
-     * @param participation decides which networks the node joins and leaves as endpoints are attached and detached
+     * @param joinPolicy decides which networks the node joins and leaves as endpoints are attached and detached
      * @param swarm the node's swarm, or empty if it is not in one
      */
     public static RouteTable forNode(
             OverlayNode node,
             FileReload reload,
             boolean mayReveal,
-            JoinPolicy participation,
+            JoinPolicy joinPolicy,
             Optional<SwarmControl> swarm) {
         NetworkReconciler reconciler = reload.networks();
         node.health()
@@ -108,7 +108,7 @@ public final class Routes {
                         .map(each -> new Problem(Problem.WAITING, each.what(), each.why()))
                         .toList());
         return new RouteTable(() -> {
-            var networks = new LocalNetworks(reconciler, participation);
+            var networks = new LocalNetworks(reconciler, joinPolicy);
             var services = new LocalServices(node, reconciler);
             ControlPlane plane = swarm.isPresent()
                     ? new SwarmControlPlane(swarm.get(), networks, services)

@@ -32,10 +32,10 @@ public final class FileWatcher implements AutoCloseable {
     private final WatchService events = FileSystems.getDefault().newWatchService();
     private final Thread thread = Thread.ofVirtual().name("file-watch").unstarted(this::run);
     private Runnable onChange = () -> {};
-    private Optional<State> seen;
+    private Optional<FileVersion> seen;
 
     /** The attributes that distinguish one version of a file from the next. */
-    private record State(Path real, Object key, long size, long modified) {}
+    private record FileVersion(Path real, Object key, long size, long modified) {}
 
     /** Records the file's current state. Read the file after this call, so that no change is missed. */
     public FileWatcher(Path file) throws IOException {
@@ -54,8 +54,8 @@ public final class FileWatcher implements AutoCloseable {
         try {
             while (true) {
                 await(POLL_INTERVAL);
-                Optional<State> now = state();
-                if (now.isEmpty() || now.equals(seen)) {
+                Optional<FileVersion> current = state();
+                if (current.isEmpty() || current.equals(seen)) {
                     continue; // the file is briefly missing, or another file in the directory changed
                 }
                 while (await(DEBOUNCE)) {
@@ -108,15 +108,15 @@ public final class FileWatcher implements AutoCloseable {
     }
 
     /** Returns the file's current state, or empty if it does not exist. */
-    private Optional<State> state() {
+    private Optional<FileVersion> state() {
         try {
             Path real = file.toRealPath();
-            var now = Files.readAttributes(real, BasicFileAttributes.class);
-            return Optional.of(new State(
+            var current = Files.readAttributes(real, BasicFileAttributes.class);
+            return Optional.of(new FileVersion(
                     real,
-                    String.valueOf(now.fileKey()),
-                    now.size(),
-                    now.lastModifiedTime().to(TimeUnit.NANOSECONDS)));
+                    String.valueOf(current.fileKey()),
+                    current.size(),
+                    current.lastModifiedTime().to(TimeUnit.NANOSECONDS)));
         } catch (IOException e) {
             return Optional.empty();
         }

@@ -22,7 +22,7 @@ public record HostAddress(IpAddress address, Optional<String> device, Readiness.
 
     /** A startup action that requires the data-path address to be assigned to the host. */
     @FunctionalInterface
-    interface Start<T> {
+    interface StartAction<T> {
         T run() throws IOException;
     }
 
@@ -38,7 +38,7 @@ public record HostAddress(IpAddress address, Optional<String> device, Readiness.
      * @return the action's result, or empty if the interface's address has changed in the meantime
      * @throws IOException if the action fails although the host has the address
      */
-    <T> Optional<T> await(Start<T> start, Consumer<String> log) throws IOException {
+    <T> Optional<T> await(StartAction<T> start, Consumer<String> log) throws IOException {
         boolean isLogged = false;
         while (true) {
             try {

@@ -54,16 +54,16 @@ record IdleCpuWait(Statistics statistics, Readiness.Sleeper pause) {
         Optional<Ticks> before = ticks();
         for (int i = 0; i < MAX_POLLS && before.isPresent(); i++) {
             pause.sleep(POLL_INTERVAL);
-            Optional<Ticks> now = ticks();
-            if (now.isEmpty() || isIdle(before.get(), now.get())) {
+            Optional<Ticks> current = ticks();
+            if (current.isEmpty() || isIdle(before.get(), current.get())) {
                 return;
             }
-            before = now;
+            before = current;
         }
     }
 
-    private static boolean isIdle(Ticks before, Ticks now) {
-        return now.idle() - before.idle() >= MIN_IDLE_FRACTION * (now.all() - before.all());
+    private static boolean isIdle(Ticks before, Ticks current) {
+        return current.idle() - before.idle() >= MIN_IDLE_FRACTION * (current.all() - before.all());
     }
 
     private Optional<Ticks> ticks() {

@@ -39,18 +39,20 @@ public final class MonitoringPorts implements AutoCloseable {
      *
      * @throws io.dunlin.daemon.errors.BadInput if the host does not have an address, or a port is in use
      */
-    public synchronized void open(ControlSocket desk, Consumer<String> log) throws IOException {
+    public synchronized void open(ControlSocket controlSocket, Consumer<String> log) throws IOException {
         if (metrics.isPresent()) {
-            open.push(MetricsSite.serve(metrics.get(), desk));
+            open.push(MetricsSite.serve(metrics.get(), controlSocket));
             addresses.add(open.element().address());
             log.accept("metrics at http://" + HostPort.text(open.element().address()) + MetricsSite.PATH);
         }
         if (ui.isPresent()) {
-            open.push(PageSite.serve(ui.get(), desk));
-            InetSocketAddress at = open.element().address();
-            addresses.add(at);
-            log.accept("web UI at http://" + HostPort.text(at) + "/"
-                    + (at.getAddress().isLoopbackAddress() ? "" : ", readable by anyone who can reach the port"));
+            open.push(PageSite.serve(ui.get(), controlSocket));
+            InetSocketAddress boundAddress = open.element().address();
+            addresses.add(boundAddress);
+            log.accept("web UI at http://" + HostPort.text(boundAddress) + "/"
+                    + (boundAddress.getAddress().isLoopbackAddress()
+                            ? ""
+                            : ", readable by anyone who can reach the port"));
         }
     }
 
@@ -58,7 +60,7 @@ public final class MonitoringPorts implements AutoCloseable {
      * Returns a copy of the configuration whose gateway rules block the monitoring ports. Otherwise, workloads could
      * use these ports to read details of every network.
      */
-    synchronized NodePlan closedToWorkloads(NodePlan plan) {
+    synchronized NodePlan blockForWorkloads(NodePlan plan) {
         GatewayRules rules = plan.options().gateway();
         for (InetSocketAddress address : addresses) {
             if (!address.getAddress().isLoopbackAddress()) {

@@ -33,7 +33,7 @@ public final class NodeHost implements SwarmHost.Node, AutoCloseable {
     private final boolean mayRevealKeys;
     private final Consumer<String> log;
     private final SwarmHost swarm;
-    private final ControlSocket desk;
+    private final ControlSocket controlSocket;
     private volatile @Nullable NodeSupervisor node;
     private volatile @Nullable MonitoringPorts monitoringPorts;
 
@@ -63,7 +63,7 @@ public final class NodeHost implements SwarmHost.Node, AutoCloseable {
         this.mayRevealKeys = mayRevealKeys;
         this.log = log;
         this.swarm = new SwarmHost(name, directory, this, log);
-        this.desk = new ControlSocket(control, Routes.forHost(swarm));
+        this.controlSocket = new ControlSocket(control, Routes.forHost(swarm));
     }
 
     public String name() {
@@ -74,7 +74,7 @@ public final class NodeHost implements SwarmHost.Node, AutoCloseable {
     public void open(MonitoringPorts ports) throws IOException {
         // assigned before opening, so that close() releases the first port if binding the second fails
         monitoringPorts = ports;
-        ports.open(desk, log);
+        ports.open(controlSocket, log);
     }
 
     /**
@@ -88,8 +88,8 @@ public final class NodeHost implements SwarmHost.Node, AutoCloseable {
         swarm.resume();
         Optional<NodePlan> plan = read.or(this::plan);
         if (plan.isEmpty()) {
-            desk.serveHostOnly(IDLE);
-            log.accept("control socket " + desk.path());
+            controlSocket.serveHostOnly(IDLE);
+            log.accept("control socket " + controlSocket.path());
             log.accept("node " + name + " waits: " + IDLE);
         }
         return plan.map(this::start);
@@ -105,10 +105,10 @@ public final class NodeHost implements SwarmHost.Node, AutoCloseable {
                 plan,
                 next,
                 each -> RunningNode.start(
-                        closedToWorkloads(each),
+                        blockForWorkloads(each),
                         next,
                         swarm.mode().with(new CniRuntimes(directory)).with(new DockerDaemon(directory)),
-                        desk,
+                        controlSocket,
                         mayRevealKeys,
                         log),
                 each -> swarm.mode().gossip(each),
@@ -118,9 +118,9 @@ public final class NodeHost implements SwarmHost.Node, AutoCloseable {
         return started;
     }
 
-    private NodePlan closedToWorkloads(NodePlan plan) {
+    private NodePlan blockForWorkloads(NodePlan plan) {
         MonitoringPorts ports = monitoringPorts;
-        return ports == null ? plan : ports.closedToWorkloads(plan);
+        return ports == null ? plan : ports.blockForWorkloads(plan);
     }
 
     @Override
@@ -137,7 +137,7 @@ public final class NodeHost implements SwarmHost.Node, AutoCloseable {
         } else if (current != null) {
             node = null;
             current.close();
-            desk.serveHostOnly(IDLE);
+            controlSocket.serveHostOnly(IDLE);
             log.accept("node " + name + " has stopped: " + reason);
         } else if (plan.isPresent()) {
             NodeSupervisor started = start(plan.get());
@@ -213,7 +213,7 @@ public final class NodeHost implements SwarmHost.Node, AutoCloseable {
             if (monitoringPorts != null) {
                 monitoringPorts.close();
             }
-            desk.close();
+            controlSocket.close();
             swarm.close();
         }
     }

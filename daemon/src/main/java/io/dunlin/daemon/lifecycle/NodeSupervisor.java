@@ -35,11 +35,11 @@ public final class NodeSupervisor implements AutoCloseable {
      * data-path address.
      */
     @FunctionalInterface
-    interface Start {
+    interface NodeStarter {
         Optional<RunningNode> at(NodePlan plan);
     }
 
-    private final Start start;
+    private final NodeStarter start;
     private final Function<NodePlan, Optional<GossipConfig>> gossip;
     private final Supplier<NodePlan> file;
     private final Consumer<String> log;
@@ -63,7 +63,7 @@ public final class NodeSupervisor implements AutoCloseable {
     NodeSupervisor(
             NodePlan plan,
             Supplier<NodePlan> file,
-            Start start,
+            NodeStarter start,
             Function<NodePlan, Optional<GossipConfig>> gossip,
             Consumer<String> log) {
         this.start = start;
@@ -82,11 +82,11 @@ public final class NodeSupervisor implements AutoCloseable {
     /**
      * Starts the node. If the interface's address changes during startup, rereads the configuration and tries again.
      */
-    private RunningNode start(NodePlan first, UnaryOperator<NodePlan> completed) {
+    private RunningNode start(NodePlan first, UnaryOperator<NodePlan> mergeCommandState) {
         NodePlan next = first;
         Optional<RunningNode> started = start.at(next);
         while (started.isEmpty()) {
-            next = completed.apply(file.get());
+            next = mergeCommandState.apply(file.get());
             started = start.at(next);
         }
         plan = next;
@@ -193,15 +193,15 @@ public final class NodeSupervisor implements AutoCloseable {
         if (closed.getCount() == 0) {
             throw new InterruptedException("closed");
         }
-        UnaryOperator<NodePlan> completed = running::withCommands;
-        NodePlan next = completed.apply(file.get());
+        UnaryOperator<NodePlan> mergeCommandState = running::withCommands;
+        NodePlan next = mergeCommandState.apply(file.get());
         stop("node " + next.node().name() + " moves from " + from + " to "
                 + next.node().dataPath() + ", the new address of " + device);
         Optional<GossipConfig> known = gossip.apply(next);
         if (known.isPresent()) {
             leave(known.get());
         }
-        running = start(next, completed);
+        running = start(next, mergeCommandState);
         isDown = false;
     }
 
@@ -221,10 +221,10 @@ public final class NodeSupervisor implements AutoCloseable {
             if (closed.getCount() == 0) {
                 return;
             }
-            UnaryOperator<NodePlan> completed = running::withCommands;
-            NodePlan next = completed.apply(file.get());
+            UnaryOperator<NodePlan> mergeCommandState = running::withCommands;
+            NodePlan next = mergeCommandState.apply(file.get());
             stop("node " + next.node().name() + " is restarting: " + reason);
-            running = start(next, completed);
+            running = start(next, mergeCommandState);
             isDown = false;
         }
         awaitReady(running);

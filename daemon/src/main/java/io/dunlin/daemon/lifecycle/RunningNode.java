@@ -60,7 +60,7 @@ public final class RunningNode implements AutoCloseable {
      *
      * @param file rereads the configuration file, for {@link #reload}
      * @param mode the cluster mode: swarm or standalone
-     * @param desk the control socket's server
+     * @param controlSocket the control socket's server
      * @param mayRevealKeys whether clients of the control socket may read keys
      * @param log receives log lines, on any thread
      * @return the node, or empty if the interface's address no longer matches the plan
@@ -71,16 +71,16 @@ public final class RunningNode implements AutoCloseable {
             NodePlan plan,
             Supplier<NodePlan> file,
             ClusterMode mode,
-            ControlSocket desk,
+            ControlSocket controlSocket,
             boolean mayRevealKeys,
             Consumer<String> log) {
         var address = HostAddress.of(plan, Thread::sleep);
-        Optional<OverlayNode> node = at(
+        Optional<OverlayNode> node = runStep(
                 plan.place(),
                 () -> address.await(
                         () -> mode.start(plan),
                         line -> log.accept("node " + plan.node().name() + " " + line)));
-        return node.map(started -> startComponents(started, plan, file, mode, desk, mayRevealKeys, log));
+        return node.map(started -> startComponents(started, plan, file, mode, controlSocket, mayRevealKeys, log));
     }
 
     private static RunningNode startComponents(
@@ -88,12 +88,12 @@ public final class RunningNode implements AutoCloseable {
             NodePlan plan,
             Supplier<NodePlan> file,
             ClusterMode mode,
-            ControlSocket desk,
+            ControlSocket controlSocket,
             boolean mayRevealKeys,
             Consumer<String> log) {
         var running = new RunningNode(node, mode.initialPlan(plan), file, log);
         try {
-            running.startComponents(plan, mode, desk, mayRevealKeys);
+            running.startComponents(plan, mode, controlSocket, mayRevealKeys);
             return running;
         } catch (RuntimeException e) {
             try {
@@ -114,7 +114,7 @@ public final class RunningNode implements AutoCloseable {
         return node.warmUp();
     }
 
-    private void startComponents(NodePlan plan, ClusterMode mode, ControlSocket desk, boolean mayRevealKeys) {
+    private void startComponents(NodePlan plan, ClusterMode mode, ControlSocket controlSocket, boolean mayRevealKeys) {
         log.accept(
                 "data path " + plan.node().dataPath() + " port " + plan.node().port() + ": " + node.socketKind());
         mode.gossip(plan)
@@ -123,7 +123,7 @@ public final class RunningNode implements AutoCloseable {
                                 ? ", waiting for other nodes to join"
                                 : ", joining " + gossip.seeds())));
         if (!plan.associations().equals(SecurityAssociations.NONE)) {
-            at(plan.place(), () -> {
+            runStep(plan.place(), () -> {
                 node.associate(plan.associations());
                 return node;
             });
@@ -135,16 +135,17 @@ public final class RunningNode implements AutoCloseable {
         reload.networks().start();
         ClusterMode.Session session = mode.startSession(node, reload.networks(), plan, log);
         components.push(session::close);
-        node.health().include(() -> FailureLog.asProblems(desk.recentErrors()));
+        node.health().include(() -> FailureLog.asProblems(controlSocket.recentErrors()));
         node.health().include(() -> FailureLog.asProblems(session.failures()));
         RouteTable routes = Routes.forNode(node, reload, mayRevealKeys, session.joinPolicy(), session.swarm())
                 .and(new RouteTable(session::routes));
-        at("", () -> {
-            desk.serve(routes);
-            return desk;
+        runStep("", () -> {
+            controlSocket.serve(routes);
+            return controlSocket;
         });
-        components.push(() -> desk.serveHostOnly("the node is shutting down or restarting: try again in a moment"));
-        log.accept("control socket " + desk.path()
+        components.push(
+                () -> controlSocket.serveHostOnly("the node is shutting down or restarting: try again in a moment"));
+        log.accept("control socket " + controlSocket.path()
                 + (mayRevealKeys ? ", UNSAFE: clients can read the encryption keys" : ""));
     }
 
@@ -212,11 +213,11 @@ public final class RunningNode implements AutoCloseable {
      * Runs a startup step, and rethrows a failure as a {@link BadInput} prefixed with the given location in the
      * configuration file.
      */
-    private static <T> T at(String place, Step<T> step) {
+    private static <T> T runStep(String location, Step<T> step) {
         try {
             return step.run();
         } catch (IOException | IllegalArgumentException | IllegalStateException e) {
-            throw new BadInput(place + e.getMessage(), e);
+            throw new BadInput(location + e.getMessage(), e);
         }
     }
 

@@ -172,13 +172,13 @@ public record SwarmAddresses(
             place.check();
             return place;
         } catch (JacksonException e) {
-            throw damaged(directory, e.getOriginalMessage(), e);
+            throw corrupt(directory, e.getOriginalMessage(), e);
         } catch (IllegalArgumentException e) {
-            throw damaged(directory, String.valueOf(e.getMessage()), e);
+            throw corrupt(directory, String.valueOf(e.getMessage()), e);
         }
     }
 
-    private static IOException damaged(Path directory, String why, Exception cause) {
+    private static IOException corrupt(Path directory, String why, Exception cause) {
         return new IOException(
                 directory.resolve(FILE) + " is corrupt (" + why
                         + "): the file stores this host's swarm addresses. Restore it, or recreate it"

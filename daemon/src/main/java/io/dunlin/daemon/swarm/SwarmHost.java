@@ -71,19 +71,19 @@ public final class SwarmHost implements AutoCloseable {
         return Optional.ofNullable(swarm).map(current -> SwarmPlan.of(name, current));
     }
 
-    private SwarmMembership.Settings settings(SwarmAddresses place) {
+    private SwarmMembership.Settings settings(SwarmAddresses addresses) {
         return new SwarmMembership.Settings(
-                name, directory, place.currentListenAddress(), place.currentAdvertiseAddress(), log);
+                name, directory, addresses.currentListenAddress(), addresses.currentAdvertiseAddress(), log);
     }
 
     /** Resumes the membership that is stored in the state directory, if there is one. */
     public synchronized void resume() throws IOException {
         if (SwarmMembership.exists(directory)) {
-            SwarmAddresses place = SwarmAddresses.read(directory);
-            SwarmMembership membership = SwarmMembership.resume(settings(place));
+            SwarmAddresses addresses = SwarmAddresses.read(directory);
+            SwarmMembership membership = SwarmMembership.resume(settings(addresses));
             try {
                 membership.awaitLostAssignments();
-                adopt(membership, place);
+                adopt(membership, addresses);
             } catch (IOException | RuntimeException e) {
                 try (membership) {
                     throw e;
@@ -92,9 +92,9 @@ public final class SwarmHost implements AutoCloseable {
         }
     }
 
-    private void adopt(SwarmMembership membership, SwarmAddresses place) throws IOException {
+    private void adopt(SwarmMembership membership, SwarmAddresses addresses) throws IOException {
         membership.activate();
-        swarm = new SwarmMode(membership, place, directory);
+        swarm = new SwarmMode(membership, addresses, directory);
         MemberStatus status = membership.status();
         log.accept("node " + status.nodeName() + " (" + status.nodeId() + ") is part of swarm " + status.swarmId()
                 + (status.isManager() ? ", as a manager" : ""));
@@ -109,16 +109,16 @@ public final class SwarmHost implements AutoCloseable {
     }
 
     /** Initializes a swarm, and imports the networks of the running node. */
-    public synchronized void init(SwarmAddresses place, IpamConfig pools, int dataPathPort) throws IOException {
+    public synchronized void init(SwarmAddresses addresses, IpamConfig pools, int dataPathPort) throws IOException {
         requireNoMembership();
-        SwarmMembership membership = SwarmMembership.init(settings(place), pools, dataPathPort);
-        enter(membership, place);
+        SwarmMembership membership = SwarmMembership.init(settings(addresses), pools, dataPathPort);
+        completeJoin(membership, addresses);
         membership.createIngressNetwork();
         node.restart("it has joined a swarm");
     }
 
     /** Restores a swarm from a backup file. */
-    public synchronized void restore(SwarmAddresses place, Path file) throws IOException {
+    public synchronized void restore(SwarmAddresses addresses, Path file) throws IOException {
         requireNoMembership();
         SwarmBackup backup;
         try {
@@ -126,7 +126,7 @@ public final class SwarmHost implements AutoCloseable {
         } catch (IOException e) {
             throw new BadInput("cannot restore " + file + ": " + OneLine.reason(e), e);
         }
-        enter(SwarmMembership.restore(settings(place), backup), place);
+        completeJoin(SwarmMembership.restore(settings(addresses), backup), addresses);
         node.restart("its swarm was restored from a backup");
     }
 
@@ -142,10 +142,10 @@ public final class SwarmHost implements AutoCloseable {
         }
     }
 
-    public synchronized void join(SwarmAddresses place, String token, List<InetSocketAddress> managers)
+    public synchronized void join(SwarmAddresses addresses, String token, List<InetSocketAddress> managers)
             throws IOException {
         requireNoMembership();
-        enter(SwarmMembership.join(settings(place), token, managers), place);
+        completeJoin(SwarmMembership.join(settings(addresses), token, managers), addresses);
         node.restart("it has joined a swarm");
     }
 
@@ -156,9 +156,9 @@ public final class SwarmHost implements AutoCloseable {
     /**
      * Reconnects to the swarm's managers at their new addresses. The node keeps its identity, role and labels.
      *
-     * @param place the host's new addresses, or null to keep the current ones
+     * @param addresses the host's new addresses, or null to keep the current ones
      */
-    public synchronized void findManagers(@Nullable SwarmAddresses place, List<InetSocketAddress> managers)
+    public synchronized void findManagers(@Nullable SwarmAddresses addresses, List<InetSocketAddress> managers)
             throws IOException {
         SwarmMode current = requireNode();
         boolean haveManagersMoved;
@@ -172,9 +172,9 @@ public final class SwarmHost implements AutoCloseable {
         } catch (IOException e) {
             throw new BadInput(String.valueOf(e.getMessage()), e);
         }
-        boolean hasMoved = place != null && !place.equals(current.place());
-        if (place != null && hasMoved) {
-            current.moveTo(place);
+        boolean hasMoved = addresses != null && !addresses.equals(current.addresses());
+        if (addresses != null && hasMoved) {
+            current.moveTo(addresses);
         }
         if (hasMoved || haveManagersMoved) {
             // A restart is needed because gossip reads its seeds only at startup.
@@ -182,14 +182,14 @@ public final class SwarmHost implements AutoCloseable {
         }
     }
 
-    private void enter(SwarmMembership membership, SwarmAddresses place) throws IOException {
+    private void completeJoin(SwarmMembership membership, SwarmAddresses addresses) throws IOException {
         try {
-            place.write(directory);
+            addresses.write(directory);
             Optional<OverlayNode> running = node.running();
             if (running.isPresent()) {
                 membership.importNetworks(running.get());
             }
-            adopt(membership, place);
+            adopt(membership, addresses);
         } catch (IOException | RuntimeException e) {
             try {
                 membership.leave(true);
@@ -207,7 +207,7 @@ public final class SwarmHost implements AutoCloseable {
         current.membership().requireRaftLog();
         current.membership().close();
         swarm = null;
-        adopt(SwarmMembership.forceNewCluster(settings(current.place())), current.place());
+        adopt(SwarmMembership.forceNewCluster(settings(current.addresses())), current.addresses());
         node.restart("it is now the only manager of its swarm");
     }
 

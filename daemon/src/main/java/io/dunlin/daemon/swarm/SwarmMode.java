@@ -29,14 +29,14 @@ import org.jspecify.annotations.Nullable;
 final class SwarmMode implements ClusterMode {
     private final SwarmMembership membership;
     private final Path directory;
-    private volatile SwarmAddresses place;
+    private volatile SwarmAddresses addresses;
 
     /** The swarm agent of the most recently started node, or null before the first start. */
     private volatile @Nullable SwarmAgent agent;
 
-    SwarmMode(SwarmMembership membership, SwarmAddresses place, Path directory) {
+    SwarmMode(SwarmMembership membership, SwarmAddresses addresses, Path directory) {
         this.membership = membership;
-        this.place = place;
+        this.addresses = addresses;
         this.directory = directory;
     }
 
@@ -44,14 +44,14 @@ final class SwarmMode implements ClusterMode {
         return membership;
     }
 
-    SwarmAddresses place() {
-        return place;
+    SwarmAddresses addresses() {
+        return addresses;
     }
 
     /** Stores the host's new addresses, which take effect when the node restarts. */
     void moveTo(SwarmAddresses next) throws IOException {
         next.write(directory);
-        place = next;
+        addresses = next;
     }
 
     /**
@@ -67,16 +67,18 @@ final class SwarmMode implements ClusterMode {
 
     @Override
     public OverlayNode start(NodePlan plan) throws IOException {
-        SwarmAddresses here = place;
-        String advertise = here.currentAdvertiseAddress();
+        SwarmAddresses current = addresses;
+        String advertise = current.currentAdvertiseAddress();
         return membership.startNode(
-                plan.node(), here.device() == null ? plan.options().advertise(advertise) : plan.options(), advertise);
+                plan.node(),
+                current.device() == null ? plan.options().advertise(advertise) : plan.options(),
+                advertise);
     }
 
     @Override
     public Optional<GossipConfig> gossip(NodePlan plan) {
         try {
-            return Optional.of(membership.gossipConfig(plan.node(), place.currentAdvertiseAddress()));
+            return Optional.of(membership.gossipConfig(plan.node(), addresses.currentAdvertiseAddress()));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -108,7 +110,7 @@ final class SwarmMode implements ClusterMode {
      */
     private List<TaskRunner> runners(NodePlan plan, Consumer<String> log) {
         var runners = new ArrayList<TaskRunner>();
-        Programs.obstacle()
+        Programs.unavailableReason()
                 .ifPresentOrElse(
                         why -> log.accept("this host cannot run programs as service tasks: " + why),
                         () -> runners.add(TaskRunners.programs(directory)));

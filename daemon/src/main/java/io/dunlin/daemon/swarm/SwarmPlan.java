@@ -24,17 +24,17 @@ final class SwarmPlan {
      * @throws BadInput if the data-path interface currently has no address
      */
     static NodePlan of(String name, SwarmMode node) {
-        String place = node.place().dataPathSetting();
-        String address = InterfaceAddress.isName(place)
-                ? InterfaceAddress.find(place)
+        String dataPathSetting = node.addresses().dataPathSetting();
+        String address = InterfaceAddress.isName(dataPathSetting)
+                ? InterfaceAddress.find(dataPathSetting)
                         .map(IpAddress::toString)
-                        .orElseThrow(() -> new BadInput("interface " + place + " has no address"))
-                : place;
-        int given = node.place().dataPathPort();
+                        .orElseThrow(() -> new BadInput("interface " + dataPathSetting + " has no address"))
+                : dataPathSetting;
+        int given = node.addresses().dataPathPort();
         int port = given != 0 ? given : node.membership().dataPathPort();
         return new NodePlan(
                 "",
-                Map.of("dataPath.address", place),
+                Map.of("dataPath.address", dataPathSetting),
                 NodeConfig.named(name).dataPath(address).port(port),
                 NodeOptions.DEFAULT,
                 Optional.empty(),

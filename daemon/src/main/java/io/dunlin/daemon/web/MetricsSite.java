@@ -17,7 +17,7 @@ public final class MetricsSite implements WebServer.Site {
     /** The path of the metrics endpoint. */
     public static final String PATH = "/metrics";
 
-    private final ControlSocket desk;
+    private final ControlSocket controlSocket;
 
     /**
      * The Host header check, present only if the server listens on loopback. On other addresses the check is skipped,
@@ -25,27 +25,28 @@ public final class MetricsSite implements WebServer.Site {
      */
     private final Optional<HostCheck> host;
 
-    private MetricsSite(ControlSocket desk, Optional<HostCheck> host) {
-        this.desk = desk;
+    private MetricsSite(ControlSocket controlSocket, Optional<HostCheck> host) {
+        this.controlSocket = controlSocket;
         this.host = host;
     }
 
     /**
      * Starts the metrics server.
      *
-     * @param desk answers queries once the node has started
+     * @param controlSocket answers queries once the node has started
      * @throws io.dunlin.daemon.errors.BadInput if the listen address is not local or the port is in use
      */
-    public static WebServer serve(HostPort listen, ControlSocket desk) {
+    public static WebServer serve(HostPort listen, ControlSocket controlSocket) {
         InetAddress address = new InetSocketAddress(listen.host(), listen.port()).getAddress();
         boolean isLoopback = address != null && address.isLoopbackAddress();
         return WebServer.start(
                 listen,
-                new MetricsSite(desk, isLoopback ? Optional.of(new HostCheck(listen.host())) : Optional.empty()));
+                new MetricsSite(
+                        controlSocket, isLoopback ? Optional.of(new HostCheck(listen.host())) : Optional.empty()));
     }
 
     @Override
-    public HttpResponse answer(HttpRequest request) throws IOException {
+    public HttpResponse respond(HttpRequest request) throws IOException {
         // A request without a Host header is allowed: browsers always send one, so it cannot be a DNS rebinding attack.
         String name = request.headers().get("host");
         if (name != null && host.isPresent() && !host.get().allows(name)) {
@@ -58,6 +59,6 @@ public final class MetricsSite implements WebServer.Site {
         }
         TextFormat format = TextFormat.accepted(request.headers().get("accept"));
         return HttpResponse.ok(
-                format.contentType(), desk.query(GetMetrics.of(format)).text());
+                format.contentType(), controlSocket.query(GetMetrics.of(format)).text());
     }
 }

@@ -62,12 +62,12 @@ public final class PageSite implements WebServer.Site {
     private static final JsonMapper JSON = JsonMapper.builder().build();
 
     private final HostCheck host;
-    private final ControlSocket desk;
+    private final ControlSocket controlSocket;
     private final Map<String, HttpResponse> files = new HashMap<>();
 
-    private PageSite(HostCheck host, ControlSocket desk) throws IOException {
+    private PageSite(HostCheck host, ControlSocket controlSocket) throws IOException {
         this.host = host;
-        this.desk = desk;
+        this.controlSocket = controlSocket;
         for (String name : FILES) {
             try (var in = PageSite.class.getResourceAsStream(name)) {
                 byte[] bytes = Objects.requireNonNull(in, () -> name + " is missing from the class path")
@@ -84,15 +84,15 @@ public final class PageSite implements WebServer.Site {
      * Starts the web UI server.
      *
      * @param listen the listen address; if it has a host name, browsers may use that name
-     * @param desk answers queries once the node has started
+     * @param controlSocket answers queries once the node has started
      * @throws io.dunlin.daemon.errors.BadInput if the listen address is not local or the port is in use
      */
-    public static WebServer serve(HostPort listen, ControlSocket desk) throws IOException {
-        return WebServer.start(listen, new PageSite(new HostCheck(listen.host()), desk));
+    public static WebServer serve(HostPort listen, ControlSocket controlSocket) throws IOException {
+        return WebServer.start(listen, new PageSite(new HostCheck(listen.host()), controlSocket));
     }
 
     @Override
-    public HttpResponse answer(HttpRequest request) throws IOException {
+    public HttpResponse respond(HttpRequest request) throws IOException {
         if (!host.allows(request.headers().get("host"))) {
             return HttpResponse.error(
                     HttpStatus.FORBIDDEN,
@@ -100,7 +100,7 @@ public final class PageSite implements WebServer.Site {
         }
         Request<?> query = QUERIES.get(request.path());
         if (query != null) {
-            return HttpResponse.ok(HttpResponse.JSON, JSON.writeValueAsString(desk.query(query)))
+            return HttpResponse.ok(HttpResponse.JSON, JSON.writeValueAsString(controlSocket.query(query)))
                     .with(SECURITY_HEADERS);
         }
         HttpResponse file = files.get(request.path());

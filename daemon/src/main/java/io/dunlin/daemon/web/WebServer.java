@@ -33,7 +33,7 @@ public final class WebServer implements AutoCloseable {
          *
          * @throws BadInput if the content is temporarily unavailable; the message says why
          */
-        HttpResponse answer(HttpRequest request) throws IOException;
+        HttpResponse respond(HttpRequest request) throws IOException;
     }
 
     private final LocalServer server;
@@ -59,7 +59,7 @@ public final class WebServer implements AutoCloseable {
                     new InetSocketAddress(listen.host(), listen.port()),
                     MAX_CONNECTIONS,
                     timeout,
-                    (server, connection) -> server.within(connection, () -> {
+                    (server, connection) -> server.withTimeout(connection, () -> {
                         exchange(connection, site);
                         return site;
                     })));
@@ -87,17 +87,17 @@ public final class WebServer implements AutoCloseable {
                         .writeTo(connection, true);
                 return;
             }
-            answer(request, site).writeTo(connection, !request.method().equals("HEAD"));
+            respond(request, site).writeTo(connection, !request.method().equals("HEAD"));
         }
     }
 
-    private static HttpResponse answer(HttpRequest request, Site site) throws IOException {
+    private static HttpResponse respond(HttpRequest request, Site site) throws IOException {
         if (!request.method().equals("GET") && !request.method().equals("HEAD")) {
             return HttpResponse.error(HttpStatus.METHOD_NOT_ALLOWED, "only GET and HEAD are supported")
                     .with(Map.of("Allow", "GET, HEAD"));
         }
         try {
-            return site.answer(request);
+            return site.respond(request);
         } catch (BadInput e) {
             return HttpResponse.error(HttpStatus.SERVICE_UNAVAILABLE, String.valueOf(e.getMessage()));
         }

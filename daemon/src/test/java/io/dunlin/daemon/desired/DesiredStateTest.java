@@ -14,8 +14,8 @@ import io.dunlin.node.reconcile.DesiredState;
 import io.dunlin.node.reconcile.OfferedService;
 import io.dunlin.node.reconcile.RejectedStateException;
 import io.dunlin.node.reconcile.StateDiff;
-import io.dunlin.node.reconcile.StateDiff.Item;
 import io.dunlin.node.reconcile.StateDiff.Kind;
+import io.dunlin.node.reconcile.StateDiff.ResourceId;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -34,8 +34,8 @@ class DesiredStateTest {
               - {name: front, vni: 7}
             """;
 
-    private static final Item BACKEND = new Item(Kind.NETWORK, "backend", "backend");
-    private static final Item FRONT = new Item(Kind.NETWORK, "front", "front");
+    private static final ResourceId BACKEND = new ResourceId(Kind.NETWORK, "backend", "backend");
+    private static final ResourceId FRONT = new ResourceId(Kind.NETWORK, "front", "front");
 
     private static final PlanRules RULES = new PlanRules(file(TWO_NETWORKS));
 
@@ -43,8 +43,8 @@ class DesiredStateTest {
         return NodeFile.parse("node.yaml", "node: host1\ndataPath: {address: 192.168.39.1}\n" + networks);
     }
 
-    private static Item endpoint(String name) {
-        return new Item(Kind.ENDPOINT, "backend", name);
+    private static ResourceId endpoint(String name) {
+        return new ResourceId(Kind.ENDPOINT, "backend", name);
     }
 
     private static StateDiff reloaded(DesiredState before, String networks) {
@@ -73,8 +73,9 @@ class DesiredStateTest {
                         .replace("vtep: 192.168.39.4", "vtep: 192.168.39.5")
                         .replace("services: [{name: web}]", "services: [{name: web}, {name: api}]"));
         assertThat(difference.removed()).containsExactly(endpoint("web.2"));
-        assertThat(difference.added()).containsExactly(endpoint("web.3"), new Item(Kind.SERVICE, "backend", "api"));
-        assertThat(difference.changed()).containsExactly(new Item(Kind.REMOTE, "backend", "kernel"));
+        assertThat(difference.added())
+                .containsExactly(endpoint("web.3"), new ResourceId(Kind.SERVICE, "backend", "api"));
+        assertThat(difference.changed()).containsExactly(new ResourceId(Kind.REMOTE, "backend", "kernel"));
     }
 
     @Test
@@ -83,10 +84,10 @@ class DesiredStateTest {
         assertThat(difference.changed())
                 .containsExactly(
                         BACKEND,
-                        new Item(Kind.REMOTE, "backend", "kernel"),
+                        new ResourceId(Kind.REMOTE, "backend", "kernel"),
                         endpoint("web.1"),
                         endpoint("web.2"),
-                        new Item(Kind.SERVICE, "backend", "web"));
+                        new ResourceId(Kind.SERVICE, "backend", "web"));
         assertThat(difference.removed()).isEmpty();
         assertThat(difference.added()).isEmpty();
     }
@@ -102,10 +103,10 @@ class DesiredStateTest {
         StateDiff difference = reloaded(withCommands, "networks: []");
         assertThat(difference.removed())
                 .containsExactly(
-                        new Item(Kind.REMOTE, "backend", "kernel"),
+                        new ResourceId(Kind.REMOTE, "backend", "kernel"),
                         endpoint("web.1"),
                         endpoint("web.2"),
-                        new Item(Kind.SERVICE, "backend", "web"),
+                        new ResourceId(Kind.SERVICE, "backend", "web"),
                         FRONT);
         assertThat(difference.added()).isEmpty();
         assertThat(difference.changed()).isEmpty();
@@ -126,13 +127,13 @@ class DesiredStateTest {
     void aReloadRestoresAnItemRemovedByACommand() {
         DesiredState without = wanted.detach("backend", "WEB.1").withdraw("backend", "web");
         assertThat(reloaded(without, TWO_NETWORKS).added())
-                .containsExactly(endpoint("web.1"), new Item(Kind.SERVICE, "backend", "web"));
+                .containsExactly(endpoint("web.1"), new ResourceId(Kind.SERVICE, "backend", "web"));
     }
 
     @Test
     void otherPortsLeaveTheServiceAsItIs() {
         String published = TWO_NETWORKS.replace("{name: web}", "{name: web, publish: [\"8088:80\"]}");
-        var port = new Item(Kind.PORT, "backend", "8088/tcp");
+        var port = new ResourceId(Kind.PORT, "backend", "8088/tcp");
         assertThat(reloaded(wanted, published).added()).containsExactly(port);
         DesiredState before = RULES.reload(wanted, file(published));
         assertThat(reloaded(before, published.replace("8088:80", "8088:81")).changed())
@@ -141,7 +142,7 @@ class DesiredStateTest {
                                 before.networks(),
                                 before.withdraw("backend", "web").networks())
                         .removed())
-                .containsExactly(new Item(Kind.SERVICE, "backend", "web"), port);
+                .containsExactly(new ResourceId(Kind.SERVICE, "backend", "web"), port);
         refuses(
                 () -> before.offer("front", ServiceSpec.named("api"), List.of(PublishedPort.tcp(8088, 80))),
                 "port 8088/tcp of service \"api\" is already in use by service \"web\": choose another port");
@@ -157,12 +158,12 @@ class DesiredStateTest {
 
     @Test
     void aNodeJoinsTheNetworksOfPublishedSwarmServices() {
-        var ops = new Item(Kind.NETWORK, "ops", "ops");
-        var port = new Item(Kind.PORT, "ops", "8080/tcp");
+        var ops = new ResourceId(Kind.NETWORK, "ops", "ops");
+        var port = new ResourceId(Kind.PORT, "ops", "8080/tcp");
         assertThat(wanted.withSwarmServices(swarm("api")).network("ops")).isEmpty();
         DesiredState published = wanted.withSwarmServices(swarm("api", PublishedPort.tcp(8080, 80)));
         assertThat(StateDiff.between(wanted.networks(), published.networks()).added())
-                .containsExactly(ops, new Item(Kind.SERVICE, "ops", "api"), port);
+                .containsExactly(ops, new ResourceId(Kind.SERVICE, "ops", "api"), port);
         assertThat(reloaded(published, TWO_NETWORKS).isEmpty()).isTrue();
         assertThat(published.withSwarmServices(swarm("api")).network("ops")).isEmpty();
         assertThat(published.withoutSwarm().network("ops")).isEmpty();

@@ -47,7 +47,7 @@ class ForwardedPortTest {
 
     @Test
     void connectionsAreChargedToTheBudgetAndRefusedWhenItIsFull() throws IOException {
-        ForwardListener entrance = ForwardListener.at(new HostPort(LOOPBACK.getHostAddress(), 0));
+        ForwardListener entrance = ForwardListener.bind(new HostPort(LOOPBACK.getHostAddress(), 0));
         int port = entrance.listener().socket().getLocalPort();
         try (var workload = new ServerSocket(0, 1, LOOPBACK);
                 var _ = new ForwardedPort(

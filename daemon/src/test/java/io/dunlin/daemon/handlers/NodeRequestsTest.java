@@ -98,8 +98,8 @@ class NodeRequestsTest extends NodeUnderControl {
                         false,
                         false,
                         List.of(
-                                new StatusReply.Place("e", "n", List.of("10.0.0.2"), "in memory"),
-                                new StatusReply.Place("far", "", List.of("10.0.0.3"), "behind 127.0.0.9"))));
+                                new StatusReply.EndpointLocation("e", "n", List.of("10.0.0.2"), "in memory"),
+                                new StatusReply.EndpointLocation("far", "", List.of("10.0.0.3"), "behind 127.0.0.9"))));
     }
 
     @Test

@@ -50,7 +50,7 @@ class ProxyProtocolTest extends NodeUnderControl {
             var request = CreateService.of("backend", ServiceSpec.named("web"), PublishedPort.parse(port), null);
             published = Objects.requireNonNull(
                             client.sendAndWait(request).services().getFirst().endpoint())
-                    .text();
+                    .format();
         }
         ServerSocket backend = node.networks()
                 .getFirst()

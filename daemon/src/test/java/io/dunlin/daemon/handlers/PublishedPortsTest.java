@@ -63,7 +63,7 @@ class PublishedPortsTest extends NodeUnderControl {
     }
 
     private static String published(ServicesReply reply) {
-        return Objects.requireNonNull(reply.services().getFirst().endpoint()).text();
+        return Objects.requireNonNull(reply.services().getFirst().endpoint()).format();
     }
 
     private void setUp() throws IOException {

@@ -192,12 +192,12 @@ public final class ContainerDns {
         return Lookup.of(query, isStream, all, name -> isLocal(name, own));
     }
 
-    private boolean isLocal(String name, List<Member> asker) {
+    private boolean isLocal(String name, List<Member> clientMemberships) {
         return members.values().stream()
                 .filter(other ->
                         other.container().equals(name) || other.aliases().contains(name))
-                .anyMatch(other ->
-                        asker.stream().anyMatch(own -> own.dockerNetwork().equals(other.dockerNetwork())));
+                .anyMatch(other -> clientMemberships.stream()
+                        .anyMatch(own -> own.dockerNetwork().equals(other.dockerNetwork())));
     }
 
     /** Logs each distinct error only once, because a container could otherwise flood the log by triggering errors. */

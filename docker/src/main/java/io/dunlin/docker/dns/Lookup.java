@@ -55,14 +55,14 @@ final class Lookup {
                         ? responder.answerStream(message, 0, query.length, capacity, names)
                         : responder.answerDatagram(message, 0, query.length, capacity, names))
                 .orElse(DnsResponder.ASK_UPSTREAM);
-        boolean isForeign = length == DnsResponder.ASK_UPSTREAM;
-        if (isForeign) {
+        boolean isExternal = length == DnsResponder.ASK_UPSTREAM;
+        if (isExternal) {
             length = responder.fail(message, 0, query.length);
         }
         if (length == DnsResponder.NO_ANSWER) {
             return Optional.empty();
         }
-        Source source = isForeign ? Source.DOCKER : source(message, isLocal);
+        Source source = isExternal ? Source.DOCKER : source(message, isLocal);
         return Optional.of(new Lookup(source, message.toArray(0, length)));
     }
 
@@ -82,8 +82,8 @@ final class Lookup {
     /** Returns the queried domain name from a DNS message whose question section has already been validated. */
     private static String name(Memory response) {
         var name = new StringJoiner(".");
-        for (int at = DnsHeader.LENGTH; response.u8(at) != 0; at += 1 + response.u8(at)) {
-            name.add(new String(response.toArray(at + 1, response.u8(at)), StandardCharsets.ISO_8859_1));
+        for (int offset = DnsHeader.LENGTH; response.u8(offset) != 0; offset += 1 + response.u8(offset)) {
+            name.add(new String(response.toArray(offset + 1, response.u8(offset)), StandardCharsets.ISO_8859_1));
         }
         return name.toString();
     }

@@ -17,12 +17,12 @@ final class Sandbox {
 
     /** A factory that starts a DNS proxy in a network namespace. */
     @FunctionalInterface
-    interface Proxies {
+    interface ProxyFactory {
         DnsProxy start(NetworkNamespace namespace) throws IOException;
     }
 
     private final Path path;
-    private final Proxies proxies;
+    private final ProxyFactory proxies;
 
     // guarded by this
     private @Nullable DnsProxy proxy;
@@ -36,7 +36,7 @@ final class Sandbox {
      *
      * @param path the path at which Docker mounts the namespace; it need not exist yet
      */
-    Sandbox(Path path, Proxies proxies) {
+    Sandbox(Path path, ProxyFactory proxies) {
         this.path = path;
         this.proxies = proxies;
     }

@@ -17,20 +17,20 @@ import java.util.concurrent.TimeUnit;
  */
 final class Connection extends InputStream {
     private final Path socket;
-    private final Duration limit;
+    private final Duration timeout;
     private final SocketChannel channel;
     private final CountDownLatch closed = new CountDownLatch(1);
 
-    Connection(Path socket, Duration limit) throws IOException {
+    Connection(Path socket, Duration timeout) throws IOException {
         this.socket = socket;
-        this.limit = limit;
+        this.timeout = timeout;
         this.channel = SocketChannel.open(StandardProtocolFamily.UNIX);
-        Thread.ofVirtual().start(this::closeAfterLimit);
+        Thread.ofVirtual().start(this::closeOnTimeout);
     }
 
-    private void closeAfterLimit() {
+    private void closeOnTimeout() {
         try {
-            if (!closed.await(limit.toMillis(), TimeUnit.MILLISECONDS)) {
+            if (!closed.await(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
                 channel.close();
             }
         } catch (InterruptedException e) {
@@ -41,11 +41,11 @@ final class Connection extends InputStream {
     }
 
     /** Connects, and sends the request. */
-    void send(byte[] head, byte[] body) throws IOException {
+    void send(byte[] headers, byte[] body) throws IOException {
         try {
             channel.connect(UnixDomainSocketAddress.of(socket));
-            ByteBuffer request = ByteBuffer.allocate(head.length + body.length)
-                    .put(head)
+            ByteBuffer request = ByteBuffer.allocate(headers.length + body.length)
+                    .put(headers)
                     .put(body)
                     .flip();
             while (request.hasRemaining()) {
@@ -72,7 +72,8 @@ final class Connection extends InputStream {
     }
 
     IOException failed(IOException cause) {
-        String reason = cause.getMessage() == null ? "timed out after " + limit.toSeconds() + " s" : cause.getMessage();
+        String reason =
+                cause.getMessage() == null ? "timed out after " + timeout.toSeconds() + " s" : cause.getMessage();
         return new DaemonUnreachableException(
                 "the Docker daemon is not responding at " + socket + ": " + reason, cause);
     }

@@ -26,7 +26,7 @@ public record EngineClient(Path socket) {
     private static final int MAX_RESPONSE_SIZE = 8 << 20;
     private static final int BUFFER_SIZE = 1 << 16;
     private static final Pattern STATUS = Pattern.compile("HTTP/1\\.[01] (\\d{3})[^\r\n]*\r\n");
-    private static final String END_OF_HEAD = "\r\n\r\n";
+    private static final String END_OF_HEADERS = "\r\n\r\n";
     private static final int FIRST_ERROR = 400;
 
     /**
@@ -77,11 +77,11 @@ public record EngineClient(Path socket) {
 
     private JsonNode request(String method, String path, @Nullable ObjectNode body, Duration limit) throws IOException {
         try (InputStream response = send(method, path, body, limit)) {
-            return lastOf(text(response, method + " " + path));
+            return lastJsonValue(readBody(response, method + " " + path));
         }
     }
 
-    private static String text(InputStream response, String request) throws IOException {
+    private static String readBody(InputStream response, String request) throws IOException {
         byte[] all = response.readNBytes(MAX_RESPONSE_SIZE + 1);
         if (all.length > MAX_RESPONSE_SIZE) {
             throw new IOException(request + ": the response is longer than " + MAX_RESPONSE_SIZE + " bytes");
@@ -94,7 +94,7 @@ public record EngineClient(Path socket) {
         byte[] content = body == null ? new byte[0] : JSON.writeValueAsBytes(body);
         String head =
                 method + " " + path + " HTTP/1.0\r\nHost: docker\r\nContent-Type: application/json\r\nContent-Length: "
-                        + content.length + END_OF_HEAD;
+                        + content.length + END_OF_HEADERS;
         var connection = new Connection(socket, limit);
         try {
             connection.send(head.getBytes(StandardCharsets.US_ASCII), content);
@@ -106,7 +106,7 @@ public record EngineClient(Path socket) {
             int code = Integer.parseInt(status.group(1));
             if (code >= FIRST_ERROR) {
                 String request = method + " " + path;
-                String message = lastOf(text(response, request))
+                String message = lastJsonValue(readBody(response, request))
                         .path("message")
                         .asText(status.group().strip());
                 throw new EngineException(code, request + ": " + message);
@@ -121,7 +121,7 @@ public record EngineClient(Path socket) {
     /** Reads the status line and the headers. Returns an empty string if they are incomplete. */
     private static String head(InputStream response) throws IOException {
         var head = new StringBuilder();
-        while (head.indexOf(END_OF_HEAD, head.length() - END_OF_HEAD.length()) < 0) {
+        while (head.indexOf(END_OF_HEADERS, head.length() - END_OF_HEADERS.length()) < 0) {
             int next = response.read();
             if (next < 0 || head.length() == BUFFER_SIZE) {
                 return "";
@@ -135,7 +135,7 @@ public record EngineClient(Path socket) {
      * Returns the last JSON value in a response body. A streamed response has several values, and the last one reports
      * the outcome.
      */
-    private static JsonNode lastOf(String body) throws IOException {
+    private static JsonNode lastJsonValue(String body) throws IOException {
         JsonNode last = JSON.createObjectNode();
         try (JsonParser values = JSON.createParser(body)) {
             while (values.nextToken() != null) {

@@ -25,7 +25,7 @@ final class InboundStream extends ChannelInboundHandlerAdapter implements PeerSt
     private final InetSocketAddress peer;
     private final Receiver receiver;
     private final PeerStreams streams;
-    private final StreamBudget answers;
+    private final StreamBudget responseBudget;
     private final TransportCounters counters;
     private final Faults faults;
     private final Ticker ticker;
@@ -34,21 +34,21 @@ final class InboundStream extends ChannelInboundHandlerAdapter implements PeerSt
     private final MessageCollector collector;
     private @Nullable Future<?> deadline;
     private boolean isComplete;
-    private boolean isRefused;
-    private int answerLength;
+    private boolean isRejected;
+    private int responseLength;
 
     /**
      * Creates the handler for an accepted stream.
      *
      * @param streams the registry that admits the stream and provides memory for its request
-     * @param answers the memory budget for the response
+     * @param responseBudget the memory budget for the response
      */
     InboundStream(
             SocketChannel channel,
             InetSocketAddress peer,
             Receiver receiver,
             PeerStreams streams,
-            StreamBudget answers,
+            StreamBudget responseBudget,
             TransportCounters counters,
             Faults faults,
             Ticker ticker,
@@ -57,7 +57,7 @@ final class InboundStream extends ChannelInboundHandlerAdapter implements PeerSt
         this.peer = peer;
         this.receiver = receiver;
         this.streams = streams;
-        this.answers = answers;
+        this.responseBudget = responseBudget;
         this.counters = counters;
         this.faults = faults;
         this.ticker = ticker;
@@ -77,18 +77,18 @@ final class InboundStream extends ChannelInboundHandlerAdapter implements PeerSt
     }
 
     @Override
-    public long held() {
+    public long reservedBytes() {
         return collector.reserved();
     }
 
     @Override
-    public long needed() {
+    public long requiredBytes() {
         return collector.needed();
     }
 
     @Override
     public void evict(boolean forMemory) {
-        refuse(forMemory ? TransportCounter.STREAMS_REFUSED_NO_MEMORY : TransportCounter.STREAMS_REFUSED_TOO_MANY);
+        reject(forMemory ? TransportCounter.STREAMS_REFUSED_NO_MEMORY : TransportCounter.STREAMS_REFUSED_TOO_MANY);
     }
 
     @Override
@@ -98,7 +98,7 @@ final class InboundStream extends ChannelInboundHandlerAdapter implements PeerSt
 
     @Override
     public boolean reserve(long bytes) {
-        return streams.take(this, bytes, ticker.nanoTime());
+        return streams.reserve(this, bytes, ticker.nanoTime());
     }
 
     @Override
@@ -109,29 +109,29 @@ final class InboundStream extends ChannelInboundHandlerAdapter implements PeerSt
     @Override
     public void channelActive(ChannelHandlerContext context) {
         deadline = context.executor()
-                .schedule(() -> refuse(TransportCounter.STREAMS_REFUSED_LATE), timeoutNanos, TimeUnit.NANOSECONDS);
+                .schedule(() -> reject(TransportCounter.STREAMS_REFUSED_LATE), timeoutNanos, TimeUnit.NANOSECONDS);
     }
 
     @Override
     public void channelRead(ChannelHandlerContext context, Object read) {
         var input = (ByteBuf) read;
         try {
-            if (!isComplete && !isRefused) {
-                take(context, input);
+            if (!isComplete && !isRejected) {
+                consume(context, input);
             }
         } finally {
             input.release();
         }
     }
 
-    private void take(ChannelHandlerContext context, ByteBuf input) {
+    private void consume(ChannelHandlerContext context, ByteBuf input) {
         counters.add(TransportCounter.STREAM_BYTES_RECEIVED, input.readableBytes());
         switch (collector.add(input)) {
             case INCOMPLETE -> {}
             case WHOLE -> answer(context);
-            case MALFORMED -> refuse(TransportCounter.STREAMS_REFUSED_MALFORMED);
-            case TOO_LONG -> refuse(TransportCounter.STREAMS_REFUSED_TOO_LONG);
-            case NO_MEMORY -> refuse(TransportCounter.STREAMS_REFUSED_NO_MEMORY);
+            case MALFORMED -> reject(TransportCounter.STREAMS_REFUSED_MALFORMED);
+            case TOO_LONG -> reject(TransportCounter.STREAMS_REFUSED_TOO_LONG);
+            case NO_MEMORY -> reject(TransportCounter.STREAMS_REFUSED_NO_MEMORY);
         }
     }
 
@@ -144,10 +144,10 @@ final class InboundStream extends ChannelInboundHandlerAdapter implements PeerSt
         if (answer == null) {
             context.close();
             // responses are charged to a budget, because a peer that never reads pins this memory until the deadline
-        } else if (!answers.reserve(answer.length)) {
-            refuse(TransportCounter.STREAMS_REFUSED_NO_MEMORY);
+        } else if (!responseBudget.reserve(answer.length)) {
+            reject(TransportCounter.STREAMS_REFUSED_NO_MEMORY);
         } else {
-            answerLength = answer.length;
+            responseLength = answer.length;
             context.writeAndFlush(Unpooled.wrappedBuffer(answer)).addListener(written -> {
                 if (written.isSuccess()) {
                     counters.add(TransportCounter.STREAM_BYTES_SENT, answer.length);
@@ -157,8 +157,8 @@ final class InboundStream extends ChannelInboundHandlerAdapter implements PeerSt
         }
     }
 
-    private void refuse(TransportCounter reason) {
-        isRefused = true;
+    private void reject(TransportCounter reason) {
+        isRejected = true;
         counters.increment(reason);
         collector.release(); // release immediately, because another stream may be waiting for the memory
         channel.close();
@@ -171,8 +171,8 @@ final class InboundStream extends ChannelInboundHandlerAdapter implements PeerSt
         }
         streams.remove(this);
         collector.release();
-        answers.release(answerLength);
-        if (!isComplete && !isRefused) {
+        responseBudget.release(responseLength);
+        if (!isComplete && !isRejected) {
             counters.increment(TransportCounter.STREAMS_BROKEN);
         }
     }

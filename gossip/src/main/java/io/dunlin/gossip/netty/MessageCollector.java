@@ -58,12 +58,12 @@ final class MessageCollector {
         Progress progress = Progress.INCOMPLETE;
         while (progress == Progress.INCOMPLETE && input.isReadable()) {
             int more = input.readableBytes();
-            progress = take(input, length < INITIAL_CAPACITY ? Math.min(more, INITIAL_CAPACITY - length) : more);
+            progress = append(input, length < INITIAL_CAPACITY ? Math.min(more, INITIAL_CAPACITY - length) : more);
         }
         return progress;
     }
 
-    private Progress take(ByteBuf input, int more) {
+    private Progress append(ByteBuf input, int more) {
         if (more > MAX_MESSAGE - length) {
             return Progress.TOO_LONG;
         }

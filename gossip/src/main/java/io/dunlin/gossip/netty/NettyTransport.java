@@ -79,7 +79,7 @@ public final class NettyTransport implements Transport {
     private final TransportCounters counters;
     private final Faults faults;
     private final PeerStreams inbound;
-    private final StreamBudget answers;
+    private final StreamBudget responseBudget;
     private final NameLookup names;
     private final Set<SocketChannel> accepted = new HashSet<>();
     private final Set<OutboundCall> calls = new HashSet<>();
@@ -111,7 +111,7 @@ public final class NettyTransport implements Transport {
         this.faults = new Faults(counters, loop.ticker());
         StreamLimits limits = StreamLimits.ofHeap(maxHeap);
         this.inbound = new PeerStreams(MAX_INBOUND_STREAMS, MAX_STREAMS_PER_ADDRESS, limits.unfinished());
-        this.answers = new StreamBudget(limits.calls());
+        this.responseBudget = new StreamBudget(limits.calls());
     }
 
     @Override
@@ -167,7 +167,7 @@ public final class NettyTransport implements Transport {
         }
         var channel = new NioSocketChannel();
         channel.config().setConnectTimeoutMillis(0).setOption(ChannelOption.TCP_NODELAY, true);
-        var reply = wantsReply ? new MessageCollector(receiver.newFramer(), answers) : null;
+        var reply = wantsReply ? new MessageCollector(receiver.newFramer(), responseBudget) : null;
         var call = new OutboundCall(to, request, reply, counters, channel, done);
         calls.add(call);
         channel.closeFuture().addListener(closed -> calls.remove(call));
@@ -204,7 +204,7 @@ public final class NettyTransport implements Transport {
 
     /** Returns the memory currently reserved by streams, in bytes. Must be called on the event loop. */
     long bytesHeld() {
-        return inbound.bytes() + answers.reserved();
+        return inbound.bytes() + responseBudget.reserved();
     }
 
     /** Returns the number of open inbound and outbound streams. Must be called on the event loop. */
@@ -259,7 +259,15 @@ public final class NettyTransport implements Transport {
                 return;
             }
             var handler = new InboundStream(
-                    stream, peer, receiver, inbound, answers, counters, faults, loop.ticker(), streamTimeoutNanos);
+                    stream,
+                    peer,
+                    receiver,
+                    inbound,
+                    responseBudget,
+                    counters,
+                    faults,
+                    loop.ticker(),
+                    streamTimeoutNanos);
             if (!inbound.add(handler, loop.ticker().nanoTime())) {
                 counters.increment(TransportCounter.STREAMS_REFUSED_TOO_MANY);
                 stream.unsafe().closeForcibly();

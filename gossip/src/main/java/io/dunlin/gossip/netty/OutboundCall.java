@@ -96,14 +96,14 @@ final class OutboundCall extends ChannelInboundHandlerAdapter {
         try {
             counters.add(TransportCounter.STREAM_BYTES_RECEIVED, input.readableBytes());
             if (!isDone && reply != null) {
-                take(reply, input);
+                consume(reply, input);
             }
         } finally {
             input.release();
         }
     }
 
-    private void take(MessageCollector reply, ByteBuf input) {
+    private void consume(MessageCollector reply, ByteBuf input) {
         switch (reply.add(input)) {
             case INCOMPLETE -> {}
             case WHOLE -> finish(new CallResult.Reply(Bytes.wrap(reply.message())));

@@ -41,11 +41,11 @@ final class PeerStreams {
 
         long openedNanos();
 
-        /** Returns the memory {@linkplain #take reserved} for the stream's message, in bytes. */
-        long held();
+        /** Returns the memory {@linkplain #reserve reserved} for the stream's message, in bytes. */
+        long reservedBytes();
 
         /** Returns the memory that the complete message is known to need, in bytes. */
-        long needed();
+        long requiredBytes();
 
         /**
          * Closes the stream to free a connection slot or memory for another stream. The stream must release its memory
@@ -95,10 +95,10 @@ final class PeerStreams {
      * Reserves more memory for a stream's message, evicting other streams if necessary. Returns false, and reserves
      * nothing, if that is not possible.
      */
-    boolean take(Stream stream, long more, long now) {
+    boolean reserve(Stream stream, long more, long now) {
         while (more > maxBytes - bytes) {
-            long needed = Math.max(stream.held() + more, stream.needed());
-            if (!canEverHold(needed) || !displace(findVictim(stream, needed, true, now), true)) {
+            long requiredBytes = Math.max(stream.reservedBytes() + more, stream.requiredBytes());
+            if (!canEverHold(requiredBytes) || !displace(findVictim(stream, requiredBytes, true, now), true)) {
                 return false;
             }
         }
@@ -149,7 +149,7 @@ final class PeerStreams {
         Map<InetAddress, Long> totals = new HashMap<>();
         for (Stream stream : streams) {
             if (stream != requester) {
-                totals.merge(stream.peer(), forMemory ? stream.needed() : 1, Long::sum);
+                totals.merge(stream.peer(), forMemory ? stream.requiredBytes() : 1, Long::sum);
             }
         }
         long requesterTotal = totals.merge(requester.peer(), own, Long::sum);
@@ -158,7 +158,7 @@ final class PeerStreams {
         for (Stream stream : streams) {
             long total = totals.getOrDefault(stream.peer(), 0L);
             boolean isEvictable = total > 2 * requesterTotal || (total >= requesterTotal && isOverdue(stream, now));
-            boolean helps = stream != requester && (!forMemory || stream.held() > 0);
+            boolean helps = stream != requester && (!forMemory || stream.reservedBytes() > 0);
             if (isEvictable && helps && total > highest) {
                 chosen = stream;
                 highest = total;

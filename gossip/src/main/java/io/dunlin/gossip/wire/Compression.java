@@ -22,22 +22,22 @@ final class Compression {
      * Compresses {@code body} and wraps it in a compression envelope. Returns null if the result would not be shorter
      * than {@code body}.
      */
-    byte @Nullable [] shortened(byte[] body) {
-        return compressed(body, new byte[body.length]);
+    byte @Nullable [] compressIfShorter(byte[] body) {
+        return compress(body, new byte[body.length]);
     }
 
     /**
      * Compresses {@code body} and wraps it in a compression envelope, even if the result is longer than {@code body}.
      */
-    byte[] compressed(byte[] body) {
-        byte[] envelope = compressed(body, new byte[OVERHEAD + LzwEncoder.maxLength(body.length)]);
+    byte[] compress(byte[] body) {
+        byte[] envelope = compress(body, new byte[OVERHEAD + LzwEncoder.maxLength(body.length)]);
         if (envelope == null) {
             throw new IllegalStateException("compressed data exceeds its computed maximum length");
         }
         return envelope;
     }
 
-    private byte @Nullable [] compressed(byte[] body, byte[] buffer) {
+    private byte @Nullable [] compress(byte[] body, byte[] buffer) {
         LzwEncoder lzw = encoder;
         if (lzw == null) {
             lzw = new LzwEncoder();
@@ -62,7 +62,7 @@ final class Compression {
      *
      * @param budget the budget that is charged for the output, even if decompression fails
      */
-    byte[] decompressed(byte[] bytes, int from, int to, DecompressionBudget budget) throws ProtocolException {
+    byte[] decompress(byte[] bytes, int from, int to, DecompressionBudget budget) throws ProtocolException {
         var in = new MsgPackReader(bytes, from + 1, to);
         long algorithm = LZW;
         int start = from;

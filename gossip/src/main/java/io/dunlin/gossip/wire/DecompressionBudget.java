@@ -18,7 +18,7 @@ final class DecompressionBudget {
         return remaining;
     }
 
-    void take(int bytes) throws ProtocolException {
+    void consume(int bytes) throws ProtocolException {
         if (bytes > remaining) {
             throw new ProtocolException(
                     Refused.DECOMPRESSES_TOO_LARGE, "decompressed data exceeds " + limit + " bytes");

@@ -33,16 +33,16 @@ final class Encryption {
 
     private static final String TRANSFORMATION = "AES/GCM/NoPadding";
     private static final int NONCE_OFFSET = 1;
-    private static final int TEXT_OFFSET = 13;
+    private static final int CIPHERTEXT_OFFSET = 13;
     private static final int TAG_LENGTH = 16;
     private static final int BLOCK = 16;
 
     private final Keys keys;
     private final int version;
     private final RandomGenerator nonces;
-    private final Cipher sealing;
-    private final Cipher opening;
-    private final byte[] nonce = new byte[TEXT_OFFSET - NONCE_OFFSET];
+    private final Cipher encryptCipher;
+    private final Cipher decryptCipher;
+    private final byte[] nonce = new byte[CIPHERTEXT_OFFSET - NONCE_OFFSET];
 
     /** Returns an instance for {@code keys}, or null if {@code keys} is null. */
     static @Nullable Encryption of(@Nullable Keys keys, int version, RandomGenerator nonces) {
@@ -53,8 +53,8 @@ final class Encryption {
         this.keys = keys;
         this.version = version;
         this.nonces = nonces;
-        this.sealing = newCipher();
-        this.opening = newCipher();
+        this.encryptCipher = newCipher();
+        this.decryptCipher = newCipher();
     }
 
     Keys keys() {
@@ -62,7 +62,7 @@ final class Encryption {
     }
 
     /** Returns the encryption version that is used with the given protocol version. */
-    static int versionAt(int protocol) {
+    static int versionFor(int protocol) {
         return protocol < 2 ? PADDED : PLAIN;
     }
 
@@ -70,8 +70,8 @@ final class Encryption {
         return OVERHEAD[version];
     }
 
-    int sealedLength(int text) {
-        return TEXT_OFFSET + text + paddingOf(text) + TAG_LENGTH;
+    int encryptedLength(int text) {
+        return CIPHERTEXT_OFFSET + text + paddingOf(text) + TAG_LENGTH;
     }
 
     private int paddingOf(int text) {
@@ -84,30 +84,31 @@ final class Encryption {
      * @param by the key to use. The primary key is used instead if this is null or has been wiped
      * @param authenticated the additional authenticated data
      */
-    void seal(KeyRing.@Nullable Key by, byte[] text, byte[] out, int at, byte[]... authenticated) {
-        out[at] = (byte) version;
+    void encrypt(KeyRing.@Nullable Key by, byte[] text, byte[] out, int offset, byte[]... authenticated) {
+        out[offset] = (byte) version;
         nonces.nextBytes(nonce);
-        System.arraycopy(nonce, 0, out, at + NONCE_OFFSET, nonce.length);
+        System.arraycopy(nonce, 0, out, offset + NONCE_OFFSET, nonce.length);
         try {
-            initToSeal(by, new GCMParameterSpec(8 * TAG_LENGTH, nonce));
+            initForEncryption(by, new GCMParameterSpec(8 * TAG_LENGTH, nonce));
             for (byte[] piece : authenticated) {
-                sealing.updateAAD(piece);
+                encryptCipher.updateAAD(piece);
             }
             int padding = paddingOf(text.length);
             byte[] padded = padding == 0 ? text : Arrays.copyOf(text, text.length + padding);
             Arrays.fill(padded, text.length, padded.length, (byte) padding);
-            sealing.doFinal(padded, 0, padded.length, out, at + TEXT_OFFSET);
+            encryptCipher.doFinal(padded, 0, padded.length, out, offset + CIPHERTEXT_OFFSET);
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("AES-GCM encryption failed", e);
         }
     }
 
-    private void initToSeal(KeyRing.@Nullable Key by, GCMParameterSpec parameters) throws GeneralSecurityException {
+    private void initForEncryption(KeyRing.@Nullable Key by, GCMParameterSpec parameters)
+            throws GeneralSecurityException {
         KeyRing.Key key = by == null ? keys.primary() : by;
         while (true) {
             try {
-                sealing.init(Cipher.ENCRYPT_MODE, key, parameters);
-                key.countSealed();
+                encryptCipher.init(Cipher.ENCRYPT_MODE, key, parameters);
+                key.countEncryption();
                 return;
             } catch (InvalidKeyException e) {
                 KeyRing.Key primary = keys.primary();
@@ -120,10 +121,10 @@ final class Encryption {
     }
 
     /** A plaintext and the key that decrypted it. */
-    record Opened(Bytes text, KeyRing.Key by) {}
+    record Decrypted(Bytes text, KeyRing.Key by) {}
 
     /** Decrypts the range of {@code bytes} from {@code from} to {@code to}, trying each key in turn. */
-    Opened open(byte[] bytes, int from, int to, byte[]... authenticated) throws ProtocolException {
+    Decrypted decrypt(byte[] bytes, int from, int to, byte[]... authenticated) throws ProtocolException {
         if (from == to) {
             throw new ProtocolException(Refused.TRUNCATED, "empty message");
         }
@@ -137,12 +138,12 @@ final class Encryption {
         var parameters = new GCMParameterSpec(8 * TAG_LENGTH, bytes, from + NONCE_OFFSET, nonce.length);
         for (KeyRing.Key key : keys.keys()) {
             try {
-                opening.init(Cipher.DECRYPT_MODE, key, parameters);
+                decryptCipher.init(Cipher.DECRYPT_MODE, key, parameters);
                 for (byte[] piece : authenticated) {
-                    opening.updateAAD(piece);
+                    decryptCipher.updateAAD(piece);
                 }
-                byte[] text = opening.doFinal(bytes, from + TEXT_OFFSET, to - from - TEXT_OFFSET);
-                return new Opened(Bytes.wrap(encryptionVersion == PADDED ? withoutPadding(text) : text), key);
+                byte[] text = decryptCipher.doFinal(bytes, from + CIPHERTEXT_OFFSET, to - from - CIPHERTEXT_OFFSET);
+                return new Decrypted(Bytes.wrap(encryptionVersion == PADDED ? withoutPadding(text) : text), key);
             } catch (AEADBadTagException | InvalidKeyException e) {
                 // wrong key, or the key was just removed: try the next one
             } catch (GeneralSecurityException e) {

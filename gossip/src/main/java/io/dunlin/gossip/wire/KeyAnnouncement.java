@@ -21,7 +21,7 @@ public final class KeyAnnouncement {
      */
     public static final int MAX_KEYS = 4;
 
-    private static final int MARK = 0x444b_6579;
+    private static final int MAGIC = 0x444b_6579;
     private static final int TRAILER = 1 + Integer.BYTES;
     /** The maximum length of an announcement, in bytes. */
     public static final int MAX_LENGTH = MAX_KEYS * Long.BYTES + TRAILER;
@@ -43,7 +43,7 @@ public final class KeyAnnouncement {
         for (int i = 0; i < count; i++) {
             all.putLong(ids[i]);
         }
-        return Bytes.wrap(all.put((byte) count).putInt(MARK).array());
+        return Bytes.wrap(all.put((byte) count).putInt(MAGIC).array());
     }
 
     /** Returns whether {@code meta} ends with an announcement that contains the given key ID. */
@@ -73,7 +73,7 @@ public final class KeyAnnouncement {
         }
         var bytes = ByteBuffer.wrap(meta.array());
         int count = bytes.get(meta.length() - TRAILER);
-        boolean isAnnouncement = bytes.getInt(meta.length() - Integer.BYTES) == MARK
+        boolean isAnnouncement = bytes.getInt(meta.length() - Integer.BYTES) == MAGIC
                 && count >= 1
                 && count <= MAX_KEYS
                 && meta.length() >= TRAILER + count * Long.BYTES;

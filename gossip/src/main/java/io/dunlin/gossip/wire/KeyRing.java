@@ -143,7 +143,7 @@ public final class KeyRing implements Keys, AutoCloseable {
 
     private @Nullable Key find(byte[] bytes) {
         for (Key key : keys) {
-            if (key.holds(bytes)) {
+            if (key.matches(bytes)) {
                 return key;
             }
         }
@@ -208,11 +208,11 @@ public final class KeyRing implements Keys, AutoCloseable {
             return sealed.get();
         }
 
-        void countSealed() {
+        void countEncryption() {
             sealed.incrementAndGet();
         }
 
-        synchronized boolean holds(byte[] other) {
+        synchronized boolean matches(byte[] other) {
             return bytes != null && MessageDigest.isEqual(bytes, other);
         }
 

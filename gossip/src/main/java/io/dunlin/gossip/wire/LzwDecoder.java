@@ -64,7 +64,7 @@ final class LzwDecoder {
                 lengths[last] = lastLength + 1;
             }
             int size = code < CLEAR ? 1 : lengths[code];
-            budget.take(size);
+            budget.consume(size);
             if (size > out.length - length) {
                 out = Arrays.copyOf(out, (int) Math.min(max, Math.max(length + size, 2L * out.length)));
             }

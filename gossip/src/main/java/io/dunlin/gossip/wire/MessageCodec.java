@@ -235,10 +235,10 @@ public final class MessageCodec {
         for (int fields = in.fields(); fields > 0; fields--) {
             switch (in.field()) {
                 case SEQUENCE -> sequence = in.unsigned(MAX_UNSIGNED_32);
-                case NODE -> node = in.text(MAX_NAME);
+                case NODE -> node = in.readString(MAX_NAME);
                 case SOURCE_ADDR -> sourceAddress = address(in);
                 case SOURCE_PORT -> sourcePort = port(in);
-                case SOURCE_NODE -> sourceNode = in.text(MAX_NAME);
+                case SOURCE_NODE -> sourceNode = in.readString(MAX_NAME);
                 case null, default -> in.skip();
             }
         }
@@ -259,11 +259,11 @@ public final class MessageCodec {
                 case SEQUENCE -> sequence = in.unsigned(MAX_UNSIGNED_32);
                 case TARGET -> target = address(in);
                 case PORT -> port = port(in);
-                case NODE -> node = in.text(MAX_NAME);
+                case NODE -> node = in.readString(MAX_NAME);
                 case NACK -> nack = in.bool();
                 case SOURCE_ADDR -> sourceAddress = address(in);
                 case SOURCE_PORT -> sourcePort = port(in);
-                case SOURCE_NODE -> sourceNode = in.text(MAX_NAME);
+                case SOURCE_NODE -> sourceNode = in.readString(MAX_NAME);
                 case null, default -> in.skip();
             }
         }
@@ -311,8 +311,8 @@ public final class MessageCodec {
         for (int fields = in.fields(); fields > 0; fields--) {
             switch (in.field()) {
                 case INCARNATION -> incarnation = in.unsigned(MAX_UNSIGNED_32);
-                case NODE -> node = in.text(MAX_NAME);
-                case FROM -> from = in.text(MAX_NAME);
+                case NODE -> node = in.readString(MAX_NAME);
+                case FROM -> from = in.readString(MAX_NAME);
                 case null, default -> in.skip();
             }
         }
@@ -329,7 +329,7 @@ public final class MessageCodec {
         for (int fields = in.fields(); fields > 0; fields--) {
             switch (in.field()) {
                 case INCARNATION -> incarnation = in.unsigned(MAX_UNSIGNED_32);
-                case NODE -> node = in.text(MAX_NAME);
+                case NODE -> node = in.readString(MAX_NAME);
                 case ADDR -> address = address(in);
                 case PORT -> port = port(in);
                 case META -> meta = in.raw(Message.MAX_META);

@@ -102,7 +102,7 @@ final class MsgPackReader {
     }
 
     /** Reads a UTF-8 string of up to {@code max} bytes. */
-    String text(int max) throws ProtocolException {
+    String readString(int max) throws ProtocolException {
         int length = rawLength(max);
         int from = position;
         position += length;
@@ -126,11 +126,11 @@ final class MsgPackReader {
 
     /** Reads a byte string of up to {@code max} bytes into a new array. Nil yields an empty array. */
     byte[] raw(int max) throws ProtocolException {
-        return take(rawLength(max));
+        return readBytes(rawLength(max));
     }
 
     /** Returns a copy of the next {@code length} bytes without interpreting them. */
-    byte[] take(int length) throws ProtocolException {
+    byte[] readBytes(int length) throws ProtocolException {
         if (length > remaining()) {
             throw truncated();
         }

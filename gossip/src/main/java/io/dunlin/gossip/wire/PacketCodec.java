@@ -65,7 +65,7 @@ public final class PacketCodec {
      */
     public PacketCodec withProtocol(int protocol) {
         Keys keys = encryption == null ? null : encryption.keys();
-        return new PacketCodec(label, Encryption.of(keys, Encryption.versionAt(protocol), nonces), compress, nonces);
+        return new PacketCodec(label, Encryption.of(keys, Encryption.versionFor(protocol), nonces), compress, nonces);
     }
 
     /** Returns the maximum overhead of a packet with a single message, in bytes. */
@@ -94,7 +94,7 @@ public final class PacketCodec {
                     + " bytes of overhead exceed the maximum packet size of " + MAX_PACKET);
         }
         if (compress) {
-            byte[] shorter = compression.shortened(body);
+            byte[] shorter = compression.compressIfShorter(body);
             body = shorter == null ? body : shorter;
         }
         if (crc) {
@@ -105,12 +105,12 @@ public final class PacketCodec {
             return body;
         }
         var packet =
-                new byte[header.length + (encryption == null ? body.length : encryption.sealedLength(body.length))];
+                new byte[header.length + (encryption == null ? body.length : encryption.encryptedLength(body.length))];
         System.arraycopy(header, 0, packet, 0, header.length);
         if (encryption == null) {
             System.arraycopy(body, 0, packet, header.length, body.length);
         } else {
-            encryption.seal(by, body, packet, header.length, label.text());
+            encryption.encrypt(by, body, packet, header.length, label.text());
         }
         return packet;
     }
@@ -133,13 +133,13 @@ public final class PacketCodec {
         var compound = new byte[length];
         compound[0] = MessageType.COMPOUND;
         compound[1] = (byte) count;
-        int lengthAt = COMPOUND_HEADER;
-        int at = COMPOUND_HEADER + COMPOUND_PART * count;
+        int lengthOffset = COMPOUND_HEADER;
+        int offset = COMPOUND_HEADER + COMPOUND_PART * count;
         for (byte[] message : messages) {
-            compound[lengthAt++] = (byte) (message.length >>> 8);
-            compound[lengthAt++] = (byte) message.length;
-            System.arraycopy(message, 0, compound, at, message.length);
-            at += message.length;
+            compound[lengthOffset++] = (byte) (message.length >>> 8);
+            compound[lengthOffset++] = (byte) message.length;
+            System.arraycopy(message, 0, compound, offset, message.length);
+            offset += message.length;
         }
         return compound;
     }
@@ -177,12 +177,12 @@ public final class PacketCodec {
             byte[] bytes = packet;
             KeyRing.Key by = null;
             if (encryption != null) {
-                Encryption.Opened opened = encryption.open(packet, from, packet.length, label.text());
+                Encryption.Decrypted opened = encryption.decrypt(packet, from, packet.length, label.text());
                 bytes = opened.text().array();
                 by = opened.by();
                 from = 0;
             }
-            var unpacking = new Unpacking(out, by);
+            var unpacking = new Decoder(out, by);
             unpacking.unpack(bytes, verifyCrc(bytes, from), bytes.length, 0);
             return unpacking.firstError;
         } catch (ProtocolException e) {
@@ -215,14 +215,14 @@ public final class PacketCodec {
     /**
      * The state for decoding one packet: the remaining decompression budget, the message count, and the first error.
      */
-    private final class Unpacking {
+    private final class Decoder {
         private final Sink out;
         private final KeyRing.@Nullable Key by;
         private final DecompressionBudget decompressed = new DecompressionBudget(MAX_PACKET);
         private int parts;
         private @Nullable Refused firstError;
 
-        Unpacking(Sink out, KeyRing.@Nullable Key by) {
+        Decoder(Sink out, KeyRing.@Nullable Key by) {
             this.out = out;
             this.by = by;
         }
@@ -241,21 +241,21 @@ public final class PacketCodec {
             if (type == MessageType.COMPOUND) {
                 unpackCompound(bytes, from, to, depth);
             } else {
-                byte[] body = compression.decompressed(bytes, from, to, decompressed);
+                byte[] body = compression.decompress(bytes, from, to, decompressed);
                 unpack(body, 0, body.length, depth + 1);
             }
         }
 
         private void unpackCompound(byte[] bytes, int from, int to, int depth) throws ProtocolException {
             int count = to - from < COMPOUND_HEADER ? 0 : bytes[from + 1] & 0xff;
-            int at = from + COMPOUND_HEADER + COMPOUND_PART * count;
-            if (at > to) {
+            int offset = from + COMPOUND_HEADER + COMPOUND_PART * count;
+            if (offset > to) {
                 throw new ProtocolException(Refused.TRUNCATED, "compound message is truncated in its length table");
             }
             for (int i = 0; i < count; i++) {
-                int lengthAt = from + COMPOUND_HEADER + COMPOUND_PART * i;
-                int length = (bytes[lengthAt] & 0xff) << 8 | bytes[lengthAt + 1] & 0xff;
-                if (length > to - at) {
+                int lengthOffset = from + COMPOUND_HEADER + COMPOUND_PART * i;
+                int length = (bytes[lengthOffset] & 0xff) << 8 | bytes[lengthOffset + 1] & 0xff;
+                if (length > to - offset) {
                     throw new ProtocolException(Refused.TRUNCATED, "compound message is truncated in one of its parts");
                 }
                 if (++parts > MAX_PARTS) {
@@ -263,11 +263,11 @@ public final class PacketCodec {
                             Refused.TOO_MANY_PARTS, "packet has more than " + MAX_PARTS + " messages");
                 }
                 try {
-                    unpack(bytes, at, at + length, depth + 1);
+                    unpack(bytes, offset, offset + length, depth + 1);
                 } catch (ProtocolException e) {
                     firstError = firstError == null ? e.reason() : firstError;
                 }
-                at += length;
+                offset += length;
             }
         }
     }

@@ -89,7 +89,7 @@ final class PushPullCodec {
         for (int i = 0; i < header.nodes; i++) {
             nodes.add(node(in));
         }
-        byte[] userState = in.take(header.userState);
+        byte[] userState = in.readBytes(header.userState);
         return new PushPull(header.join, List.copyOf(nodes), Bytes.wrap(userState));
     }
 
@@ -118,7 +118,7 @@ final class PushPullCodec {
         Versions versions = MessageCodec.UNKNOWN_VERSIONS;
         for (int fields = in.fields(); fields > 0; fields--) {
             switch (in.field()) {
-                case NAME -> name = in.text(MessageCodec.MAX_NAME);
+                case NAME -> name = in.readString(MessageCodec.MAX_NAME);
                 case ADDR -> address = MessageCodec.address(in);
                 case PORT -> port = MessageCodec.port(in);
                 case META -> meta = in.raw(Message.MAX_META);

@@ -86,7 +86,7 @@ public final class StreamCodec {
     public StreamCodec withProtocol(int protocol) {
         Keys keys = encryption == null ? null : encryption.keys();
         return new StreamCodec(
-                label, Encryption.of(keys, Encryption.versionAt(protocol), nonces), compress, nonces, maxHeap);
+                label, Encryption.of(keys, Encryption.versionFor(protocol), nonces), compress, nonces, maxHeap);
     }
 
     /**
@@ -140,10 +140,10 @@ public final class StreamCodec {
     private byte[] encode(Message message, KeyRing.@Nullable Key by, byte[] header) {
         byte[] body = body(message);
         if (compress) {
-            body = compression.compressed(body);
+            body = compression.compress(body);
         }
         boolean isWrapped = compress || encryption != null;
-        int length = encryption == null ? body.length : encryption.sealedLength(body.length);
+        int length = encryption == null ? body.length : encryption.encryptedLength(body.length);
         int max = isWrapped ? MAX_WRAPPED : MAX_CLEAR;
         if (length > max) {
             throw new IllegalArgumentException(
@@ -162,7 +162,7 @@ public final class StreamCodec {
             MessageType.ENCRYPTED, (byte) (length >>> 24), (byte) (length >>> 16), (byte) (length >>> 8), (byte) length
         };
         System.arraycopy(lengthHeader, 0, encrypted, header.length, ENCRYPTED_HEADER);
-        encryption.seal(by, body, encrypted, header.length + ENCRYPTED_HEADER, lengthHeader, label.text());
+        encryption.encrypt(by, body, encrypted, header.length + ENCRYPTED_HEADER, lengthHeader, label.text());
         return encrypted;
     }
 
@@ -216,36 +216,36 @@ public final class StreamCodec {
 
     private Request decode(byte[] message, int from) throws ProtocolException {
         byte[] bytes = message;
-        int at = from;
+        int offset = from;
         KeyRing.Key by = null;
-        int type = typeAt(bytes, at);
+        int type = typeAt(bytes, offset);
         if (type == MessageType.ENCRYPTED) {
-            Encryption.Opened opened = decrypt(message, from);
+            Encryption.Decrypted opened = decrypt(message, from);
             bytes = opened.text().array();
             by = opened.by();
-            at = 0;
-            type = typeAt(bytes, at);
+            offset = 0;
+            type = typeAt(bytes, offset);
         } else if (encryption != null) {
             throw new ProtocolException(Refused.NOT_ENCRYPTED, "message is not encrypted, but encryption is required");
         }
         if (type == MessageType.COMPRESSED) {
-            bytes = compression.decompressed(bytes, at, bytes.length, new DecompressionBudget(maxDecompressed()));
-            at = 0;
-            type = typeAt(bytes, at);
+            bytes = compression.decompress(bytes, offset, bytes.length, new DecompressionBudget(maxDecompressed()));
+            offset = 0;
+            type = typeAt(bytes, offset);
         }
         Message content = switch (type) {
             case MessageType.PUSH_PULL ->
-                PushPullCodec.decode(new MsgPackReader(bytes, at + 1, bytes.length), maxNodes());
-            case MessageType.USER -> user(new MsgPackReader(bytes, at + 1, bytes.length));
-            case MessageType.REFUSAL -> refusal(new MsgPackReader(bytes, at + 1, bytes.length));
-            case MessageType.PING, MessageType.ACK -> MessageCodec.decode(bytes, at, bytes.length);
+                PushPullCodec.decode(new MsgPackReader(bytes, offset + 1, bytes.length), maxNodes());
+            case MessageType.USER -> user(new MsgPackReader(bytes, offset + 1, bytes.length));
+            case MessageType.REFUSAL -> refusal(new MsgPackReader(bytes, offset + 1, bytes.length));
+            case MessageType.PING, MessageType.ACK -> MessageCodec.decode(bytes, offset, bytes.length);
             default ->
                 throw new ProtocolException(Refused.UNKNOWN_TYPE, "unexpected message type " + type + " on a stream");
         };
         return new Request(content, by);
     }
 
-    private Encryption.Opened decrypt(byte[] message, int from) throws ProtocolException {
+    private Encryption.Decrypted decrypt(byte[] message, int from) throws ProtocolException {
         if (encryption == null) {
             throw new ProtocolException(Refused.ENCRYPTED, "message is encrypted, but no key ring is configured");
         }
@@ -253,18 +253,18 @@ public final class StreamCodec {
             throw new ProtocolException(Refused.TRUNCATED, "encrypted message is truncated in its length field");
         }
         byte[] lengthHeader = Arrays.copyOfRange(message, from, from + ENCRYPTED_HEADER);
-        return encryption.open(message, from + ENCRYPTED_HEADER, message.length, lengthHeader, label.text());
+        return encryption.decrypt(message, from + ENCRYPTED_HEADER, message.length, lengthHeader, label.text());
     }
 
-    private static int typeAt(byte[] bytes, int at) throws ProtocolException {
-        if (at == bytes.length) {
+    private static int typeAt(byte[] bytes, int offset) throws ProtocolException {
+        if (offset == bytes.length) {
             throw new ProtocolException(Refused.TRUNCATED, "missing message type");
         }
-        return bytes[at] & 0xff;
+        return bytes[offset] & 0xff;
     }
 
     private static User user(MsgPackReader in) throws ProtocolException {
-        return new User(Bytes.wrap(in.take(userLength(in))));
+        return new User(Bytes.wrap(in.readBytes(userLength(in))));
     }
 
     /** Reads the header of a user message and returns the length of its payload. */

@@ -60,7 +60,7 @@ public final class TurningKeys implements Keys, AutoCloseable {
 
     private static KeyRing.@Nullable Key find(List<KeyRing.Key> keys, byte[] bytes) {
         for (KeyRing.Key key : keys) {
-            if (key.holds(bytes)) {
+            if (key.matches(bytes)) {
                 return key;
             }
         }

@@ -31,7 +31,7 @@ class PeerStreamsTest {
         }
 
         boolean takes(long bytes, long now) {
-            boolean isTaken = streams.take(this, bytes, now);
+            boolean isTaken = streams.reserve(this, bytes, now);
             held += isTaken ? bytes : 0;
             return isTaken;
         }
@@ -47,12 +47,12 @@ class PeerStreamsTest {
         }
 
         @Override
-        public long held() {
+        public long reservedBytes() {
             return held;
         }
 
         @Override
-        public long needed() {
+        public long requiredBytes() {
             return Math.max(held, needed);
         }
 

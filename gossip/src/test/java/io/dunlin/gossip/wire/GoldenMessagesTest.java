@@ -168,13 +168,13 @@ class GoldenMessagesTest {
     @Test
     void textThatFillsTheTableOfCodesTwice() throws ProtocolException {
         byte[] golden = golden("compressed-text");
-        byte[] text = new Compression().decompressed(golden, 0, golden.length, new DecompressionBudget(60_000));
+        byte[] text = new Compression().decompress(golden, 0, golden.length, new DecompressionBudget(60_000));
         var expected = new StringBuilder();
         for (int i = 0; expected.length() < 60_000; i++) {
             expected.append("line %d of a long text %d ".formatted(i, i * i));
         }
         assertThat(new String(text, UTF_8)).isEqualTo(expected.substring(0, 60_000));
-        assertThat(new Compression().compressed(text)).isEqualTo(golden);
+        assertThat(new Compression().compress(text)).isEqualTo(golden);
     }
 
     private static StreamCodec stream(boolean compress) {

@@ -326,7 +326,7 @@ class PacketCodecTest {
 
     @Test
     void otherCompressionIsReportedAsUnsupported() {
-        byte[] packet = new Compression().compressed(MessageCodec.encode(new Nack(1)));
+        byte[] packet = new Compression().compress(MessageCodec.encode(new Nack(1)));
         int algorithm = 2 + Field.ALGO.encoded().length;
         assertThat(packet[algorithm]).isZero();
         packet[algorithm] = 1;

@@ -64,7 +64,7 @@ class PacketLimitsTest {
         assertThat(plain().decode(nested, (each, _) -> out.add(each))).isEqualTo(Refused.NESTED_TOO_DEEP);
         byte[] compressed = new byte[1_000];
         for (int depth = 0; depth <= PacketCodec.MAX_NESTING; depth++) {
-            compressed = new Compression().compressed(compressed);
+            compressed = new Compression().compress(compressed);
         }
         assertThat(plain().decode(compressed, (each, _) -> out.add(each))).isEqualTo(Refused.NESTED_TOO_DEEP);
     }
@@ -88,13 +88,13 @@ class PacketLimitsTest {
 
     @Test
     void rejectsDecompressionBombs() {
-        byte[] bomb = new Compression().compressed(new byte[PacketCodec.MAX_PACKET + 1]);
+        byte[] bomb = new Compression().compress(new byte[PacketCodec.MAX_PACKET + 1]);
         assertThat(bomb.length).isLessThan(600);
         assertThat(plain().decode(bomb, (each, _) -> out.add(each))).isEqualTo(Refused.DECOMPRESSES_TOO_LARGE);
         // many small bombs fail too, because the budget is per packet
         byte[] third = new byte[PacketCodec.MAX_PACKET / 3];
         third[0] = MessageType.USER;
-        byte[] small = new Compression().compressed(third);
+        byte[] small = new Compression().compress(third);
         assertThat(plain().decode(
                                 plain().encode(List.of(small, small, small, small), false), (each, _) -> out.add(each)))
                 .isEqualTo(Refused.DECOMPRESSES_TOO_LARGE);
@@ -112,7 +112,7 @@ class PacketLimitsTest {
                 .field(Field.BUF)
                 .raw(codes, codes.length - 2)
                 .toBytes();
-        byte[] whole = new Compression().compressed(third);
+        byte[] whole = new Compression().compress(third);
 
         assertThat(plain().decode(
                                 plain().encode(List.of(broken, whole, whole, whole), false),

@@ -50,12 +50,12 @@ class StreamCodecFuzzTest {
     }
 
     private byte[] encrypted(byte[] text) {
-        int length = encryption.sealedLength(text.length);
+        int length = encryption.encryptedLength(text.length);
         byte[] header = {
             MessageType.ENCRYPTED, (byte) (length >>> 24), (byte) (length >>> 16), (byte) (length >>> 8), (byte) length
         };
         byte[] message = Arrays.copyOf(header, header.length + length);
-        encryption.seal(null, text, message, header.length, header, new byte[0]);
+        encryption.encrypt(null, text, message, header.length, header, new byte[0]);
         return message;
     }
 

@@ -203,8 +203,8 @@ class StreamCodecTest {
 
     @Test
     void isCompressedOnceOnly() {
-        byte[] twice = new Compression()
-                .compressed(new Compression().compressed(plain("").encode(new User(Bytes.EMPTY))));
+        byte[] twice =
+                new Compression().compress(new Compression().compress(plain("").encode(new User(Bytes.EMPTY))));
         refuses(Refused.UNKNOWN_TYPE, plain(""), twice);
     }
 
@@ -216,7 +216,7 @@ class StreamCodecTest {
             refuses(Refused.UNKNOWN_TYPE, plain(""), bytes);
             assertThat(plain("").newFramer().messageLength(bytes, 2)).isEqualTo(StreamFramer.MALFORMED);
         }
-        refuses(Refused.UNKNOWN_TYPE, plain(""), new Compression().compressed(bytes));
+        refuses(Refused.UNKNOWN_TYPE, plain(""), new Compression().compress(bytes));
     }
 
     @Test
@@ -350,7 +350,7 @@ class StreamCodecTest {
 
     @Test
     void rejectsDecompressionBombs() {
-        byte[] bomb = new Compression().compressed(new byte[StreamCodec.MAX_CLEAR + 1]);
+        byte[] bomb = new Compression().compress(new byte[StreamCodec.MAX_CLEAR + 1]);
         assertThat(bomb.length).isLessThan(40_000);
         refuses(Refused.DECOMPRESSES_TOO_LARGE, plain(""), bomb);
     }

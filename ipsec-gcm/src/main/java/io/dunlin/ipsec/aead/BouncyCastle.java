@@ -37,47 +37,48 @@ final class BouncyCastle implements AeadEngine {
 
     @Override
     public Aead withKey(MemorySegment key) {
-        return new Keyed(key);
+        return new KeyedCipher(key);
     }
 
-    private static final class Keyed implements Aead {
+    private static final class KeyedCipher implements Aead {
         private final byte[] key;
         private boolean isClosed;
         private final GCMModeCipher cipher = GCMBlockCipher.newInstance(AESEngine.newInstance());
 
-        Keyed(MemorySegment key) {
+        KeyedCipher(MemorySegment key) {
             KeyLength.of(key);
             this.key = key.toArray(JAVA_BYTE);
         }
 
         @Override
-        public void seal(Memory memory, int from, int length, int to, Memory beside, int aadLength) {
+        public void seal(Memory memory, int from, int length, int to, Memory parameters, int aadLength) {
             EncryptionBounds.check(memory, from, length, to);
             try {
-                crypt(true, memory, from, length, to, beside, aadLength);
+                crypt(true, memory, from, length, to, parameters, aadLength);
             } catch (InvalidCipherTextException e) {
                 throw new IllegalStateException("Bouncy Castle failed to encrypt " + length + " bytes", e);
             }
         }
 
         @Override
-        public boolean open(Memory memory, int at, int length, Memory beside, int aadLength) {
+        public boolean open(Memory memory, int at, int length, Memory parameters, int aadLength) {
             try {
-                crypt(false, memory, at, length + TAG_LENGTH, at, beside, aadLength);
+                crypt(false, memory, at, length + TAG_LENGTH, at, parameters, aadLength);
                 return true;
             } catch (InvalidCipherTextException e) {
                 return false;
             }
         }
 
-        private void crypt(boolean encrypts, Memory memory, int from, int length, int to, Memory beside, int aadLength)
+        private void crypt(
+                boolean encrypts, Memory memory, int from, int length, int to, Memory parameters, int aadLength)
                 throws InvalidCipherTextException {
             if (isClosed) {
                 throw new IllegalStateException("closed");
             }
             Objects.checkFromIndexSize(from, /* size= */ length, /* length= */ memory.size());
-            byte[] nonce = beside.toArray(NONCE, NONCE_LENGTH);
-            byte[] aad = beside.toArray(AAD, aadLength);
+            byte[] nonce = parameters.toArray(NONCE, NONCE_LENGTH);
+            byte[] aad = parameters.toArray(AAD, aadLength);
             byte[] in = memory.toArray(from, length);
             cipher.init(encrypts, new AEADParameters(new KeyParameter(key), 8 * TAG_LENGTH, nonce, aad));
             var out = new byte[cipher.getOutputSize(length)];

@@ -72,10 +72,10 @@ final class IpsecMb implements AeadEngine {
 
     @Override
     public Aead withKey(MemorySegment key) {
-        return new Keyed(key);
+        return new KeyedCipher(key);
     }
 
-    private static final class Keyed implements Aead {
+    private static final class KeyedCipher implements Aead {
         private final boolean isAes256;
         private boolean isClosed;
         private final Arena arena = Arena.ofShared();
@@ -83,17 +83,17 @@ final class IpsecMb implements AeadEngine {
         private final MemorySegment context = arena.allocate(Functions.CONTEXT_SIZE, Functions.ALIGNMENT);
         private final Memory tag = Memory.allocate(TAG_LENGTH);
 
-        Keyed(MemorySegment key) {
+        KeyedCipher(MemorySegment key) {
             isAes256 = KeyLength.of(key) == KeyLength.AES_256;
             Functions.prepare(isAes256, key.address(), keyData.address());
         }
 
         @Override
-        public void seal(Memory memory, int from, int length, int to, Memory beside, int aadLength) {
+        public void seal(Memory memory, int from, int length, int to, Memory parameters, int aadLength) {
             try {
                 EncryptionBounds.check(memory, from, length, to);
                 long base = NativeAddresses.base(memory, isClosed);
-                long nonce = NativeAddresses.parametersAddress(beside, aadLength);
+                long nonce = NativeAddresses.parametersAddress(parameters, aadLength);
                 Functions.encrypt(
                         isAes256,
                         keyData.address(),
@@ -105,21 +105,21 @@ final class IpsecMb implements AeadEngine {
                         aadLength);
             } finally {
                 Reference.reachabilityFence(memory);
-                Reference.reachabilityFence(beside);
+                Reference.reachabilityFence(parameters);
             }
         }
 
         @Override
-        public boolean open(Memory memory, int at, int length, Memory beside, int aadLength) {
+        public boolean open(Memory memory, int at, int length, Memory parameters, int aadLength) {
             try {
                 long text = NativeAddresses.address(memory, at, length, isClosed);
-                long nonce = NativeAddresses.parametersAddress(beside, aadLength);
+                long nonce = NativeAddresses.parametersAddress(parameters, aadLength);
                 Functions.decrypt(
                         isAes256, keyData.address(), context.address(), text, length, nonce, aadLength, tag.address());
                 return matchesTag(memory, at + length);
             } finally {
                 Reference.reachabilityFence(memory);
-                Reference.reachabilityFence(beside);
+                Reference.reachabilityFence(parameters);
             }
         }
 
@@ -174,7 +174,7 @@ final class IpsecMb implements AeadEngine {
         static final IpsecMbVersion VERSION = version(LIBRARY);
 
         private static final MemorySegment MANAGER;
-        private static final boolean OVERLOOKS_VAES;
+        private static final boolean MISSES_VAES;
         /** The reason why the library cannot be used on this machine, or null. */
         static final @Nullable String INIT_ERROR;
 
@@ -189,7 +189,7 @@ final class IpsecMb implements AeadEngine {
                 int errno = (int) error.invokeExact(manager);
                 // the IMB_MGR structure is small and is intentionally never freed
                 MANAGER = NativeLibrary.memory(manager.address(), MANAGER_SIZE);
-                OVERLOOKS_VAES = VERSION.overlooksVaes((long) features.invokeExact());
+                MISSES_VAES = VERSION.missesVaes((long) features.invokeExact());
                 INIT_ERROR = errno == 0 ? null : "initialization failed on this CPU: error " + errno;
             } catch (Throwable t) {
                 throw NativeLibrary.unexpected(t);
@@ -204,7 +204,7 @@ final class IpsecMb implements AeadEngine {
         private static final MethodHandle PREPARE_256 = link(GCM256_PRE, "aes_gcm_pre_256", PREPARE);
 
         private static MethodHandle link(long offset, String name, FunctionDescriptor type) {
-            return OVERLOOKS_VAES
+            return MISSES_VAES
                     ? LIBRARY.linkCritical(name + "_vaes_avx2", type)
                     : NativeLibrary.linkCritical(MANAGER.get(ADDRESS, offset), type);
         }

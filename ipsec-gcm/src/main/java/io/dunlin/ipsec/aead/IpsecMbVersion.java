@@ -16,16 +16,16 @@ record IpsecMbVersion(int number) {
 
     /** Returns whether the structure layouts of this version are known. */
     boolean isKnown() {
-        return number == 0x1_03_00 || isTwo();
+        return number == 0x1_03_00 || isVersion2();
     }
 
-    private boolean isTwo() {
+    private boolean isVersion2() {
         return number >>> Byte.SIZE == 0x2_00;
     }
 
     /** Returns the size of {@code struct gcm_key_data}, in bytes. */
     long keyDataSize() {
-        return isTwo() ? 1264 : 1008;
+        return isVersion2() ? 1264 : 1008;
     }
 
     /**
@@ -35,9 +35,9 @@ record IpsecMbVersion(int number) {
      *
      * @param features the result of {@code imb_get_feature_flags}
      */
-    boolean overlooksVaes(long features) {
+    boolean missesVaes(long features) {
         long needed = AVX2 | VAES | VPCLMULQDQ | OSXSAVE;
-        return isTwo() && (features & (needed | GFNI)) == needed;
+        return isVersion2() && (features & (needed | GFNI)) == needed;
     }
 
     @Override

@@ -24,20 +24,20 @@ final class JdkCipher implements AeadEngine {
 
     @Override
     public Aead withKey(MemorySegment key) {
-        return new Keyed(key);
+        return new KeyedCipher(key);
     }
 
-    private static final class Keyed implements Aead {
+    private static final class KeyedCipher implements Aead {
         private final SecretKeySpec key;
-        private final Cipher sealing = newCipher();
-        private final Cipher opening = newCipher();
+        private final Cipher encryptCipher = newCipher();
+        private final Cipher decryptCipher = newCipher();
         private final byte[] nonce = new byte[NONCE_LENGTH];
         private byte[] aad = new byte[NONCE_LENGTH];
         private byte[] in = new byte[2048];
         private byte[] out = new byte[2048];
         private boolean isClosed;
 
-        Keyed(MemorySegment key) {
+        KeyedCipher(MemorySegment key) {
             KeyLength.of(key);
             byte[] bytes = key.toArray(JAVA_BYTE);
             this.key = new SecretKeySpec(bytes, "AES");
@@ -53,11 +53,11 @@ final class JdkCipher implements AeadEngine {
         }
 
         @Override
-        public void seal(Memory memory, int from, int length, int to, Memory beside, int aadLength) {
+        public void seal(Memory memory, int from, int length, int to, Memory parameters, int aadLength) {
             EncryptionBounds.check(memory, from, length, to);
             try {
-                begin(sealing, Cipher.ENCRYPT_MODE, memory, from, length, beside, aadLength);
-                int written = sealing.doFinal(in, 0, length, out, 0);
+                begin(encryptCipher, Cipher.ENCRYPT_MODE, memory, from, length, parameters, aadLength);
+                int written = encryptCipher.doFinal(in, 0, length, out, 0);
                 memory.put(to, out, 0, written);
             } catch (GeneralSecurityException e) {
                 throw new IllegalStateException("the JDK failed to encrypt " + length + " bytes", e);
@@ -65,10 +65,10 @@ final class JdkCipher implements AeadEngine {
         }
 
         @Override
-        public boolean open(Memory memory, int at, int length, Memory beside, int aadLength) {
+        public boolean open(Memory memory, int at, int length, Memory parameters, int aadLength) {
             try {
-                begin(opening, Cipher.DECRYPT_MODE, memory, at, length + TAG_LENGTH, beside, aadLength);
-                int written = opening.doFinal(in, 0, length + TAG_LENGTH, out, 0);
+                begin(decryptCipher, Cipher.DECRYPT_MODE, memory, at, length + TAG_LENGTH, parameters, aadLength);
+                int written = decryptCipher.doFinal(in, 0, length + TAG_LENGTH, out, 0);
                 memory.put(at, out, 0, written);
                 return true;
             } catch (AEADBadTagException e) {
@@ -78,7 +78,7 @@ final class JdkCipher implements AeadEngine {
             }
         }
 
-        private void begin(Cipher cipher, int mode, Memory memory, int at, int length, Memory beside, int aadLength)
+        private void begin(Cipher cipher, int mode, Memory memory, int at, int length, Memory parameters, int aadLength)
                 throws GeneralSecurityException {
             if (isClosed) {
                 throw new IllegalStateException("closed");
@@ -91,8 +91,8 @@ final class JdkCipher implements AeadEngine {
             if (aad.length < aadLength) {
                 aad = new byte[aadLength];
             }
-            beside.get(NONCE, nonce, 0, NONCE_LENGTH);
-            beside.get(AAD, aad, 0, aadLength);
+            parameters.get(NONCE, nonce, 0, NONCE_LENGTH);
+            parameters.get(AAD, aad, 0, aadLength);
             memory.get(at, in, 0, length);
             cipher.init(mode, key, new GCMParameterSpec(8 * TAG_LENGTH, nonce));
             cipher.updateAAD(aad, 0, aadLength);

@@ -35,9 +35,9 @@ final class NativeAddresses {
     }
 
     /** Returns the address of the nonce. The additional authenticated data starts {@link Aead#AAD} bytes later. */
-    static long parametersAddress(Memory beside, int aadLength) {
-        Objects.checkFromIndexSize(Aead.AAD, /* size= */ aadLength, /* length= */ beside.size());
-        return addressOf(beside);
+    static long parametersAddress(Memory parameters, int aadLength) {
+        Objects.checkFromIndexSize(Aead.AAD, /* size= */ aadLength, /* length= */ parameters.size());
+        return addressOf(parameters);
     }
 
     private static long addressOf(Memory memory) {

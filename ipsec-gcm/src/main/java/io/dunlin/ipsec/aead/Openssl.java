@@ -54,60 +54,60 @@ final class Openssl implements AeadEngine {
 
     @Override
     public Aead withKey(MemorySegment key) {
-        return new Keyed(key);
+        return new KeyedCipher(key);
     }
 
-    private static final class Keyed implements Aead {
+    private static final class KeyedCipher implements Aead {
         private final Arena arena = Arena.ofShared();
         private final MemorySegment written = arena.allocate(JAVA_INT);
-        private final long sealing;
-        private final long opening;
+        private final long encryptContext;
+        private final long decryptContext;
         private boolean isClosed;
 
-        Keyed(MemorySegment key) {
+        KeyedCipher(MemorySegment key) {
             boolean isAes256 = KeyLength.of(key) == KeyLength.AES_256;
-            sealing = Functions.newContext(isAes256, key.address(), true);
-            opening = Functions.newContext(isAes256, key.address(), false);
+            encryptContext = Functions.newContext(isAes256, key.address(), true);
+            decryptContext = Functions.newContext(isAes256, key.address(), false);
         }
 
         @Override
-        public void seal(Memory memory, int from, int length, int to, Memory beside, int aadLength) {
+        public void seal(Memory memory, int from, int length, int to, Memory parameters, int aadLength) {
             try {
                 EncryptionBounds.check(memory, from, length, to);
                 long base = NativeAddresses.base(memory, isClosed);
                 long tag = base + to + length;
-                long nonce = NativeAddresses.parametersAddress(beside, aadLength);
-                boolean isDone = Functions.begin(sealing, nonce)
-                        && Functions.update(sealing, 0, written.address(), nonce + AAD, aadLength)
-                        && Functions.update(sealing, base + to, written.address(), base + from, length)
-                        && Functions.finish(sealing, tag, written.address())
-                        && Functions.tag(sealing, Functions.GET_TAG, tag);
+                long nonce = NativeAddresses.parametersAddress(parameters, aadLength);
+                boolean isDone = Functions.begin(encryptContext, nonce)
+                        && Functions.update(encryptContext, 0, written.address(), nonce + AAD, aadLength)
+                        && Functions.update(encryptContext, base + to, written.address(), base + from, length)
+                        && Functions.finish(encryptContext, tag, written.address())
+                        && Functions.tag(encryptContext, Functions.GET_TAG, tag);
                 if (!isDone) {
                     throw new IllegalStateException("OpenSSL failed to encrypt " + length + " bytes");
                 }
             } finally {
                 Reference.reachabilityFence(memory);
-                Reference.reachabilityFence(beside);
+                Reference.reachabilityFence(parameters);
             }
         }
 
         @Override
-        public boolean open(Memory memory, int at, int length, Memory beside, int aadLength) {
+        public boolean open(Memory memory, int at, int length, Memory parameters, int aadLength) {
             try {
                 long text = NativeAddresses.address(memory, at, length, isClosed);
-                long nonce = NativeAddresses.parametersAddress(beside, aadLength);
-                boolean isReady = Functions.begin(opening, nonce)
-                        && Functions.update(opening, 0, written.address(), nonce + AAD, aadLength)
-                        && Functions.update(opening, text, written.address(), text, length)
-                        && Functions.tag(opening, Functions.SET_TAG, text + length);
+                long nonce = NativeAddresses.parametersAddress(parameters, aadLength);
+                boolean isReady = Functions.begin(decryptContext, nonce)
+                        && Functions.update(decryptContext, 0, written.address(), nonce + AAD, aadLength)
+                        && Functions.update(decryptContext, text, written.address(), text, length)
+                        && Functions.tag(decryptContext, Functions.SET_TAG, text + length);
                 if (!isReady) {
                     throw new IllegalStateException("OpenSSL failed to decrypt " + length + " bytes");
                 }
-                boolean isAuthentic = Functions.finish(opening, text + length, written.address());
+                boolean isAuthentic = Functions.finish(decryptContext, text + length, written.address());
                 return isAuthentic;
             } finally {
                 Reference.reachabilityFence(memory);
-                Reference.reachabilityFence(beside);
+                Reference.reachabilityFence(parameters);
             }
         }
 
@@ -115,8 +115,8 @@ final class Openssl implements AeadEngine {
         public void close() {
             if (!isClosed) {
                 isClosed = true;
-                Functions.free(sealing); // also wipes the key
-                Functions.free(opening);
+                Functions.free(encryptContext); // also wipes the key
+                Functions.free(decryptContext);
                 arena.close();
             }
         }

@@ -30,11 +30,11 @@ final class SelfTest {
     private static final byte[] KEY_128 = hex("feffe9928665731c6d6a8f9467308308");
     private static final byte[] NONCE = hex("cafebabefacedbaddecaf888");
     private static final byte[] AAD = hex("feedfacedeadbeeffeedfacedeadbeefabaddad2");
-    private static final byte[] TEXT = hex("d9313225f88406e5a55909c5aff5269a86a7a9531534f7da2e4c303d8a318a72"
+    private static final byte[] PLAINTEXT = hex("d9313225f88406e5a55909c5aff5269a86a7a9531534f7da2e4c303d8a318a72"
             + "1c3c0c95956809532fcf0e2449a6b525b16aedf5aa0de657ba637b39");
-    private static final byte[] SEALED_128 = hex("42831ec2217774244b7221b784d0d49ce3aa212f2c02a4e035c17e2329aca12e"
+    private static final byte[] CIPHERTEXT_128 = hex("42831ec2217774244b7221b784d0d49ce3aa212f2c02a4e035c17e2329aca12e"
             + "21d514b25466931c7d8f6a5aac84aa051ba30b396a0aac973d58e091" + "5bc94fbc3221a5db94fae95ae7121a47");
-    private static final byte[] SEALED_256 = hex("522dc1f099567d07f47f37a32a84427d643a8cdcbfe5c0c97598a2bd2555d1aa"
+    private static final byte[] CIPHERTEXT_256 = hex("522dc1f099567d07f47f37a32a84427d643a8cdcbfe5c0c97598a2bd2555d1aa"
             + "8cb08e48590dbb3da7b08b1056828838c5f61e6393ba7a0abcc9f662" + "76fc6ece0f4e1768cddf8853bb2d551b");
 
     private SelfTest() {}
@@ -46,8 +46,8 @@ final class SelfTest {
     /** Returns the engine if it passes the known-answer tests, and throws {@link IllegalStateException} otherwise. */
     static AeadEngine checked(AeadEngine engine) {
         try (var arena = Arena.ofConfined()) {
-            check(engine, arena, KEY_128, SEALED_128);
-            check(engine, arena, KEY_256, SEALED_256);
+            check(engine, arena, KEY_128, CIPHERTEXT_128);
+            check(engine, arena, KEY_256, CIPHERTEXT_256);
             return engine;
         }
     }
@@ -63,18 +63,18 @@ final class SelfTest {
 
     private static void check(AeadEngine engine, Arena arena, byte[] key, byte[] expected) {
         Memory memory = Memory.copyOf(arena, expected);
-        memory.put(0, TEXT);
-        Memory beside = Memory.allocate(Aead.AAD + AAD.length);
-        beside.put(Aead.NONCE, NONCE);
-        beside.put(Aead.AAD, AAD);
+        memory.put(0, PLAINTEXT);
+        Memory parameters = Memory.allocate(Aead.AAD + AAD.length);
+        parameters.put(Aead.NONCE, NONCE);
+        parameters.put(Aead.AAD, AAD);
         try (Aead aead = engine.withKey(arena.allocateFrom(JAVA_BYTE, key))) {
-            aead.seal(memory, 0, TEXT.length, 0, beside, AAD.length);
+            aead.seal(memory, 0, PLAINTEXT.length, 0, parameters, AAD.length);
             boolean isSealed = Arrays.equals(memory.toArray(), expected);
-            boolean isOpened = aead.open(memory, 0, TEXT.length, beside, AAD.length)
-                    && Arrays.equals(memory.toArray(0, TEXT.length), TEXT);
+            boolean isOpened = aead.open(memory, 0, PLAINTEXT.length, parameters, AAD.length)
+                    && Arrays.equals(memory.toArray(0, PLAINTEXT.length), PLAINTEXT);
             memory.put(0, expected);
             memory.u8(expected.length - 1, ~expected[expected.length - 1]);
-            if (!isSealed || !isOpened || aead.open(memory, 0, TEXT.length, beside, AAD.length)) {
+            if (!isSealed || !isOpened || aead.open(memory, 0, PLAINTEXT.length, parameters, AAD.length)) {
                 throw new IllegalStateException(
                         engine.name() + " failed its self-test with a key of " + key.length + " bytes");
             }
@@ -83,13 +83,13 @@ final class SelfTest {
 
     private static long measure(AeadEngine engine, Arena arena, LongSupplier nanoTime) {
         Memory memory = Memory.allocate(TEXT_LENGTH + Aead.TAG_LENGTH);
-        Memory beside = Memory.allocate(Aead.AAD);
+        Memory parameters = Memory.allocate(Aead.AAD);
         long best = Long.MAX_VALUE;
         try (Aead aead = engine.withKey(arena.allocateFrom(JAVA_BYTE, KEY_128))) {
             for (int run = 0; run < RUNS; run++) {
-                beside.i64(Aead.NONCE, run);
+                parameters.i64(Aead.NONCE, run);
                 long before = nanoTime.getAsLong();
-                aead.seal(memory, 0, TEXT_LENGTH, 0, beside, 0);
+                aead.seal(memory, 0, TEXT_LENGTH, 0, parameters, 0);
                 best = Math.min(best, nanoTime.getAsLong() - before);
             }
         }

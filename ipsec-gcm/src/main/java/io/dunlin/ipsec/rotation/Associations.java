@@ -28,7 +28,7 @@ final class Associations {
      */
     private static final int MAX_PER_KEY = 1 << 16;
     /** The high bit, which is set in every SPI that a node chooses. */
-    private static final int OWN = 0x8000_0000;
+    private static final int SPI_HIGH_BIT = 0x8000_0000;
     /**
      * The replay window size in packets (RFC 6479). It is large enough to tolerate the reordering caused by two worker
      * threads that each run one batch ahead of the other (docs/adr/0016).
@@ -95,7 +95,7 @@ final class Associations {
             perKey.keys.add(derived);
             // A node never creates 2^31 inbound associations under one boot ID, so the counter cannot wrap around to an
             // SPI that is still in use.
-            sa = new InboundSa(new Spi(OWN | nextSpi++), derived, true, true, REPLAY_WINDOW);
+            sa = new InboundSa(new Spi(SPI_HIGH_BIT | nextSpi++), derived, true, true, REPLAY_WINDOW);
             perKey.inbound.put(peer, sa);
         }
         return sa;
@@ -126,7 +126,7 @@ final class Associations {
                         receiving.put(sa.spi(), new AssociationTable.Inbound(peer.name(), sa));
                     }
                 }
-                OutboundSa sa = chosen(ring, peer);
+                OutboundSa sa = selectOutbound(ring, peer);
                 if (sa != null) {
                     sending.put(peer.name(), sa);
                 }
@@ -137,9 +137,9 @@ final class Associations {
 
     /** Returns the association for sending to a peer, or null if nothing may be sent. */
     @Nullable
-    OutboundSa chosen(KeyRing ring, Peer peer) {
+    OutboundSa selectOutbound(KeyRing ring, Peer peer) {
         Incarnation incarnation = peer.incarnation();
-        KeyId id = peer.choose(ring);
+        KeyId id = peer.selectKey(ring);
         RingKey key = id == null ? null : ring.key(id);
         Spi spi = id == null ? null : peer.offered(id);
         if (incarnation == null || key == null || spi == null || !peer.isConfirmed()) {

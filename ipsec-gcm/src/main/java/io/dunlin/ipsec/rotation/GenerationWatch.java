@@ -13,7 +13,7 @@ import java.time.Duration;
 public final class GenerationWatch {
     private final long toleranceNanos;
     private boolean isStarted;
-    private long aheadNanos;
+    private long clockOffsetNanos;
     private long lastGeneration;
 
     /**
@@ -35,12 +35,12 @@ public final class GenerationWatch {
      * @return whether a restore may have happened since the last call, in which case the node needs a new boot ID
      */
     public boolean isSetBack(long nowNanos, long wallMillis, long generation) {
-        long ahead = wallMillis * 1_000_000 - nowNanos; // may overflow; only differences matter
-        long drift = ahead - aheadNanos;
+        long clockOffset = wallMillis * 1_000_000 - nowNanos; // may overflow; only differences matter
+        long drift = clockOffset - clockOffsetNanos;
         boolean jumped = drift > toleranceNanos || drift < -toleranceNanos || generation != lastGeneration;
         boolean isSetBack = isStarted && jumped;
         isStarted = true;
-        aheadNanos = ahead;
+        clockOffsetNanos = clockOffset;
         lastGeneration = generation;
         return isSetBack;
     }

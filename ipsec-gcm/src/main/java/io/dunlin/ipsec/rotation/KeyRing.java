@@ -46,7 +46,7 @@ public final class KeyRing implements AutoCloseable {
     }
 
     /** Returns whether the current key is the only one, meaning that no rotation is in progress. */
-    boolean isSettled() {
+    boolean hasSingleKey() {
         return keys.size() == 1;
     }
 

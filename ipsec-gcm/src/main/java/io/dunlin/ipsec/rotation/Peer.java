@@ -27,17 +27,17 @@ final class Peer {
      * restarted, or that a delayed message from before a restart has arrived.
      */
     @Nullable
-    private BootId claimant;
+    private BootId unverifiedBootId;
 
-    private long claimantNumber;
-    private long provenFrom;
-    private long peerNumber;
+    private long unverifiedSequence;
+    private long challengeSequence;
+    private long peerSequence;
 
     @Nullable
     private KeyId newest;
 
     @Nullable
-    private KeyId sendsBy;
+    private KeyId sendingKey;
 
     private List<Offer> offers = List.of();
     private boolean wantsRotation;
@@ -47,14 +47,14 @@ final class Peer {
     @Nullable
     private Advertisement advertisement;
 
-    private long number;
+    private long sequence;
     private long acknowledged;
     private long confirmedFrom;
     private long sentNanos;
     private boolean isUrgent;
 
     @Nullable
-    private KeyId chosen;
+    private KeyId selectedKey;
 
     // ---- the peer's entries in the security association table
 
@@ -72,21 +72,21 @@ final class Peer {
             @Nullable BootId to,
             boolean wantsRotation,
             @Nullable KeyId newest,
-            @Nullable KeyId sendsBy,
+            @Nullable KeyId sendingKey,
             List<Offer> offers) {}
 
     /**
      * Creates the state for a peer that has not sent any message yet.
      *
-     * @param number the initial sequence number for status messages sent to the peer
+     * @param sequence the initial sequence number for status messages sent to the peer
      */
-    Peer(String name, long number) {
+    Peer(String name, long sequence) {
         this.name = name;
-        this.number = number;
+        this.sequence = sequence;
     }
 
-    long number() {
-        return number;
+    long sequence() {
+        return sequence;
     }
 
     String name() {
@@ -129,7 +129,7 @@ final class Peer {
      * it advertised are still valid. Called after either node was unreachable or paused.
      */
     void requireConfirmation() {
-        confirmedFrom = ++number;
+        confirmedFrom = ++sequence;
         isUrgent = true;
     }
 
@@ -141,41 +141,41 @@ final class Peer {
 
     /**
      * Applies a status message received from the peer. Returns false if the message is outdated or has an unverified
-     * boot ID. An unverified boot ID is recorded in {@link #claimant} so that it can be challenged.
+     * boot ID. An unverified boot ID is recorded in {@link #unverifiedBootId} so that it can be challenged.
      */
     boolean apply(Status status, BootId ownBoot) {
-        if (incarnation == null || isProven(status, ownBoot)) {
+        if (incarnation == null || isVerified(status, ownBoot)) {
             adoptIncarnation(status.from());
         } else if (!incarnation.boot().equals(status.from())) {
             claim(status.from());
-            claimantNumber = status.number();
+            unverifiedSequence = status.number();
             return false;
-        } else if (status.number() < peerNumber) {
+        } else if (status.number() < peerSequence) {
             return false;
         }
-        peerNumber = status.number();
+        peerSequence = status.number();
         newest = status.newest();
         wantsRotation = status.wantsRotation();
         if (ownBoot.equals(status.to())) {
             // Cap the acknowledgement at the last sequence number sent, so that a bogus value cannot acknowledge future
             // messages.
-            acknowledged = Math.max(acknowledged, Math.min(status.seen(), number));
+            acknowledged = Math.max(acknowledged, Math.min(status.seen(), sequence));
             offers = status.offers();
-            sendsBy = status.sendsBy();
+            sendingKey = status.sendsBy();
         }
         return true;
     }
 
     private void adoptIncarnation(BootId boot) {
         incarnation = new Incarnation(name, boot);
-        claimant = null;
+        unverifiedBootId = null;
         resetNegotiation();
     }
 
     private void claim(BootId boot) {
-        if (!boot.equals(claimant)) {
-            claimant = boot;
-            provenFrom = ++number;
+        if (!boot.equals(unverifiedBootId)) {
+            unverifiedBootId = boot;
+            challengeSequence = ++sequence;
         }
     }
 
@@ -183,17 +183,17 @@ final class Peer {
      * Returns whether a status message verifies the peer's new boot ID. It does so if it acknowledges a message that
      * was sent after the boot ID was first seen, which rules out a delayed message from an earlier process.
      */
-    private boolean isProven(Status status, BootId ownBoot) {
-        return status.from().equals(claimant)
+    private boolean isVerified(Status status, BootId ownBoot) {
+        return status.from().equals(unverifiedBootId)
                 && ownBoot.equals(status.to())
-                && status.seen() >= provenFrom
-                && status.seen() <= number;
+                && status.seen() >= challengeSequence
+                && status.seen() <= sequence;
     }
 
     /** Returns the unverified boot ID most recently received from this peer, or null if there is none. */
     @Nullable
-    BootId claimant() {
-        return claimant;
+    BootId unverifiedBootId() {
+        return unverifiedBootId;
     }
 
     /**
@@ -201,14 +201,14 @@ final class Peer {
      * boot ID is current.
      */
     Status challenge(BootId ownBoot, BootId claims) {
-        return new Status(ownBoot, claims, number, claimantNumber, true, false, null, null, List.of());
+        return new Status(ownBoot, claims, sequence, unverifiedSequence, true, false, null, null, List.of());
     }
 
     /** Discards the negotiated keys and SPIs, because this node or the peer has a new boot ID. */
     void resetNegotiation() {
         offers = List.of();
-        sendsBy = null;
-        chosen = null;
+        sendingKey = null;
+        selectedKey = null;
         advertisement = null;
         requireConfirmation();
     }
@@ -228,11 +228,11 @@ final class Peer {
      * newer key.
      */
     boolean maySendWith(KeyId key) {
-        return sendsBy == null || !sendsBy.isAfter(key);
+        return sendingKey == null || !sendingKey.isAfter(key);
     }
 
-    boolean sendsBy(KeyId key) {
-        return key.equals(sendsBy);
+    boolean sendingKey(KeyId key) {
+        return key.equals(sendingKey);
     }
 
     // ------------------------------------------------------------------ sent status messages
@@ -243,17 +243,17 @@ final class Peer {
      * key. Returns null if no key qualifies.
      */
     @Nullable
-    KeyId choose(KeyRing ring) {
+    KeyId selectKey(KeyRing ring) {
         KeyId best = null;
         for (RingKey key : ring.keys()) {
-            boolean isPossible = offered(key.id()) != null && (chosen == null || !chosen.isAfter(key.id()));
+            boolean isPossible = offered(key.id()) != null && (selectedKey == null || !selectedKey.isAfter(key.id()));
             boolean isBetter = best == null || !best.equals(ring.current());
             if (isPossible && isBetter) {
                 best = key.id();
             }
         }
         if (best != null) {
-            chosen = best;
+            selectedKey = best;
         }
         return best;
     }
@@ -266,12 +266,12 @@ final class Peer {
         return incarnation != null
                 && incarnation.boot().equals(status.from())
                 && ownBoot.equals(status.to())
-                && status.seen() > number;
+                && status.seen() > sequence;
     }
 
     /** Schedules a status message that the peer must acknowledge, even if the advertised state has not changed. */
     void requestAck() {
-        number++;
+        sequence++;
         isUrgent = true;
     }
 
@@ -297,14 +297,14 @@ final class Peer {
             return false;
         }
         advertisement = next;
-        number++;
+        sequence++;
         isUrgent = true;
         return true;
     }
 
     /** Returns whether a status message must be sent or retransmitted to the peer. */
     boolean isDue(long nowNanos, long retryNanos) {
-        return isUrgent || acknowledged < number && nowNanos - sentNanos >= retryNanos;
+        return isUrgent || acknowledged < sequence && nowNanos - sentNanos >= retryNanos;
     }
 
     Status nextStatus(BootId ownBoot, Advertisement advertisement, long nowNanos) {
@@ -313,12 +313,12 @@ final class Peer {
         return new Status(
                 ownBoot,
                 advertisement.to(),
-                number,
-                peerNumber,
-                acknowledged < number,
+                sequence,
+                peerSequence,
+                acknowledged < sequence,
                 advertisement.wantsRotation(),
                 advertisement.newest(),
-                advertisement.sendsBy(),
+                advertisement.sendingKey(),
                 advertisement.offers());
     }
 }

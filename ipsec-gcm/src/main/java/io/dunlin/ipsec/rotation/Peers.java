@@ -20,18 +20,18 @@ final class Peers implements Iterable<Peer> {
      * The highest status message sequence number sent to any removed peer. Newly added peers continue from this number,
      * because a peer that rejoins still remembers the old sequence numbers and would ignore lower ones.
      */
-    private long highestForgottenNumber;
+    private long highestRemovedSequence;
 
     /** Marks the named peers as alive and all others as not alive. */
     void setAlive(Set<String> names) {
-        names.forEach(name -> byName.computeIfAbsent(name, each -> new Peer(each, highestForgottenNumber)));
+        names.forEach(name -> byName.computeIfAbsent(name, each -> new Peer(each, highestRemovedSequence)));
         byName.values().forEach(peer -> peer.setAlive(names.contains(peer.name())));
     }
 
-    void forget(String name) {
+    void remove(String name) {
         Peer forgotten = byName.remove(name);
         if (forgotten != null) {
-            highestForgottenNumber = Math.max(highestForgottenNumber, forgotten.number());
+            highestRemovedSequence = Math.max(highestRemovedSequence, forgotten.sequence());
         }
     }
 
@@ -110,7 +110,7 @@ final class Peers implements Iterable<Peer> {
      * Returns the names of the peers that the current key rotation is waiting for. These are the peers that do not
      * accept the newest key yet or, once all peers accept it, those that still encrypt with an older key.
      */
-    List<String> behind(KeyRing ring) {
+    List<String> lagging(KeyRing ring) {
         KeyId newest = ring.newest();
         if (newest == null) {
             return List.of();
@@ -118,7 +118,7 @@ final class Peers implements Iterable<Peer> {
         boolean isOffered = allOffer(newest);
         var names = new ArrayList<String>();
         for (Peer peer : participating()) {
-            if (isOffered ? !ring.isSettled() && !peer.sendsBy(newest) : peer.offered(newest) == null) {
+            if (isOffered ? !ring.hasSingleKey() && !peer.sendingKey(newest) : peer.offered(newest) == null) {
                 names.add(peer.name());
             }
         }

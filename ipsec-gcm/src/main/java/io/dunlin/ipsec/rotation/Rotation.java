@@ -71,7 +71,7 @@ public final class Rotation implements AutoCloseable {
 
     private boolean isStarted;
     private long tickedNanos;
-    private long leadsFromNanos;
+    private long leaderEligibleNanos;
     private boolean isFetching;
     private long fetchedNanos;
     private boolean isRotationRequested;
@@ -135,7 +135,7 @@ public final class Rotation implements AutoCloseable {
      * because it may still be reachable on the data path.
      */
     public void forget(String peer) {
-        peers.forget(peer);
+        peers.remove(peer);
         pendingPeers.removeIf(each -> each.name().equals(peer));
         isTableStale = true;
         publish();
@@ -156,7 +156,7 @@ public final class Rotation implements AutoCloseable {
      */
     public void beginAnew(BootId boot, long nowNanos) {
         associations = associations.nextIncarnation(boot, nowNanos);
-        leadsFromNanos = nowNanos + config.grace().toNanos();
+        leaderEligibleNanos = nowNanos + config.grace().toNanos();
         peers.forEach(Peer::resetNegotiation);
         isTableStale = true;
         isSetBack = false;
@@ -210,7 +210,7 @@ public final class Rotation implements AutoCloseable {
         detectPause(nowNanos);
         capDueTime(wallMillis);
         if (isLeader() && shouldRotate(nowNanos, wallMillis)) {
-            propose(wallMillis, nowNanos);
+            generateKey(wallMillis, nowNanos);
         }
         fetch(nowNanos);
         promote();
@@ -243,7 +243,7 @@ public final class Rotation implements AutoCloseable {
      * accept the newest key yet or, once all peers accept it, those that still encrypt with an older key.
      */
     public List<String> waitingFor() {
-        return peers.behind(ring);
+        return peers.lagging(ring);
     }
 
     /**
@@ -281,7 +281,7 @@ public final class Rotation implements AutoCloseable {
      */
     private boolean shouldRotate(long nowNanos, long wallMillis) {
         boolean isFirst = ring.isEmpty() && areAllKnown && peers.haveAllReported();
-        if (nowNanos - leadsFromNanos < 0 && !isFirst || !ring.isEmpty() && !ring.isSettled()) {
+        if (nowNanos - leaderEligibleNanos < 0 && !isFirst || !ring.isEmpty() && !ring.hasSingleKey()) {
             return false;
         }
         if (!peers.areInSyncWith(ring)) {
@@ -291,7 +291,7 @@ public final class Rotation implements AutoCloseable {
         return ring.isEmpty() || isDesired || wallMillis >= ring.dueMillis();
     }
 
-    private void propose(long wallMillis, long nowNanos) {
+    private void generateKey(long wallMillis, long nowNanos) {
         KeyId newest = ring.newest();
         long interval = config.interval().toMillis();
         boolean isOnTime = newest != null && ring.dueMillis() <= wallMillis && wallMillis - ring.dueMillis() < interval;
@@ -361,7 +361,7 @@ public final class Rotation implements AutoCloseable {
             areAdvertisementsStale = true;
         }
         if (wasPaused || !isStarted) {
-            leadsFromNanos = nowNanos + config.grace().toNanos();
+            leaderEligibleNanos = nowNanos + config.grace().toNanos();
         }
         isStarted = true;
         tickedNanos = nowNanos;
@@ -400,11 +400,11 @@ public final class Rotation implements AutoCloseable {
     private void applyStatus(Peer peer, Status status) {
         BootId own = associations.self().boot();
         isSetBack |= peer.acknowledgesUnsentStatus(status, own);
-        boolean isTaken = peer.apply(status, own);
-        BootId claimant = peer.claimant();
-        if (!isTaken && claimant != null && claimant.equals(status.from())) {
+        boolean isApplied = peer.apply(status, own);
+        BootId claimant = peer.unverifiedBootId();
+        if (!isApplied && claimant != null && claimant.equals(status.from())) {
             outlet.send(peer.name(), RotationCodec.encode(peer.challenge(own, claimant)));
-        } else if (isTaken || status.answer()) {
+        } else if (isApplied || status.answer()) {
             // reply even to an outdated status message, so that a peer restored from a snapshot can detect the restore
             if (status.answer()) {
                 peer.scheduleReply();
@@ -447,21 +447,21 @@ public final class Rotation implements AutoCloseable {
                 incarnation == null ? null : incarnation.boot(),
                 wantsRotation,
                 ring.newest(),
-                peer.choose(ring),
+                peer.selectKey(ring),
                 incarnation == null ? List.of() : associations.offers(ring, incarnation));
         peer.setAdvertisement(advertisement);
-        isTableStale |= peer.updateTableEntry(associations.chosen(ring, peer));
+        isTableStale |= peer.updateTableEntry(associations.selectOutbound(ring, peer));
         return advertisement;
     }
 
     /** Sends a status message to each live peer that has not acknowledged the latest one. */
     private void sendDueStatuses(long nowNanos) {
         long retry = config.retry().toNanos();
-        int left = MAX_MESSAGES_PER_TICK;
+        int remaining = MAX_MESSAGES_PER_TICK;
         for (Peer peer : peers.after(name)) {
-            if (left > 0 && peer.isAlive() && peer.isDue(nowNanos, retry)) {
+            if (remaining > 0 && peer.isAlive() && peer.isDue(nowNanos, retry)) {
                 sendStatus(peer, refresh(peer), nowNanos);
-                left--;
+                remaining--;
             }
         }
     }

@@ -107,7 +107,7 @@ final class RotationCodec {
             return switch (in.get()) {
                 case STATUS -> readStatus(in);
                 case FETCH -> end(in, new Fetch());
-                case GRANT -> readAllocation(in);
+                case GRANT -> readGrant(in);
                 default -> throw new MalformedMessageException("unknown message type");
             };
         } catch (BufferUnderflowException e) {
@@ -164,7 +164,7 @@ final class RotationCodec {
         return offers;
     }
 
-    private static Grant readAllocation(ByteBuffer in) throws MalformedMessageException {
+    private static Grant readGrant(ByteBuffer in) throws MalformedMessageException {
         long due = in.getLong();
         KeyId id = readKeyId(in);
         int length = in.get();

@@ -31,7 +31,7 @@ class IpsecMbVersionTest {
         "the system does not save wide registers, 0x20000, 0x004307f, false"
     })
     void overrulesTheLibraryOnlyWhereItHasFasterCode(String processor, int number, long features, boolean overlooks) {
-        assertThat(new IpsecMbVersion(number).overlooksVaes(features))
+        assertThat(new IpsecMbVersion(number).missesVaes(features))
                 .as(processor)
                 .isEqualTo(overlooks);
     }

@@ -75,7 +75,7 @@ class KeyRingPropertyTest {
         assertThat(ring.keys().stream().map(RingKey::id)).containsExactlyElementsOf(model);
         assertThat(ring.current()).isEqualTo(current);
         assertThat(ring.newest()).isEqualTo(model.isEmpty() ? null : model.last());
-        assertThat(ring.isSettled()).isEqualTo(model.size() == 1);
+        assertThat(ring.hasSingleKey()).isEqualTo(model.size() == 1);
         byte[] written = KeyRingFormat.encode(ring);
         try {
             KeyRing read = KeyRingFormat.decode(written);

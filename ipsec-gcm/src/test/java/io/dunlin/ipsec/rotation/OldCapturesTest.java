@@ -56,7 +56,7 @@ class OldCapturesTest {
         hall.node("a").rotation.rotate();
         hall.advance(MINUTE);
         assertThat(hall.node("a").epoch()).isEqualTo(epoch + 1);
-        assertThat(hall.node("a").ring().isSettled()).isTrue();
+        assertThat(hall.node("a").ring().hasSingleKey()).isTrue();
     }
 
     /** Restarts a node with an empty disk under the same name. */

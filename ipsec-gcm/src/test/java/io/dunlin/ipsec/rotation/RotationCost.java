@@ -103,7 +103,7 @@ final class RotationCost {
 
         boolean isSettledAt(long epoch) {
             KeyId current = rotation.ring().current();
-            return rotation.ring().isSettled() && current != null && current.epoch() == epoch;
+            return rotation.ring().hasSingleKey() && current != null && current.epoch() == epoch;
         }
 
         void beginCount() {

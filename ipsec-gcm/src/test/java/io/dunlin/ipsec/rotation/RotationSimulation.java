@@ -126,7 +126,7 @@ final class RotationSimulation {
     private boolean hasConverged() {
         KeyId first = null;
         for (SimulatedNode node : nodes) {
-            if (node.rotation == null || !node.rotation.ring().isSettled()) {
+            if (node.rotation == null || !node.rotation.ring().hasSingleKey()) {
                 return false;
             }
             KeyId current = node.rotation.ring().current();

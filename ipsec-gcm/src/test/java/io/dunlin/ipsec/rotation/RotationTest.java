@@ -99,7 +99,7 @@ class RotationTest {
         assertThat(cluster.node("a").ring().keys()).hasSize(2);
         cluster.advance(Duration.ofSeconds(6));
         for (TestCluster.TestNode station : cluster.nodes.values()) {
-            assertThat(station.ring().isSettled()).as(station.name).isTrue();
+            assertThat(station.ring().hasSingleKey()).as(station.name).isTrue();
         }
         assertThat(sendAllWays()).isEqualTo(6);
     }
@@ -187,7 +187,7 @@ class RotationTest {
         cluster.advance(MINUTE.multipliedBy(2));
         for (TestCluster.TestNode station : cluster.nodes.values()) {
             assertThat(station.epoch()).as(station.name).isEqualTo(2);
-            assertThat(station.ring().isSettled()).as(station.name).isTrue();
+            assertThat(station.ring().hasSingleKey()).as(station.name).isTrue();
             assertThat(station.rotation.isSetBack()).as(station.name).isFalse();
         }
         assertThat(sendAllWays()).isEqualTo(6);
@@ -250,7 +250,7 @@ class RotationTest {
         cluster.advance(Duration.ofMinutes(2));
         KeyRing one = cluster.node("a").ring();
         KeyRing other = cluster.node("c").ring();
-        assertThat(one.isSettled() && other.isSettled()).isTrue();
+        assertThat(one.hasSingleKey() && other.hasSingleKey()).isTrue();
         assertThat(one.current()).isNotEqualTo(other.current());
         assertThat(cluster.node("a").epoch())
                 .isEqualTo(cluster.node("c").epoch())
@@ -269,7 +269,7 @@ class RotationTest {
                 .max(naturalOrder());
         for (TestCluster.TestNode station : cluster.nodes.values()) {
             assertThat(station.ring().current()).as(station.name).isEqualTo(later.orElseThrow());
-            assertThat(station.ring().isSettled()).as(station.name).isTrue();
+            assertThat(station.ring().hasSingleKey()).as(station.name).isTrue();
         }
     }
 
@@ -279,7 +279,7 @@ class RotationTest {
         cluster.pause("c", true);
         cluster.node("a").rotation.rotate();
         cluster.advance(Duration.ofMinutes(2));
-        assertThat(cluster.node("a").ring().isSettled()).isTrue();
+        assertThat(cluster.node("a").ring().hasSingleKey()).isTrue();
         assertThat(cluster.node("a").traffic.canSend("c"))
                 .as("it offers no key that is left")
                 .isFalse();
@@ -287,7 +287,7 @@ class RotationTest {
         cluster.advance(Duration.ofSeconds(3));
         assertThat(sendAllWays()).isEqualTo(6);
         cluster.advance(MINUTE);
-        assertThat(cluster.node("c").ring().isSettled()).isTrue();
+        assertThat(cluster.node("c").ring().hasSingleKey()).isTrue();
         assertThat(cluster.node("c").epoch()).isEqualTo(2);
     }
 

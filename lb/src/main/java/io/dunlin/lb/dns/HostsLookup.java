@@ -60,22 +60,22 @@ final class HostsLookup {
     private static List<String> services(String words) {
         List<String> all =
                 WORD.matcher(words).results().map(word -> word.group()).toList();
-        var left = new ArrayList<String>();
-        boolean isLeftOut = false;
+        var retained = new ArrayList<String>();
+        boolean isOmitted = false;
         boolean hasDns = all.contains(DNS);
         for (String word : all) {
             boolean isAction = word.startsWith("[");
-            isLeftOut = isAction ? isLeftOut : HOST_DAEMON_SERVICES.contains(word);
-            if (!isLeftOut) {
-                left.add(word);
+            isOmitted = isAction ? isOmitted : HOST_DAEMON_SERVICES.contains(word);
+            if (!isOmitted) {
+                retained.add(word);
             } else if (!isAction) {
-                left.add("");
+                retained.add("");
                 if (!hasDns) {
-                    left.add(DNS);
+                    retained.add(DNS);
                     hasDns = true;
                 }
             }
         }
-        return left;
+        return retained;
     }
 }

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * @param byKind the addresses for each {@link Kind} of name. For example, {@code a.b} may be both an endpoint with that
  *     name and the endpoint {@code a} of network {@code b}
  * @param addresses the addresses to answer with, which are the first non-null element of {@code byKind}
- * @param below the number of defined subdomains of this name. If positive, the name exists even if it has no records
+ * @param descendants the number of defined subdomains of this name. If positive, the name exists even if it has no records
  *     itself (an empty non-terminal, RFC 8020)
  */
 @SuppressWarnings("ArrayRecordComponent") // The arrays are never compared or modified.
@@ -17,7 +17,7 @@ record NameEntry(
         byte[] name,
         @Nullable Addresses[] byKind,
         Addresses addresses,
-        int below,
+        int descendants,
         @Nullable NameEntry next) {
     private static final @Nullable Addresses[] UNDEFINED = new Addresses[Kind.values().length];
 
@@ -62,7 +62,7 @@ record NameEntry(
     NameEntry with(Kind kind, @Nullable Addresses changed) {
         @Nullable Addresses[] all = byKind.clone();
         all[kind.index] = changed;
-        return new NameEntry(name, all, first(all), below, next);
+        return new NameEntry(name, all, first(all), descendants, next);
     }
 
     private static Addresses first(@Nullable Addresses[] all) {
@@ -74,11 +74,11 @@ record NameEntry(
         return Addresses.NONE;
     }
 
-    NameEntry withBelow(int count) {
+    NameEntry withDescendants(int count) {
         return new NameEntry(name, byKind, addresses, count, next);
     }
 
-    NameEntry before(@Nullable NameEntry following) {
-        return new NameEntry(name, byKind, addresses, below, following);
+    NameEntry withNext(@Nullable NameEntry following) {
+        return new NameEntry(name, byKind, addresses, descendants, following);
     }
 }

@@ -83,17 +83,17 @@ final class NameIndex {
             replace(after);
             boolean wasDefined = before != null && before.isDefined();
             if (wasDefined != after.isDefined()) {
-                countBelow(name, wasDefined ? -1 : 1);
+                adjustDescendantCounts(name, wasDefined ? -1 : 1);
             }
         }
 
         /** Adjusts the subdomain count of every parent domain of the name. */
-        private void countBelow(byte[] name, int change) {
+        private void adjustDescendantCounts(byte[] name, int change) {
             for (int at = 1 + name[0]; name[at] != 0; at += 1 + name[at]) {
                 byte[] ancestor = Arrays.copyOfRange(name, at, name.length);
                 NameEntry entry = find(buckets, ancestor);
                 NameEntry known = entry == null ? NameEntry.named(ancestor) : entry;
-                replace(known.withBelow(known.below() + change));
+                replace(known.withDescendants(known.descendants() + change));
             }
         }
 
@@ -104,11 +104,11 @@ final class NameIndex {
                 if (Arrays.equals(other.name(), entry.name())) {
                     count--;
                 } else {
-                    chain = other.before(chain);
+                    chain = other.withNext(chain);
                 }
             }
-            if (entry.isDefined() || entry.below() > 0) {
-                chain = entry.before(chain);
+            if (entry.isDefined() || entry.descendants() > 0) {
+                chain = entry.withNext(chain);
                 count++;
             }
             buckets.put(bucket, chain);
@@ -122,7 +122,7 @@ final class NameIndex {
             for (int i = 0; i < buckets.size(); i++) {
                 for (NameEntry entry = buckets.get(i); entry != null; entry = entry.next()) {
                     int bucket = bucket(DnsName.hash(entry.name()), grown.size());
-                    grown.put(bucket, entry.before(grown.get(bucket)));
+                    grown.put(bucket, entry.withNext(grown.get(bucket)));
                 }
             }
             buckets = grown;

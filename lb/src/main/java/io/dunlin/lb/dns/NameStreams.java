@@ -123,7 +123,7 @@ public final class NameStreams {
         StreamConnection connection = find(vni, peer, memory.u16(tcp + TcpHeader.SOURCE_PORT));
         if (connection == null) {
             if ((flags & (TcpHeader.FLAG_SYN | TcpHeader.FLAG_ACK | TcpHeader.FLAG_FIN | RST)) != TcpHeader.FLAG_SYN) {
-                return refuse(batch, index);
+                return reset(batch, index);
             }
             connection = open(memory, ip, tcp, owner, peer, vni, mtu, nowNanos);
             StreamReply.replyWithSyn(batch, index, connection, mtu);
@@ -152,7 +152,7 @@ public final class NameStreams {
         }
         if (!connection.acknowledge(memory.i32(tcp + TcpHeader.ACKNOWLEDGMENT))) {
             connections.remove(connection);
-            return refuse(batch, index);
+            return reset(batch, index);
         }
         connection.window = memory.u16(tcp + WINDOW);
         boolean wantsReply = receive(batch, index, connection, sequence, flags);
@@ -172,9 +172,9 @@ public final class NameStreams {
             connection.retransmit();
             return true;
         }
-        boolean takesAll = bytes <= connection.receiveWindow();
+        boolean fitsWindow = bytes <= connection.receiveWindow();
         connection.receive(memory, data, bytes);
-        if (isFin && takesAll) {
+        if (isFin && fitsWindow) {
             connection.receiveFin();
         }
         return true;
@@ -196,7 +196,7 @@ public final class NameStreams {
             }
             if (answer < 0) {
                 connections.remove(connection);
-                return refuse(batch, index);
+                return reset(batch, index);
             }
             if (answer > 0) {
                 connection.answer(message, answer);
@@ -230,12 +230,12 @@ public final class NameStreams {
      * Returns and clears the query to forward upstream, after {@link #answer} returned {@link Outcome#ASK_UPSTREAM}.
      */
     public Query takeQuery() {
-        Query taken = query;
-        if (taken == null) {
+        Query pending = query;
+        if (pending == null) {
             throw new IllegalStateException("no upstream query is pending");
         }
         query = null;
-        return taken;
+        return pending;
     }
 
     /**
@@ -363,7 +363,7 @@ public final class NameStreams {
         return peer.isIpv4() ? DEFAULT_MSS_IPV4 : DEFAULT_MSS_IPV6;
     }
 
-    private static Outcome refuse(PacketBatch batch, int index) {
+    private static Outcome reset(PacketBatch batch, int index) {
         return StreamReply.reset(batch, index) ? Outcome.REPLY : Outcome.TAKEN;
     }
 }

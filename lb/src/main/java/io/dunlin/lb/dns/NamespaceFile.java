@@ -23,7 +23,7 @@ import java.util.UUID;
  * written or modified externally are left untouched.
  *
  * <p>Running programs keep seeing the same inode, so updates are made {@linkplain InPlaceWriter in place}. A file left
- * behind by a killed node is {@linkplain #setAside renamed} to a hidden name, and is reused when the namespace next
+ * behind by a killed node is {@linkplain #hide renamed} to a hidden name, and is reused when the namespace next
  * needs the file.
  */
 final class NamespaceFile {
@@ -192,7 +192,7 @@ final class NamespaceFile {
      * Renames a stale file to a hidden name, so that new programs do not see it. Running programs keep their bind mount
      * of the inode.
      */
-    static void setAside(Path target) throws IOException {
+    static void hide(Path target) throws IOException {
         Files.move(target, hidden(target), StandardCopyOption.ATOMIC_MOVE);
     }
 

@@ -99,7 +99,7 @@ public final class NamespaceResolvConf {
         Path directory = root.resolve(namespace);
         boolean isOwnDirectory = Files.notExists(directory) || servers.hasOwnDirectory(namespace);
         Files.createDirectories(directory);
-        Outcome outcome = servers.write(namespace, isOwnDirectory, text(nameservers, search));
+        Outcome outcome = servers.write(namespace, isOwnDirectory, format(nameservers, search));
         if (outcome != Outcome.KEPT) {
             if (isOwnDirectory) {
                 ownDirectories.add(namespace);
@@ -131,7 +131,7 @@ public final class NamespaceResolvConf {
      * @return whether the file was updated
      */
     public boolean change(String namespace, List<IpAddress> nameservers, List<String> search) throws IOException {
-        return servers.change(namespace, ownDirectories.contains(namespace), text(nameservers, search));
+        return servers.change(namespace, ownDirectories.contains(namespace), format(nameservers, search));
     }
 
     /**
@@ -173,7 +173,7 @@ public final class NamespaceResolvConf {
     public void setAsideAbandoned() throws IOException {
         forEachAbandoned(file -> {
             if (!NamespaceFile.isHidden(file)) {
-                NamespaceFile.setAside(file);
+                NamespaceFile.hide(file);
             }
         });
     }
@@ -182,15 +182,15 @@ public final class NamespaceResolvConf {
         void apply(Path file) throws IOException;
     }
 
-    private void forEachAbandoned(FileAction step) throws IOException {
+    private void forEachAbandoned(FileAction action) throws IOException {
         IOException failure = null;
         try (DirectoryStream<Path> entries = Files.newDirectoryStream(root)) {
             for (Path entry : entries) {
                 try {
                     if (NamespaceFile.isHidden(entry)) {
-                        applyIfAbandoned(entry, step);
+                        applyIfAbandoned(entry, action);
                     } else {
-                        applyToAbandonedIn(entry, step);
+                        applyToAbandonedIn(entry, action);
                     }
                 } catch (IOException e) {
                     failure = e;
@@ -206,9 +206,9 @@ public final class NamespaceResolvConf {
         }
     }
 
-    private void applyToAbandonedIn(Path directory, FileAction step) throws IOException {
-        boolean isOwn = applyIfAbandoned(directory.resolve("nsswitch.conf"), step);
-        isOwn |= applyIfAbandoned(directory.resolve("resolv.conf"), step);
+    private void applyToAbandonedIn(Path directory, FileAction action) throws IOException {
+        boolean isOwn = applyIfAbandoned(directory.resolve("nsswitch.conf"), action);
+        isOwn |= applyIfAbandoned(directory.resolve("resolv.conf"), action);
         if (isOwn) {
             removeDirectory(directory);
         }
@@ -218,28 +218,28 @@ public final class NamespaceResolvConf {
      * Applies the action to the file if a killed node left the file behind. Returns true if the action was applied and
      * that node had created the parent directory, which should then be removed too.
      */
-    private boolean applyIfAbandoned(Path file, FileAction step) throws IOException {
+    private boolean applyIfAbandoned(Path file, FileAction action) throws IOException {
         if (!NamespaceFile.isAbandoned(file, process)) {
             return false;
         }
         boolean isInOwnDirectory = NamespaceFile.isInOwnDirectory(file);
         try {
-            step.apply(file);
+            action.apply(file);
         } catch (NoSuchFileException e) {
             // Another process has already moved or removed the file.
         }
         return isInOwnDirectory;
     }
 
-    private static String text(List<IpAddress> nameservers, List<String> search) {
-        var text = new StringBuilder();
+    private static String format(List<IpAddress> nameservers, List<String> search) {
+        var format = new StringBuilder();
         nameservers.forEach(
-                address -> text.append("nameserver ").append(address).append('\n'));
+                address -> format.append("nameserver ").append(address).append('\n'));
         if (!search.isEmpty()) {
-            text.append("search ").append(String.join(" ", search)).append('\n');
+            format.append("search ").append(String.join(" ", search)).append('\n');
         }
         // With ndots:0, a single-label name is queried before the search domains are appended, because it may be a
         // service name.
-        return text.append("options ndots:0\n").toString();
+        return format.append("options ndots:0\n").toString();
     }
 }

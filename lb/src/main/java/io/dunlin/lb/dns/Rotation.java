@@ -23,8 +23,8 @@ final class Rotation {
 
     /** Advances the counter, and returns its previous value modulo {@code count}. */
     int next(int count) {
-        int now = (int) TURN.getOpaque(this);
-        TURN.setOpaque(this, now + 1);
-        return Integer.remainderUnsigned(now, count);
+        int current = (int) TURN.getOpaque(this);
+        TURN.setOpaque(this, current + 1);
+        return Integer.remainderUnsigned(current, count);
     }
 }

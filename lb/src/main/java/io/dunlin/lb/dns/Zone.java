@@ -255,8 +255,8 @@ public final class Zone {
         }
 
         private void removeReverse(IpAddress address, byte[] owner) {
-            byte[] now = owners.get(ANY_SCOPE, address.high(), address.low());
-            if (now != null && isSame(now, owner)) {
+            byte[] current = owners.get(ANY_SCOPE, address.high(), address.low());
+            if (current != null && isSame(current, owner)) {
                 owners.remove(ANY_SCOPE, address.high(), address.low());
             }
         }

@@ -94,7 +94,7 @@ final class AddressAllocator {
      * restarts without its peers can reattach its endpoints. New allocations are deferred until this node has had time
      * to receive the other nodes' state.
      */
-    void requested(String from, Attempt attempt, List<IpAddress> wanted, long now) {
+    void onRequest(String from, Attempt attempt, List<IpAddress> wanted, long now) {
         var holder = new Holder(from, attempt.endpoint());
         boolean hasAllocation = wanted.isEmpty() && ledger.known(attempt.network(), holder) != null;
         boolean mayAnswer =
@@ -118,7 +118,7 @@ final class AddressAllocator {
             case AllocationResult.Allocated(var addresses) ->
                 sender.send(from, attempt, new Content.Granted(addresses));
             case AllocationResult.Denied(var reason) -> {
-                boolean isFreeSoon = wanted.isEmpty() && reclaimLongestGone(attempt.network());
+                boolean isFreeSoon = wanted.isEmpty() && reclaimLongestAbsent(attempt.network());
                 String more = isFreeSoon ? "; an address will be free soon" : "";
                 sender.send(from, attempt, new Content.Refused(reason + more));
             }
@@ -133,7 +133,7 @@ final class AddressAllocator {
      *
      * @return whether an address is in quarantine and will therefore be free soon
      */
-    private boolean reclaimLongestGone(String network) {
+    private boolean reclaimLongestAbsent(String network) {
         NetworkRecord own = ledger.own(network);
         boolean isFreeSoon = own != null
                 && own.subnets().stream()
@@ -145,7 +145,7 @@ final class AddressAllocator {
         }
         Optional<Unannounced> longest = unannouncedSince.entrySet().stream()
                 .filter(each -> each.getKey().network().equals(network)
-                        && isGone(each.getKey().holder()))
+                        && isAbsent(each.getKey().holder()))
                 .min(Map.Entry.comparingByValue())
                 .map(Map.Entry::getKey);
         longest.ifPresent(unannounced -> {
@@ -160,11 +160,11 @@ final class AddressAllocator {
         return longest.isPresent();
     }
 
-    private boolean isGone(Holder holder) {
+    private boolean isAbsent(Holder holder) {
         return !holder.node().equals(self) && !cluster.isAlive(holder.node());
     }
 
-    void released(String from, Attempt attempt) {
+    void onRelease(String from, Attempt attempt) {
         if (ledger.own(attempt.network()) != null) {
             ledger.release(attempt.network(), new Holder(from, attempt.endpoint()), attempt.number());
             sender.send(from, attempt, new Content.Released());
@@ -266,17 +266,17 @@ final class AddressAllocator {
         return HolderNames.isVips(holder.name()) ? Optional.empty() : virtualIps.conflict(network, own, addresses);
     }
 
-    private void audit(Unannounced unannounced, Allocation holding, long now) {
+    private void audit(Unannounced unannounced, Allocation allocation, long now) {
         Holder holder = unannounced.holder();
         long since = now - unannouncedSince.computeIfAbsent(unannounced, _ -> now);
-        if (!isGone(holder)) {
+        if (!isAbsent(holder)) {
             if (since >= ANNOUNCEMENT_GRACE.toNanos()) {
-                var requested = new Attempt(unannounced.network(), holder.name(), holding.attempt());
-                sender.send(holder.node(), requested, new Content.Granted(holding.addresses()));
+                var onRequest = new Attempt(unannounced.network(), holder.name(), allocation.attempt());
+                sender.send(holder.node(), onRequest, new Content.Granted(allocation.addresses()));
             }
             return;
         }
-        if (since >= times.reclaimNanos() && ledger.release(unannounced.network(), holder, holding.attempt())) {
+        if (since >= times.reclaimNanos() && ledger.release(unannounced.network(), holder, allocation.attempt())) {
             LOG.info(
                     "node {}: released the address of {} in network {}, because its node has failed or left the cluster",
                     self,

@@ -102,7 +102,7 @@ final class AddressLedger {
     }
 
     /** Returns whether the ledger has changed since the previous call. */
-    boolean takeChanged() {
+    boolean getAndClearChanged() {
         boolean was = isChanged;
         isChanged = false;
         return was;
@@ -124,7 +124,7 @@ final class AddressLedger {
      * Creates a network owned by this node, allocating its VNI and subnets from the pools unless they are specified.
      */
     Result<NetworkRecord> create(NetworkSpec requested) {
-        forget(requested.name());
+        removeNetwork(requested.name());
         // retry the claims of known networks, because a claim that was rejected earlier may succeed now
         networks.forEach(this::claim);
         long since = wallClock.getAsLong();
@@ -188,7 +188,7 @@ final class AddressLedger {
             return;
         }
         if (before != null) {
-            forget(network);
+            removeNetwork(network);
         }
         networks.put(network, record);
         claim(network, record);
@@ -210,13 +210,13 @@ final class AddressLedger {
     }
 
     /** Removes a network. Its VNI, subnets and addresses can be reused after a quarantine period. */
-    void forget(String network) {
+    void removeNetwork(String network) {
         NetworkRecord record = networks.get(network);
         if (record != null) {
             dropAllocations(network);
             networks.remove(network);
             release(claimant(network), record.vni(), record.subnets());
-            release(poolRequester(network, record.sinceMillis()), record.vni(), record.subnets());
+            release(poolRequester(network, record.createdAtMillis()), record.vni(), record.subnets());
             isChanged = true;
         }
     }
@@ -225,7 +225,7 @@ final class AddressLedger {
         NetworkRecord record = networks.get(network);
         Map<Holder, Allocation> dropped = allocations.remove(network);
         if (record != null && dropped != null) {
-            dropped.forEach((holder, holding) -> releaseAddresses(record, holder, holding.addresses()));
+            dropped.forEach((holder, allocation) -> releaseAddresses(record, holder, allocation.addresses()));
         }
     }
 
@@ -265,20 +265,20 @@ final class AddressLedger {
         if (record == null) {
             return new AllocationResult.Denied("network \"" + network + "\" is not owned by node " + self);
         }
-        Allocation held = allocations(network).get(holder);
-        if (held != null && attempt < held.attempt()) {
-            return new AllocationResult.Stale(held.attempt());
+        Allocation existing = allocations(network).get(holder);
+        if (existing != null && attempt < existing.attempt()) {
+            return new AllocationResult.Stale(existing.attempt());
         }
-        if (held != null && (wanted.isEmpty() || wanted.equals(held.addresses()))) {
-            return recordAllocation(network, holder, attempt, held.addresses());
+        if (existing != null && (wanted.isEmpty() || wanted.equals(existing.addresses()))) {
+            return recordAllocation(network, holder, attempt, existing.addresses());
         }
-        Allocation shared = held == null ? known(network, holder) : null;
+        Allocation shared = existing == null ? known(network, holder) : null;
         if (shared != null && (wanted.isEmpty() || wanted.equals(shared.addresses()))) {
             return new AllocationResult.Allocated(shared.addresses());
         }
-        if (held != null) {
+        if (existing != null) {
             releaseAddresses(
-                    record, holder, held.addresses()); // a request for different addresses releases the old ones
+                    record, holder, existing.addresses()); // a request for different addresses releases the old ones
             remove(network, holder);
         }
         var granted = new ArrayList<IpAddress>();
@@ -289,7 +289,7 @@ final class AddressLedger {
             releaseAddresses(record, holder, granted);
             return refusal instanceof Refusal.InQuarantine
                     ? new AllocationResult.Quarantined()
-                    : new AllocationResult.Denied(textOf(refusal, network, wanted));
+                    : new AllocationResult.Denied(describe(refusal, network, wanted));
         }
         return recordAllocation(network, holder, attempt, granted);
     }
@@ -314,11 +314,11 @@ final class AddressLedger {
     }
 
     private AllocationResult recordAllocation(String network, Holder holder, long attempt, List<IpAddress> addresses) {
-        var holding = new Allocation(attempt, List.copyOf(addresses));
+        var allocation = new Allocation(attempt, List.copyOf(addresses));
         Allocation before =
-                allocations.computeIfAbsent(network, _ -> new TreeMap<>()).put(holder, holding);
-        isChanged |= !holding.equals(before);
-        return new AllocationResult.Allocated(holding.addresses());
+                allocations.computeIfAbsent(network, _ -> new TreeMap<>()).put(holder, allocation);
+        isChanged |= !allocation.equals(before);
+        return new AllocationResult.Allocated(allocation.addresses());
     }
 
     private @Nullable Refusal allocateNext(
@@ -328,7 +328,7 @@ final class AddressLedger {
             Predicate<IpAddress> isUsedElsewhere,
             List<IpAddress> granted) {
         for (Cidr subnet : record.subnets()) {
-            Refusal missing = subnetRefusal(network, record, subnet);
+            Refusal missing = subnetRejection(network, record, subnet);
             if (missing != null) {
                 return missing;
             }
@@ -350,7 +350,7 @@ final class AddressLedger {
                 return new Refusal.Invalid(
                         address + " is not in network \"" + network + "\", whose subnets are " + record.subnets());
             }
-            Refusal missing = subnetRefusal(network, record, subnet);
+            Refusal missing = subnetRejection(network, record, subnet);
             if (missing != null) {
                 return missing;
             }
@@ -367,20 +367,20 @@ final class AddressLedger {
      * Returns the reason why the subnet cannot be used for allocation (for example, another network claimed it first),
      * or null if the subnet is usable.
      */
-    private @Nullable Refusal subnetRefusal(String network, NetworkRecord record, Cidr subnet) {
-        boolean isTaken = claimSubnet(poolRequester(network, record.sinceMillis()), subnet) instanceof Granted;
+    private @Nullable Refusal subnetRejection(String network, NetworkRecord record, Cidr subnet) {
+        boolean isTaken = claimSubnet(poolRequester(network, record.createdAtMillis()), subnet) instanceof Granted;
         return !isTaken && claimSubnet(claimant(network), subnet) instanceof Refused<Subnet>(Refusal reason)
                 ? reason
                 : null;
     }
 
-    private String textOf(Refusal refusal, String network, List<IpAddress> wanted) {
+    private String describe(Refusal refusal, String network, List<IpAddress> wanted) {
         for (IpAddress address : wanted) {
             for (Map.Entry<Holder, Allocation> each : allocations(network).entrySet()) {
                 if (refusal instanceof Refusal.Taken
                         && each.getValue().addresses().contains(address)) {
                     return address + " is allocated to "
-                            + HolderNames.text(each.getKey().name()) + " of node "
+                            + HolderNames.describe(each.getKey().name()) + " of node "
                             + each.getKey().node();
                 }
             }
@@ -393,12 +393,12 @@ final class AddressLedger {
      * attempt number is stale.
      */
     boolean release(String network, Holder holder, long attempt) {
-        Allocation held = allocations(network).get(holder);
+        Allocation existing = allocations(network).get(holder);
         NetworkRecord record = own(network);
-        if (held == null || record == null || attempt < held.attempt()) {
+        if (existing == null || record == null || attempt < existing.attempt()) {
             return false;
         }
-        releaseAddresses(record, holder, held.addresses());
+        releaseAddresses(record, holder, existing.addresses());
         remove(network, holder);
         return true;
     }
@@ -451,8 +451,8 @@ final class AddressLedger {
      */
     private void reclaimInNewPools(String network, Map<Holder, Allocation> ofNetwork) {
         allocations.remove(network);
-        ofNetwork.forEach((holder, holding) -> {
-            var _ = request(network, holder, holding.attempt(), holding.addresses());
+        ofNetwork.forEach((holder, allocation) -> {
+            var _ = request(network, holder, allocation.attempt(), allocation.addresses());
         });
     }
 

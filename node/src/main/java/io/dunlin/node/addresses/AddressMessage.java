@@ -24,10 +24,10 @@ record AddressMessage(String from, String to, Attempt attempt, Content content) 
     private static final int VERSION = 1;
     private static final int ATTEMPT_BYTES = 7;
     private static final int MAX_ADDRESSES = 2;
-    private static final int MAX_TEXT = 1 + 255;
+    private static final int MAX_STRING_BYTES = 1 + 255;
 
     /** The maximum encoded length: the fixed fields, four names and a reason. */
-    private static final int MAX_LENGTH = 4 + 5 * MAX_TEXT + ATTEMPT_BYTES;
+    private static final int MAX_LENGTH = 4 + 5 * MAX_STRING_BYTES + ATTEMPT_BYTES;
 
     /**
      * Identifies one attempt of a node to attach an endpoint. A delayed message about an earlier attempt never affects
@@ -78,15 +78,15 @@ record AddressMessage(String from, String to, Attempt attempt, Content content) 
                 .number(MAGIC, 2)
                 .number(VERSION, 1)
                 .number(kind(), 1)
-                .text(from)
-                .text(to)
-                .text(attempt.network())
-                .text(attempt.endpoint())
+                .string(from)
+                .string(to)
+                .string(attempt.network())
+                .string(attempt.endpoint())
                 .number(attempt.number(), ATTEMPT_BYTES);
         switch (content) {
             case Content.Request(var wanted) -> out.addresses(wanted);
             case Content.Granted(var addresses) -> out.addresses(addresses);
-            case Content.Refused(var reason) -> out.text(reason);
+            case Content.Refused(var reason) -> out.string(reason);
             case Content.Stale(long newest) -> out.number(newest, ATTEMPT_BYTES);
             case Content.Release _, Content.Released _ -> {}
         }
@@ -120,14 +120,14 @@ record AddressMessage(String from, String to, Attempt attempt, Content content) 
             return Optional.empty();
         }
         int kind = (int) in.number(1);
-        String from = in.text();
-        String to = in.text();
-        var attempt = new Attempt(in.text(), in.text(), in.number(ATTEMPT_BYTES));
+        String from = in.string();
+        String to = in.string();
+        var attempt = new Attempt(in.string(), in.string(), in.number(ATTEMPT_BYTES));
         Content content = switch (kind) {
             case 1 -> new Content.Request(in.addresses(0, MAX_ADDRESSES));
             case 2 -> new Content.Release();
             case 3 -> new Content.Granted(in.addresses(1, MAX_ADDRESSES));
-            case 4 -> new Content.Refused(in.text());
+            case 4 -> new Content.Refused(in.string());
             case 5 -> new Content.Released();
             case 6 -> new Content.Stale(in.number(ATTEMPT_BYTES));
             default -> {
@@ -135,11 +135,11 @@ record AddressMessage(String from, String to, Attempt attempt, Content content) 
                 yield new Content.Release();
             }
         };
-        boolean areNames = LegalName.isLegal(from)
+        boolean hasValidNames = LegalName.isLegal(from)
                 && LegalName.isLegal(to)
                 && LegalName.isLegal(attempt.network())
                 && HolderNames.isHolder(attempt.endpoint());
-        return in.isMalformed() || !in.isAtEnd() || !areNames
+        return in.isMalformed() || !in.isAtEnd() || !hasValidNames
                 ? Optional.empty()
                 : Optional.of(new AddressMessage(from, to, attempt, content));
     }

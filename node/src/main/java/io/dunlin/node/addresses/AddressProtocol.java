@@ -25,7 +25,7 @@ final class AddressProtocol {
      * The maximum number of deferred actions (responses, announcements and callbacks) that wait for the state file to
      * be written. Beyond this limit, incoming messages are dropped as if they had been lost in transit.
      */
-    static final int MAX_WAITING = 65_536;
+    static final int MAX_DEFERRED_ACTIONS = 65_536;
 
     private final String self;
     private final AddressLedger ledger;
@@ -82,7 +82,7 @@ final class AddressProtocol {
     }
 
     void close(String network) {
-        requests.closing(network, now());
+        requests.releaseAll(network, now());
         definitions.close(network, now());
     }
 
@@ -131,7 +131,7 @@ final class AddressProtocol {
 
     /** Handles a gossip user message, ignoring those of other protocols or for other nodes. */
     void onMessage(Bytes message) {
-        if (outbox.size() < MAX_WAITING) {
+        if (outbox.size() < MAX_DEFERRED_ACTIONS) {
             AddressMessage.decode(message)
                     .filter(each -> each.to().equals(self))
                     .ifPresent(each -> handle(each.from(), each.attempt(), each.content()));
@@ -140,8 +140,8 @@ final class AddressProtocol {
 
     private void handle(String from, Attempt attempt, Content content) {
         switch (content) {
-            case Content.Request(var wanted) -> allocator.requested(from, attempt, wanted, now());
-            case Content.Release() -> allocator.released(from, attempt);
+            case Content.Request(var wanted) -> allocator.onRequest(from, attempt, wanted, now());
+            case Content.Release() -> allocator.onRelease(from, attempt);
             case Content.Granted _, Content.Refused _, Content.Released _, Content.Stale _ ->
                 requests.onResponse(from, attempt, content, now());
         }
@@ -213,7 +213,7 @@ final class AddressProtocol {
     }
 
     private boolean persist() {
-        isDirty |= ledger.takeChanged();
+        isDirty |= ledger.getAndClearChanged();
         if (isDirty) {
             try {
                 store.write(ledger.toBytes());

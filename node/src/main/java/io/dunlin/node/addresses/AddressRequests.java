@@ -36,9 +36,9 @@ final class AddressRequests {
     private final Sender sender;
     private final Map<Key, Attachment> attachments = new LinkedHashMap<>();
     /** The rejection reason for each endpoint whose address allocation has been revoked. */
-    private final Map<Key, String> refusals = new ConcurrentHashMap<>();
+    private final Map<Key, String> rejections = new ConcurrentHashMap<>();
 
-    private long latest;
+    private long latestAttempt;
 
     private record Key(String network, String endpoint) {}
 
@@ -60,13 +60,13 @@ final class AddressRequests {
         State state;
         long number;
         List<IpAddress> addresses;
-        boolean isRefusalLogged;
+        boolean isRejectionLogged;
 
         @Nullable
         String confirmedBy;
 
         long deadline;
-        long nextAt;
+        long nextSendNanos;
         long backoffNanos = INITIAL_BACKOFF.toNanos();
 
         Attachment(String network, String endpoint, List<IpAddress> addresses, Consumer<Outcome> done) {
@@ -85,7 +85,7 @@ final class AddressRequests {
         void moveTo(State next, long now) {
             state = next;
             backoffNanos = INITIAL_BACKOFF.toNanos();
-            nextAt = now;
+            nextSendNanos = now;
         }
     }
 
@@ -109,7 +109,7 @@ final class AddressRequests {
         this.definitions = definitions;
         this.times = times;
         this.sender = sender;
-        this.latest = firstAttempt;
+        this.latestAttempt = firstAttempt;
     }
 
     /**
@@ -126,13 +126,13 @@ final class AddressRequests {
             Consumer<Outcome> done,
             long now) {
         var attachment = new Attachment(network, endpoint, wanted, done);
-        attachment.number = ++latest;
+        attachment.number = ++latestAttempt;
         attachment.deadline = now + times.timeoutNanos() + times.settleNanos();
-        attachment.isRefusalLogged = isQuiet;
-        attachment.nextAt = now;
+        attachment.isRejectionLogged = isQuiet;
+        attachment.nextSendNanos = now;
         var key = new Key(network, endpoint);
         attachments.put(key, attachment);
-        refusals.remove(key);
+        rejections.remove(key);
         if (!wanted.isEmpty()) {
             done.accept(new Outcome.Allocated(wanted));
         }
@@ -148,11 +148,11 @@ final class AddressRequests {
 
     /** Implements {@link AddressAuthority#refusal}. Thread-safe. */
     Optional<String> refusal(String network, String endpoint) {
-        return Optional.ofNullable(refusals.get(new Key(network, endpoint)));
+        return Optional.ofNullable(rejections.get(new Key(network, endpoint)));
     }
 
     private void release(Attachment attachment, long now) {
-        refusals.remove(new Key(attachment.network, attachment.endpoint));
+        rejections.remove(new Key(attachment.network, attachment.endpoint));
         attachment.moveTo(State.RELEASING, now);
         attachment.deadline = now + RELEASE_TIMEOUT.toNanos();
         proceed(attachment, now);
@@ -162,7 +162,7 @@ final class AddressRequests {
      * Releases all of this node's addresses in a network. Must be called before the node leaves the network, while the
      * allocating node is still known.
      */
-    void closing(String network, long now) {
+    void releaseAll(String network, long now) {
         for (Attachment attachment : List.copyOf(attachments.values())) {
             if (attachment.network.equals(network)) {
                 detach(network, attachment.endpoint, now);
@@ -192,8 +192,8 @@ final class AddressRequests {
             expire(attachment, owner, now);
             return;
         }
-        if (owner != null && now - attachment.nextAt >= 0) {
-            attachment.nextAt = now + attachment.backoffNanos;
+        if (owner != null && now - attachment.nextSendNanos >= 0) {
+            attachment.nextSendNanos = now + attachment.backoffNanos;
             // back off only for remote requests: local requests are cheap and may succeed at any moment
             if (!owner.equals(self)) {
                 attachment.backoffNanos = Math.min(2 * attachment.backoffNanos, MAX_BACKOFF.toNanos());
@@ -242,24 +242,24 @@ final class AddressRequests {
             return;
         }
         switch (content) {
-            case Content.Granted(var addresses) -> granted(attachment, from, addresses, now);
-            case Content.Refused(var reason) -> refused(attachment, key, from, reason);
+            case Content.Granted(var addresses) -> onGranted(attachment, from, addresses, now);
+            case Content.Refused(var reason) -> onRejected(attachment, key, from, reason);
             case Content.Released() -> {
                 if (attachment.state == State.RELEASING) {
                     attachments.remove(key);
                 }
             }
             case Content.Stale(long newest) -> {
-                latest = Math.min(Math.max(latest, newest), Attempt.LAST - 1);
-                attachment.number = ++latest;
-                attachment.nextAt = now;
+                latestAttempt = Math.min(Math.max(latestAttempt, newest), Attempt.LAST - 1);
+                attachment.number = ++latestAttempt;
+                attachment.nextSendNanos = now;
                 proceed(attachment, now);
             }
             case Content.Request _, Content.Release _ -> {}
         }
     }
 
-    private void granted(Attachment attachment, String from, List<IpAddress> addresses, long now) {
+    private void onGranted(Attachment attachment, String from, List<IpAddress> addresses, long now) {
         if (!from.equals(definitions.ownerOf(attachment.network))) {
             // ignore a grant from a node that no longer owns the network; the request is retried with the current owner
             return;
@@ -272,7 +272,7 @@ final class AddressRequests {
                 attachment.done.accept(new Outcome.Allocated(addresses));
             }
             case CLAIMING -> {
-                refusals.remove(new Key(attachment.network, attachment.endpoint));
+                rejections.remove(new Key(attachment.network, attachment.endpoint));
                 attachment.confirmedBy = from;
                 attachment.moveTo(State.HELD, now);
             }
@@ -280,7 +280,7 @@ final class AddressRequests {
         }
     }
 
-    private void refused(Attachment attachment, Key key, String from, String reason) {
+    private void onRejected(Attachment attachment, Key key, String from, String reason) {
         if (!from.equals(definitions.ownerOf(attachment.network))) {
             return; // ignore a rejection from a node that does not currently own the network
         }
@@ -293,14 +293,14 @@ final class AddressRequests {
             return;
         }
         if (!attachment.isStatic) {
-            refusals.put(key, reason);
+            rejections.put(key, reason);
         }
-        if (!attachment.isRefusalLogged) {
-            attachment.isRefusalLogged = true;
+        if (!attachment.isRejectionLogged) {
+            attachment.isRejectionLogged = true;
             LOG.warn(
                     "node {}: {} of network {} has an address that the network's owner {} rejects: {}",
                     self,
-                    HolderNames.text(attachment.endpoint),
+                    HolderNames.describe(attachment.endpoint),
                     attachment.network,
                     from,
                     reason);

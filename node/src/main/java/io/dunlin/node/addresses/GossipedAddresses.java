@@ -240,7 +240,7 @@ public final class GossipedAddresses implements AddressAuthority {
         AddressRequests.Outcome outcome;
         try {
             outcome = call(
-                    "an address for " + HolderNames.text(endpoint),
+                    "an address for " + HolderNames.describe(endpoint),
                     done -> protocol.attach(network, endpoint, wanted, false, done));
         } catch (RuntimeException e) {
             detach(network, endpoint); // cancel the pending request
@@ -249,9 +249,9 @@ public final class GossipedAddresses implements AddressAuthority {
         return switch (outcome) {
             case AddressRequests.Outcome.Allocated(var addresses) -> addresses;
             case AddressRequests.Outcome.Refused(var reason) ->
-                throw new IllegalStateException(HolderNames.text(endpoint) + ": " + reason);
+                throw new IllegalStateException(HolderNames.describe(endpoint) + ": " + reason);
             case AddressRequests.Outcome.TimedOut(var reason) ->
-                throw new IOException(HolderNames.text(endpoint) + " has no address: " + reason);
+                throw new IOException(HolderNames.describe(endpoint) + " has no address: " + reason);
         };
     }
 

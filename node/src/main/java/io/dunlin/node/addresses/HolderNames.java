@@ -30,7 +30,7 @@ public final class HolderNames {
      * Describes the endpoint or service that an allocation belongs to, for use in messages. Examples are
      * {@code endpoint "web.1"} and {@code service "web"}.
      */
-    public static String text(String holder) {
+    public static String describe(String holder) {
         return holder.startsWith(VIP)
                 ? "service \"" + holder.substring(VIP.length()) + "\""
                 : "endpoint \"" + holder + "\"";

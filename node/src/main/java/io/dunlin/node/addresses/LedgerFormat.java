@@ -85,12 +85,12 @@ final class LedgerFormat {
         return bytes.toByteArray();
     }
 
-    private static void write(Holder holder, Allocation holding, DataOutputStream out) throws IOException {
+    private static void write(Holder holder, Allocation readAllocation, DataOutputStream out) throws IOException {
         text(holder.node(), out);
         text(holder.name(), out);
-        out.writeLong(holding.attempt());
-        out.writeByte(holding.addresses().size());
-        for (IpAddress address : holding.addresses()) {
+        out.writeLong(readAllocation.attempt());
+        out.writeByte(readAllocation.addresses().size());
+        for (IpAddress address : readAllocation.addresses()) {
             out.writeLong(address.high());
             out.writeLong(address.low());
         }
@@ -139,8 +139,8 @@ final class LedgerFormat {
                             .orElseThrow(() -> new IllegalArgumentException("invalid record for network " + name)));
         }
         var allocations = new TreeMap<String, Map<Holder, Allocation>>();
-        int withHoldings = count(in, MIN_NETWORK_BYTES);
-        for (int i = 0; i < withHoldings; i++) {
+        int networksWithAllocations = count(in, MIN_NETWORK_BYTES);
+        for (int i = 0; i < networksWithAllocations; i++) {
             String name = name(in);
             if (!networks.containsKey(name)) {
                 throw new IllegalArgumentException("addresses for unknown network " + name);
@@ -149,7 +149,7 @@ final class LedgerFormat {
             int held = count(in, MIN_ALLOCATION_BYTES);
             for (int j = 0; j < held; j++) {
                 var holder = new Holder(name(in), name(in, HolderNames::isHolder));
-                ofNetwork.put(holder, holding(in));
+                ofNetwork.put(holder, readAllocation(in));
             }
             if (!ofNetwork.isEmpty()) {
                 allocations.put(name, ofNetwork);
@@ -163,7 +163,7 @@ final class LedgerFormat {
         return new Content(networks, allocations, Bytes.wrap(pools));
     }
 
-    private static Allocation holding(ByteBuffer in) {
+    private static Allocation readAllocation(ByteBuffer in) {
         long attempt = in.getLong();
         int count = in.get() & 0xff;
         if (attempt < 0 || count > in.remaining() / ADDRESS) {

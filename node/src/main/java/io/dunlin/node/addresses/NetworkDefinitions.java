@@ -40,13 +40,13 @@ final class NetworkDefinitions {
     private final AddressTimes times;
     private final Outbox outbox;
 
-    private final Map<String, Opening> openings = new LinkedHashMap<>();
+    private final Map<String, PendingJoin> pendingJoins = new LinkedHashMap<>();
     private final Map<String, Open> open = new TreeMap<>();
     private final Map<String, NetworkRecord> remoteRecords = new HashMap<>();
     private final Map<String, NetworkRecord> announced = new HashMap<>();
     private final Map<String, Long> unusedSince = new HashMap<>();
     private final LogOnce warned = new LogOnce();
-    private @Nullable Collection<Row> seen;
+    private @Nullable Collection<Row> lastSnapshot;
     private long joinedAt = AddressTimes.NEVER;
 
     /** The result of attaching the node to a network. */
@@ -56,7 +56,7 @@ final class NetworkDefinitions {
         record Refused(String reason) implements Outcome {}
     }
 
-    private static final class Opening {
+    private static final class PendingJoin {
         final NetworkSpec requested;
         final Consumer<Outcome> done;
 
@@ -65,7 +65,7 @@ final class NetworkDefinitions {
 
         long announcedAt;
 
-        Opening(NetworkSpec requested, Consumer<Outcome> done) {
+        PendingJoin(NetworkSpec requested, Consumer<Outcome> done) {
             this.requested = requested;
             this.done = done;
         }
@@ -74,10 +74,10 @@ final class NetworkDefinitions {
     /**
      * A network that the node is attached to.
      *
-     * @param isVniGiven whether the VNI was configured explicitly, in which case the user is responsible for avoiding
+     * @param isVniExplicit whether the VNI was configured explicitly, in which case the user is responsible for avoiding
      *     VNI conflicts
      */
-    private record Open(NetworkRecord record, long since, boolean isVniGiven) {}
+    private record Open(NetworkRecord record, long since, boolean isVniExplicit) {}
 
     NetworkDefinitions(String self, AddressLedger ledger, AddressCluster cluster, AddressTimes times, Outbox outbox) {
         this.self = self;
@@ -100,17 +100,17 @@ final class NetworkDefinitions {
     // Requests.
 
     void open(NetworkSpec requested, Consumer<Outcome> done, long now) {
-        if (open.containsKey(requested.name()) || openings.containsKey(requested.name())) {
+        if (open.containsKey(requested.name()) || pendingJoins.containsKey(requested.name())) {
             done.accept(new Outcome.Refused("is already being opened"));
             return;
         }
-        openings.put(requested.name(), new Opening(requested, done));
+        pendingJoins.put(requested.name(), new PendingJoin(requested, done));
         tick(now);
     }
 
     /** Detaches the node from a network. */
     void close(String network, long now) {
-        Opening opening = openings.remove(network);
+        PendingJoin opening = pendingJoins.remove(network);
         if (opening != null && opening.tentative != null) {
             drop(network);
         }
@@ -161,7 +161,7 @@ final class NetworkDefinitions {
         var conflicts = new HashMap<String, String>();
         open.forEach((name, here) -> {
             for (Map.Entry<String, NetworkRecord> other : remoteRecords.entrySet()) {
-                if (!here.isVniGiven() && hasSameVni(name, here.record(), other)) {
+                if (!here.isVniExplicit() && hasSameVni(name, here.record(), other)) {
                     conflicts.put(
                             name,
                             "its VNI " + here.record().vni() + " is also used by the older network \"" + other.getKey()
@@ -196,13 +196,13 @@ final class NetworkDefinitions {
             joinedAt = now;
         }
         readAnnouncements();
-        for (Opening opening : List.copyOf(openings.values())) {
+        for (PendingJoin opening : List.copyOf(pendingJoins.values())) {
             proceed(opening, now);
         }
         for (String network : List.copyOf(open.keySet())) {
-            yieldToOlder(network, now);
+            adoptOlderDefinition(network, now);
         }
-        dropUnused(now);
+        removeUnused(now);
     }
 
     /** Reads the network definitions that other nodes announce, and keeps the oldest definition of each network. */
@@ -211,10 +211,10 @@ final class NetworkDefinitions {
             "ReferenceEquality")
     private void readAnnouncements() {
         Collection<Row> rows = cluster.networks();
-        if (rows == seen) {
+        if (rows == lastSnapshot) {
             return;
         }
-        seen = rows;
+        lastSnapshot = rows;
         remoteRecords.clear();
         for (Row row : rows) {
             if (!row.owner().equals(self) && LegalName.isLegal(row.key())) {
@@ -231,7 +231,7 @@ final class NetworkDefinitions {
         });
     }
 
-    private void proceed(Opening opening, long now) {
+    private void proceed(PendingJoin opening, long now) {
         String name = opening.requested.name();
         NetworkRecord tentative = opening.tentative;
         NetworkRecord oldest = older(remoteRecords.get(name), tentative == null ? ledger.own(name) : tentative);
@@ -261,7 +261,7 @@ final class NetworkDefinitions {
         return one.isOlderThan(other) ? one : other;
     }
 
-    private void begin(Opening opening, @Nullable NetworkRecord existing, long now) {
+    private void begin(PendingJoin opening, @Nullable NetworkRecord existing, long now) {
         NetworkSpec requested = opening.requested;
         if (existing != null) {
             String mismatch = mismatch(requested, existing);
@@ -308,24 +308,24 @@ final class NetworkDefinitions {
         if (isVni && areSubnets && isEncryption && isInternal) {
             return null;
         }
-        return "already exists with " + existing.text() + ", but the request specifies:"
+        return "already exists with " + existing.describe() + ", but the request specifies:"
                 + (requested.vni() == null ? "" : " VNI " + requested.vni() + ",")
                 + (requested.subnets().isEmpty() ? "" : " " + requested.subnets() + ",")
                 + (requested.isEncrypted() ? " encrypted" : " not encrypted")
                 + (requested.isInternal() ? ", internal" : "");
     }
 
-    private void finish(Opening opening, NetworkRecord record, long now) {
+    private void finish(PendingJoin opening, NetworkRecord record, long now) {
         String name = opening.requested.name();
-        openings.remove(name);
+        pendingJoins.remove(name);
         ledger.learn(name, record);
         open.put(name, new Open(record, now, opening.requested.vni() != null));
         announce(name, record);
         outbox.add(file -> isCovered(file, name, record), () -> opening.done.accept(new Outcome.Opened(record)));
     }
 
-    private void fail(Opening opening, String reason) {
-        openings.remove(opening.requested.name());
+    private void fail(PendingJoin opening, String reason) {
+        pendingJoins.remove(opening.requested.name());
         outbox.add(() -> opening.done.accept(new Outcome.Refused(reason)));
     }
 
@@ -339,23 +339,23 @@ final class NetworkDefinitions {
                                 || requested.subnets().isEmpty() && other.overlaps(tentative)));
     }
 
-    private void yieldToOlder(String name, long now) {
+    private void adoptOlderDefinition(String name, long now) {
         Open here = open.get(name);
         NetworkRecord oldest = remoteRecords.get(name);
         if (here == null) {
             return;
         }
         if (oldest != null && oldest.isOlderThan(here.record())) {
-            if (oldest.isSameOnTheWire(here.record())) {
+            if (oldest.isCompatibleWith(here.record())) {
                 ledger.learn(name, oldest);
-                open.put(name, new Open(oldest, now, here.isVniGiven()));
+                open.put(name, new Open(oldest, now, here.isVniExplicit()));
                 announce(name, oldest);
             } else {
                 warnOnce(
                         name + " twice " + oldest.owner(),
                         "there are two networks {}: the local one is newer ({}), and stays separate until it is closed and opened again",
                         name,
-                        here.record().text() + "; the older one: " + oldest.text());
+                        here.record().describe() + "; the older one: " + oldest.describe());
             }
         }
         for (Map.Entry<String, NetworkRecord> other : remoteRecords.entrySet()) {
@@ -364,16 +364,17 @@ final class NetworkDefinitions {
                         name + " VNI " + other.getKey(),
                         "network {} has the same VNI as the older network {}",
                         name,
-                        other.getKey() + " (" + other.getValue().text() + ")");
+                        other.getKey() + " (" + other.getValue().describe() + ")");
             }
         }
     }
 
     /** Removes the networks that have been unused by all known nodes for longer than the reclamation period. */
-    private void dropUnused(long now) {
+    private void removeUnused(long now) {
         for (String network : List.copyOf(ledger.networks().keySet())) {
-            boolean isUsed =
-                    open.containsKey(network) || openings.containsKey(network) || remoteRecords.containsKey(network);
+            boolean isUsed = open.containsKey(network)
+                    || pendingJoins.containsKey(network)
+                    || remoteRecords.containsKey(network);
             if (isUsed) {
                 unusedSince.remove(network);
             } else if (now - unusedSince.computeIfAbsent(network, _ -> now) >= times.reclaimNanos()) {
@@ -384,7 +385,7 @@ final class NetworkDefinitions {
 
     private void drop(String network) {
         unusedSince.remove(network);
-        ledger.forget(network);
+        ledger.removeNetwork(network);
         withdraw(network);
     }
 

@@ -9,7 +9,7 @@ import java.util.function.Predicate;
  * allocations that they depend on have been written to disk. Not thread-safe.
  */
 final class Outbox {
-    private final Queue<Effect> waiting = new ArrayDeque<>();
+    private final Queue<Effect> deferred = new ArrayDeque<>();
 
     private record Effect(Predicate<StoredAllocations> isCovered, boolean isMessage, Runnable action) {}
 
@@ -23,7 +23,7 @@ final class Outbox {
      * only if the file already contains those allocations.
      */
     void add(Predicate<StoredAllocations> isCovered, Runnable action) {
-        waiting.add(new Effect(isCovered, false, action));
+        deferred.add(new Effect(isCovered, false, action));
     }
 
     /**
@@ -31,18 +31,18 @@ final class Outbox {
      * instead of staying queued, because the recipient retries its request.
      */
     void addMessage(Predicate<StoredAllocations> isCovered, Runnable send) {
-        waiting.add(new Effect(isCovered, true, send));
+        deferred.add(new Effect(isCovered, true, send));
     }
 
     int size() {
-        return waiting.size();
+        return deferred.size();
     }
 
     /** Runs all currently queued actions, after the state file has been written. Returns whether any action ran. */
     boolean runAll() {
-        int count = waiting.size();
+        int count = deferred.size();
         for (int i = 0; i < count; i++) {
-            waiting.remove().action().run();
+            deferred.remove().action().run();
         }
         return count > 0;
     }
@@ -53,13 +53,13 @@ final class Outbox {
      */
     boolean runCovered(StoredAllocations stored) {
         boolean hasRun = false;
-        for (int i = waiting.size(); i > 0; i--) {
-            Effect effect = waiting.remove();
+        for (int i = deferred.size(); i > 0; i--) {
+            Effect effect = deferred.remove();
             if (effect.isCovered().test(stored)) {
                 effect.action().run();
                 hasRun = true;
             } else if (!effect.isMessage()) {
-                waiting.add(effect);
+                deferred.add(effect);
             }
         }
         return hasRun;

@@ -19,14 +19,14 @@ public final class Agent<M> {
     /**
      * The capacity of the inbox. Further messages are dropped as if lost in transit, and their senders retransmit them.
      */
-    private static final int MAX_WAITING = 4096;
+    private static final int INBOX_CAPACITY = 4096;
 
     private final String name;
     private final ScheduledThreadPoolExecutor thread;
     private final Consumer<M> handler;
     private final Runnable afterBatch;
     private final ErrorLog errors;
-    private final Queue<M> inbox = new ArrayBlockingQueue<>(MAX_WAITING);
+    private final Queue<M> inbox = new ArrayBlockingQueue<>(INBOX_CAPACITY);
     private final AtomicBoolean isReading = new AtomicBoolean();
 
     /**
@@ -76,7 +76,7 @@ public final class Agent<M> {
     /** Queues a task. Does nothing once the agent has stopped. Thread-safe. */
     public void execute(Runnable task) {
         try {
-            thread.execute(() -> guarded(task));
+            thread.execute(() -> runGuarded(task));
         } catch (RejectedExecutionException e) {
             // the agent has stopped, and no caller waits for the task
         }
@@ -85,10 +85,10 @@ public final class Agent<M> {
     /** Runs a task now, and then repeatedly with the given delay. */
     @SuppressWarnings("FutureReturnValueIgnored") // the task is cancelled when the executor stops
     public void repeat(Duration delay, Runnable task) {
-        thread.scheduleWithFixedDelay(() -> guarded(task), 0, delay.toMillis(), TimeUnit.MILLISECONDS);
+        thread.scheduleWithFixedDelay(() -> runGuarded(task), 0, delay.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    private void guarded(Runnable task) {
+    private void runGuarded(Runnable task) {
         try {
             task.run();
             afterBatch.run();

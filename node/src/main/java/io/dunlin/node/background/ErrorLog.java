@@ -23,14 +23,14 @@ public final class ErrorLog {
     private static final int MAX_DISTINCT = 64;
 
     /** How long a recurring failure remains in the health report after its last occurrence. */
-    private static final Duration CURRENT = Duration.ofMinutes(1);
+    private static final Duration ACTIVE_WINDOW = Duration.ofMinutes(1);
 
     private static final String OVERFLOW_KEY = "further errors";
     private final String node;
     private final LongSupplier nanoClock;
     private final Map<String, Failure> failures = new LinkedHashMap<>();
     private final Map<String, String> conditions = new LinkedHashMap<>(); // guarded by failures
-    private final AtomicLong unwritten = new AtomicLong();
+    private final AtomicLong unrecordedCount = new AtomicLong();
 
     /** A distinct failure, with the description and time of its last occurrence. */
     private record Failure(String subject, String cause, long count, long nanos) {}
@@ -49,7 +49,7 @@ public final class ErrorLog {
         try {
             write(subject, error);
         } catch (VirtualMachineError e) {
-            unwritten.incrementAndGet();
+            unrecordedCount.incrementAndGet();
         }
     }
 
@@ -115,7 +115,7 @@ public final class ErrorLog {
         synchronized (failures) {
             var current = new LinkedHashMap<>(conditions);
             failures.values().stream()
-                    .filter(each -> each.count() > 1 && now - each.nanos() < CURRENT.toNanos())
+                    .filter(each -> each.count() > 1 && now - each.nanos() < ACTIVE_WINDOW.toNanos())
                     .forEach(each ->
                             current.putIfAbsent(each.subject(), each.cause() + " (" + each.count() + " times)"));
             return current;
@@ -127,8 +127,8 @@ public final class ErrorLog {
         synchronized (failures) {
             var all = new LinkedHashMap<String, Long>();
             failures.forEach((line, failure) -> all.put(line, failure.count()));
-            if (unwritten.get() > 0) {
-                all.merge(OVERFLOW_KEY, unwritten.get(), Long::sum);
+            if (unrecordedCount.get() > 0) {
+                all.merge(OVERFLOW_KEY, unrecordedCount.get(), Long::sum);
             }
             return Map.copyOf(all);
         }

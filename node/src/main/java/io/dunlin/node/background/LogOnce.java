@@ -9,12 +9,12 @@ public final class LogOnce {
      * The maximum number of distinct messages to remember. Remote nodes can influence the message keys, so further
      * messages are suppressed to bound memory use.
      */
-    private static final int MAX = 1024;
+    private static final int MAX_KEYS = 1024;
 
     private final Set<String> keys = new HashSet<>();
 
     /** Records the key, and returns whether its message should be logged. */
     public boolean isNew(String key) {
-        return keys.size() < MAX && keys.add(key);
+        return keys.size() < MAX_KEYS && keys.add(key);
     }
 }

@@ -18,7 +18,7 @@ public final class RareEvents {
     }
 
     /** Records a key rotation event ({@link RareEvent.KeyTurn}) if the Flight Recorder is initialized. */
-    public static void keyTurn(String node, long epoch) {
+    public static void keyRotation(String node, long epoch) {
         if (FlightRecorder.isInitialized()) {
             new RareEvent.KeyTurn(node, epoch).commit();
         }

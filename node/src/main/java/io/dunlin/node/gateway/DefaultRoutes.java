@@ -21,10 +21,11 @@ public final class DefaultRoutes {
      * Returns the default routes that must still be added for an endpoint, for each IP version that it has an address
      * of.
      *
-     * @param yields whether an existing default route of the workload takes precedence
+     * @param keepsExistingDefault whether an existing default route of the workload takes precedence
      * @param hasIpv4 whether the workload already has an IPv4 default route
      */
-    public static List<Cidr> missing(EndpointSpec endpoint, boolean yields, boolean hasIpv4, boolean hasIpv6) {
+    public static List<Cidr> missing(
+            EndpointSpec endpoint, boolean keepsExistingDefault, boolean hasIpv4, boolean hasIpv6) {
         var missing = new ArrayList<Cidr>();
         for (var address : endpoint.addresses()) {
             boolean isIpv4 = address.isIpv4();
@@ -33,7 +34,7 @@ public final class DefaultRoutes {
             boolean exists = isIpv4 ? hasIpv4 : hasIpv6;
             if (!isConfigured && !exists) {
                 missing.addAll(isIpv4 ? IPV4 : IPV6);
-            } else if (!isConfigured && !yields) {
+            } else if (!isConfigured && !keepsExistingDefault) {
                 missing.addAll(isIpv4 ? IPV4_HALVES : IPV6_HALVES);
             }
         }

@@ -79,8 +79,8 @@ final class EgressPolicy {
                 .toList();
     }
 
-    private static Cidr[] ranges(String... texts) {
-        return List.of(texts).stream().map(Cidr::parse).toArray(Cidr[]::new);
+    private static Cidr[] ranges(String... cidrs) {
+        return List.of(cidrs).stream().map(Cidr::parse).toArray(Cidr[]::new);
     }
 
     void opened(Vni network, List<Cidr> subnets) {

@@ -45,9 +45,9 @@ final class GatewayDevice implements PacketDevice {
     public void send(PacketBatch batch, int from, int to) {
         for (int i = from; i < to; i++) {
             if (!batch.isDropped(i) && !batch.isPart(i)) {
-                DropReason fault = handle(batch, i);
-                if (fault != null) {
-                    batch.drop(i, fault);
+                DropReason dropReason = handle(batch, i);
+                if (dropReason != null) {
+                    batch.drop(i, dropReason);
                 }
             }
         }
@@ -56,7 +56,7 @@ final class GatewayDevice implements PacketDevice {
     private @Nullable DropReason handle(PacketBatch batch, int i) {
         Memory memory = batch.memory();
         int ip = batch.start(i);
-        GatewayClient client = gateway.guest(IpHeader.sourceHigh(memory, ip), IpHeader.sourceLow(memory, ip));
+        GatewayClient client = gateway.gatewayClient(IpHeader.sourceHigh(memory, ip), IpHeader.sourceLow(memory, ip));
         if (client == null
                 || policy.isOverlay(IpHeader.destinationHigh(memory, ip), IpHeader.destinationLow(memory, ip))) {
             return DropReason.UNKNOWN_DESTINATION;
@@ -73,7 +73,7 @@ final class GatewayDevice implements PacketDevice {
             case IpProtocol.TCP -> handleTcp(batch, i, transport);
             case IpProtocol.UDP -> handleUdp(batch, i, client, transport);
             case IpProtocol.ICMP, IpProtocol.ICMPV6 -> handleIcmp(batch, i, client, transport);
-            default -> refuse(batch, i, transport);
+            default -> reject(batch, i, transport);
         };
     }
 
@@ -81,41 +81,41 @@ final class GatewayDevice implements PacketDevice {
      * Passes a TCP segment to the user-space TCP stack. The stack resets connections to forbidden destinations, as if
      * the port were closed.
      */
-    private @Nullable DropReason handleTcp(PacketBatch batch, int i, int at) {
-        boolean isSyn = (TcpHeader.flags(batch.memory(), at) & TcpHeader.FLAG_SYN) != 0;
-        boolean isRefused = isSyn && !allows(batch, i, at);
+    private @Nullable DropReason handleTcp(PacketBatch batch, int i, int offset) {
+        boolean isSyn = (TcpHeader.flags(batch.memory(), offset) & TcpHeader.FLAG_SYN) != 0;
+        boolean isRejected = isSyn && !allows(batch, i, offset);
         tcp.send(batch, i, i + 1);
-        return isRefused ? DropReason.OUTSIDE_REFUSED : null;
+        return isRejected ? DropReason.OUTSIDE_REFUSED : null;
     }
 
     /**
      * Returns whether the egress policy allows the packet's destination address and port. TCP and UDP headers have the
      * port at the same offset.
      */
-    private boolean allows(PacketBatch batch, int i, int at) {
+    private boolean allows(PacketBatch batch, int i, int offset) {
         Memory memory = batch.memory();
         int ip = batch.start(i);
-        int port = UdpHeader.destinationPort(memory, at);
+        int port = UdpHeader.destinationPort(memory, offset);
         return policy.allows(IpHeader.destinationHigh(memory, ip), IpHeader.destinationLow(memory, ip), port);
     }
 
-    private @Nullable DropReason handleUdp(PacketBatch batch, int i, GatewayClient client, int at) {
-        if (!allows(batch, i, at)) {
-            return refuse(batch, i, at);
+    private @Nullable DropReason handleUdp(PacketBatch batch, int i, GatewayClient client, int offset) {
+        if (!allows(batch, i, offset)) {
+            return reject(batch, i, offset);
         }
         Memory memory = batch.memory();
-        Flow flow = flow(memory, batch.start(i), at);
+        Flow flow = flow(memory, batch.start(i), offset);
         if (!batch.isCut(i)) {
-            int length = UdpHeader.datagramLength(memory, at);
-            return isValidDatagram(batch, i, at, length)
-                    ? send(client, flow, memory, at + UdpHeader.LENGTH, length - UdpHeader.LENGTH)
+            int length = UdpHeader.datagramLength(memory, offset);
+            return isValidDatagram(batch, i, offset, length)
+                    ? send(client, flow, memory, offset + UdpHeader.LENGTH, length - UdpHeader.LENGTH)
                     : DropReason.TRANSPORT_TRUNCATED;
         }
-        DropReason fault = null;
+        DropReason dropReason = null;
         for (int k = 0; k < batch.segments(i); k++) {
-            fault = send(client, flow, memory, batch.body(i, k), batch.bodyLength(i, k));
+            dropReason = send(client, flow, memory, batch.body(i, k), batch.bodyLength(i, k));
         }
-        return fault;
+        return dropReason;
     }
 
     private Flow flow(Memory memory, int ip, int udp) {
@@ -128,22 +128,22 @@ final class GatewayDevice implements PacketDevice {
         return next;
     }
 
-    private static boolean isValidDatagram(PacketBatch batch, int i, int at, int length) {
+    private static boolean isValidDatagram(PacketBatch batch, int i, int offset, int length) {
         Memory memory = batch.memory();
         int ip = batch.start(i);
-        if (length < UdpHeader.LENGTH || length > ip + batch.length(i) - at) {
+        if (length < UdpHeader.LENGTH || length > ip + batch.length(i) - offset) {
             return false;
         }
-        boolean hasNoChecksum = UdpHeader.checksum(memory, at) == 0 && IpHeader.version(memory, ip) == 4;
+        boolean hasNoChecksum = UdpHeader.checksum(memory, offset) == 0 && IpHeader.version(memory, ip) == 4;
         return hasNoChecksum
                 || batch.isChecksumPartial(i)
                 || InternetChecksum.isRight(InternetChecksum.pseudoHeader(memory, ip, IpProtocol.UDP, length)
-                        + InternetChecksum.sum(memory, at, length));
+                        + InternetChecksum.sum(memory, offset, length));
     }
 
-    private @Nullable DropReason send(GatewayClient client, Flow flow, Memory memory, int at, int bytes) {
+    private @Nullable DropReason send(GatewayClient client, Flow flow, Memory memory, int offset, int bytes) {
         var data = new byte[bytes];
-        memory.get(at, data, 0, bytes);
+        memory.get(offset, data, 0, bytes);
         return gateway.send(client, flow, data) ? null : DropReason.DEVICE_FULL;
     }
 
@@ -151,19 +151,19 @@ final class GatewayDevice implements PacketDevice {
      * Handles an ICMP message. Echo requests are forwarded. ICMP errors refer to segments that the TCP stack has sent,
      * so they are passed to that stack.
      */
-    private @Nullable DropReason handleIcmp(PacketBatch batch, int i, GatewayClient client, int at) {
+    private @Nullable DropReason handleIcmp(PacketBatch batch, int i, GatewayClient client, int offset) {
         Memory memory = batch.memory();
         int ip = batch.start(i);
-        int type = IcmpHeader.type(memory, at);
+        int type = IcmpHeader.type(memory, offset);
         if (type != (IpHeader.version(memory, ip) == 4 ? IcmpHeader.ECHO_REQUEST : IcmpHeader.V6_ECHO_REQUEST)) {
             tcp.send(batch, i, i + 1);
             return null;
         }
         if (!policy.allows(IpHeader.destinationHigh(memory, ip), IpHeader.destinationLow(memory, ip))) {
-            return refuse(batch, i, at);
+            return reject(batch, i, offset);
         }
-        var request = new byte[ip + batch.length(i) - at];
-        memory.get(at, request, 0, request.length);
+        var request = new byte[ip + batch.length(i) - offset];
+        memory.get(offset, request, 0, request.length);
         return gateway.ping(client, IpHeader.source(memory, ip), IpHeader.destination(memory, ip), request)
                 ? null
                 : DropReason.DEVICE_FULL;
@@ -173,11 +173,11 @@ final class GatewayDevice implements PacketDevice {
      * Drops the packet and replies with ICMP "administratively prohibited", so that the application does not wait for a
      * timeout.
      */
-    private DropReason refuse(PacketBatch batch, int i, int at) {
+    private DropReason reject(PacketBatch batch, int i, int offset) {
         Memory memory = batch.memory();
         int ip = batch.start(i);
-        var quoted = new byte[Math.min(Unreachable.QUOTED, ip + batch.length(i) - at)];
-        memory.get(at, quoted, 0, quoted.length);
+        var quoted = new byte[Math.min(Unreachable.QUOTED, ip + batch.length(i) - offset)];
+        memory.get(offset, quoted, 0, quoted.length);
         gateway.sendToWorkload(Unreachable.PROHIBITED.error(
                 IpHeader.source(memory, ip), IpHeader.destination(memory, ip), batch.protocol(i), quoted));
         return DropReason.OUTSIDE_REFUSED;

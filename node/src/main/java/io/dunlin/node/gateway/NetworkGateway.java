@@ -71,9 +71,9 @@ public final class NetworkGateway {
 
     /** Allows an endpoint to use the gateway. The caller must hold the node's lock. */
     public void admit(List<IpAddress> addresses) {
-        var guest = new GatewayClient();
+        var gatewayClient = new GatewayClient();
         AddressMap.Edit<GatewayClient> edit = clients.edit();
-        addresses.forEach(address -> edit.put(SCOPE, address.high(), address.low(), guest));
+        addresses.forEach(address -> edit.put(SCOPE, address.high(), address.low(), gatewayClient));
         clients = edit.commit();
     }
 
@@ -81,10 +81,10 @@ public final class NetworkGateway {
     public void remove(List<IpAddress> addresses) {
         AddressMap.Edit<GatewayClient> edit = clients.edit();
         for (IpAddress address : addresses) {
-            GatewayClient guest = edit.get(SCOPE, address.high(), address.low());
-            if (guest != null) {
+            GatewayClient gatewayClient = edit.get(SCOPE, address.high(), address.low());
+            if (gatewayClient != null) {
                 edit.remove(SCOPE, address.high(), address.low());
-                sockets.execute(guest::detach);
+                sockets.execute(gatewayClient::detach);
             }
         }
         clients = edit.commit();
@@ -92,7 +92,7 @@ public final class NetworkGateway {
 
     /** Returns the endpoint with the given address, or null if it may not use the gateway. */
     @Nullable
-    GatewayClient guest(long high, long low) {
+    GatewayClient gatewayClient(long high, long low) {
         return clients.get(SCOPE, high, low);
     }
 
@@ -100,29 +100,29 @@ public final class NetworkGateway {
     private void onConnectionRequest(TcpRequest request) {
         IpAddress client = request.client();
         IpAddress target = request.target();
-        GatewayClient guest = guest(client.high(), client.low());
-        if (guest == null
+        GatewayClient gatewayClient = gatewayClient(client.high(), client.low());
+        if (gatewayClient == null
                 || !policy.allows(target.high(), target.low(), request.targetPort())
-                || !guest.tryAcquireConnection()) {
+                || !gatewayClient.tryAcquireConnection()) {
             request.refuse();
         } else if (!budget.tryReserve(TcpRelay.CONNECTING_MEMORY)) {
-            guest.releaseConnection();
+            gatewayClient.releaseConnection();
             request.refuse();
         } else {
-            sockets.execute(new TcpRelay(sockets, host, budget, guest, request, this::sendToWorkload)::connect);
+            sockets.execute(new TcpRelay(sockets, host, budget, gatewayClient, request, this::sendToWorkload)::connect);
         }
     }
 
     /** Queues a workload's datagram. Returns false if the queue is full. */
-    boolean send(GatewayClient guest, Flow flow, byte[] data) {
+    boolean send(GatewayClient gatewayClient, Flow flow, byte[] data) {
         return sockets.execute(
-                data.length, () -> UdpFlow.send(sockets, budget, guest, flow, data, this::sendToWorkload));
+                data.length, () -> UdpFlow.send(sockets, budget, gatewayClient, flow, data, this::sendToWorkload));
     }
 
     /** Queues a workload's echo request, which starts with its ICMP header. Returns false if the queue is full. */
-    boolean ping(GatewayClient guest, IpAddress workload, IpAddress host, byte[] request) {
+    boolean ping(GatewayClient gatewayClient, IpAddress workload, IpAddress host, byte[] request) {
         return sockets.execute(
-                request.length, () -> pings.forward(guest, workload, host, request, this::sendToWorkload));
+                request.length, () -> pings.forward(gatewayClient, workload, host, request, this::sendToWorkload));
     }
 
     /**

@@ -83,7 +83,7 @@ final class Pings {
             replyBytes.i32(IcmpHeader.REST, identifierAndNumber);
             return new IpPacket(host, workload, protocol, ByteBuffer.wrap(reply));
         } catch (IOException e) {
-            boolean isForbidden = e instanceof LinuxException refusal && refusal.errno() == EACCES;
+            boolean isForbidden = e instanceof LinuxException failure && failure.errno() == EACCES;
             return (isForbidden ? Unreachable.PROHIBITED : Unreachable.HOST)
                     .error(workload, host, protocol, Arrays.copyOf(request, Unreachable.QUOTED));
         }

@@ -43,16 +43,16 @@ final class TcpRelay implements HostSockets.Handler {
     /** The workload's pending connection request, or null once it has been handled. */
     private @Nullable TcpRequest request;
 
-    private @Nullable SocketChannel outside;
+    private @Nullable SocketChannel externalChannel;
     private @Nullable SelectionKey key;
 
     /** The TCP connection to the workload, or null until the external host has accepted the outgoing connection. */
-    private volatile @Nullable TcpConnection inside;
+    private volatile @Nullable TcpConnection workloadConnection;
 
     /** Copies data between the two connections. Null until the external host has accepted the outgoing connection. */
     private volatile @Nullable SocketRelay relay;
 
-    private boolean isEnded;
+    private boolean isClosed;
 
     /**
      * Creates a relay for a workload that has already {@linkplain GatewayClient#tryAcquireConnection reserved a
@@ -87,7 +87,7 @@ final class TcpRelay implements HostSockets.Handler {
         }
         try {
             SocketChannel channel = SocketChannel.open();
-            outside = channel;
+            externalChannel = channel;
             channel.setOption(
                     // Disable Nagle's algorithm: the original sender has already decided when to flush.
                     StandardSocketOptions.TCP_NODELAY, true);
@@ -104,7 +104,7 @@ final class TcpRelay implements HostSockets.Handler {
 
     @Override
     public void ready() {
-        SocketChannel channel = outside;
+        SocketChannel channel = externalChannel;
         SocketRelay currentRelay = relay;
         if (currentRelay != null || channel == null) {
             if (currentRelay != null) {
@@ -132,9 +132,10 @@ final class TcpRelay implements HostSockets.Handler {
             end();
             return;
         }
-        boolean isRefusal = reason instanceof ConnectException;
-        boolean isTimeout = isRefusal && String.valueOf(reason.getMessage()).contains("timed out");
-        if (isRefusal && !isTimeout) {
+        boolean isConnectionRefused = reason instanceof ConnectException;
+        boolean isTimeout =
+                isConnectionRefused && String.valueOf(reason.getMessage()).contains("timed out");
+        if (isConnectionRefused && !isTimeout) {
             host.withTcp(_ -> {
                 pending.refuse();
                 return true;
@@ -151,12 +152,12 @@ final class TcpRelay implements HostSockets.Handler {
         if (pending != null) {
             budget.release(CONNECTING_MEMORY);
         }
-        SocketChannel channel = outside;
+        SocketChannel channel = externalChannel;
         if (pending != null && channel != null) {
-            inside = host.withTcp(_ -> accept(pending)).orElse(null);
+            workloadConnection = host.withTcp(_ -> accept(pending)).orElse(null);
             relay = new SocketRelay(host, channel);
         }
-        if (inside == null) {
+        if (workloadConnection == null) {
             end();
         } else {
             relay();
@@ -178,7 +179,7 @@ final class TcpRelay implements HostSockets.Handler {
      */
     private void onWorkloadChanged() {
         SocketRelay currentRelay = relay;
-        TcpConnection workload = inside;
+        TcpConnection workload = workloadConnection;
         if (currentRelay == null || workload == null || currentRelay.isConcerned(workload)) {
             schedule();
         }
@@ -192,10 +193,10 @@ final class TcpRelay implements HostSockets.Handler {
 
     private void relay() {
         isScheduled.set(false); // Clear the flag first, so that any later state change schedules this method again.
-        TcpConnection workload = inside;
-        SocketChannel channel = outside;
+        TcpConnection workload = workloadConnection;
+        SocketChannel channel = externalChannel;
         SocketRelay currentRelay = relay;
-        if (isEnded || workload == null || channel == null || currentRelay == null) {
+        if (isClosed || workload == null || channel == null || currentRelay == null) {
             return;
         }
         try {
@@ -236,10 +237,10 @@ final class TcpRelay implements HostSockets.Handler {
     /** Closes both connections immediately. A connection that is still open is reset. */
     @Override
     public void end() {
-        if (isEnded) {
+        if (isClosed) {
             return;
         }
-        isEnded = true;
+        isClosed = true;
         client.relays().remove(this);
         client.releaseConnection();
         host.withTcp(_ -> {
@@ -248,13 +249,13 @@ final class TcpRelay implements HostSockets.Handler {
                 request = null;
                 budget.release(CONNECTING_MEMORY);
             }
-            if (inside != null) {
-                inside.onChange(() -> {});
-                inside.abort();
+            if (workloadConnection != null) {
+                workloadConnection.onChange(() -> {});
+                workloadConnection.abort();
             }
             return true;
         });
-        try (SocketChannel channel = outside) {
+        try (SocketChannel channel = externalChannel) {
             if (channel != null && channel.isOpen()) {
                 channel.setOption(StandardSocketOptions.SO_LINGER, 0);
             }

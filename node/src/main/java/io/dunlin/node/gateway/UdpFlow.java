@@ -111,7 +111,7 @@ final class UdpFlow implements HostSockets.Handler {
         try {
             var _ = channel.write(ByteBuffer.wrap(data)); // dropped if the socket buffer is full
         } catch (PortUnreachableException e) {
-            refused(); // The ICMP "port unreachable" error was caused by an earlier datagram.
+            sendPortUnreachable(); // The ICMP "port unreachable" error was caused by an earlier datagram.
         }
     }
 
@@ -137,13 +137,13 @@ final class UdpFlow implements HostSockets.Handler {
                         Arrays.copyOf(buffer, into.position())));
             }
         } catch (PortUnreachableException e) {
-            refused();
+            sendPortUnreachable();
         } catch (IOException e) {
             toWorkload.accept(Unreachable.HOST.error(flow, IpProtocol.UDP, LENGTH_IN_QUOTE));
         }
     }
 
-    private void refused() {
+    private void sendPortUnreachable() {
         toWorkload.accept(Unreachable.PORT.error(flow, IpProtocol.UDP, LENGTH_IN_QUOTE));
     }
 

@@ -21,7 +21,7 @@ final class DescriptorWatch {
     private final HostSockets sockets;
     private final ErrorLog errors;
     private final Poller poller;
-    private final Map<Pollable, HostSockets.Handler> owners = new LinkedHashMap<>();
+    private final Map<Pollable, HostSockets.Handler> handlers = new LinkedHashMap<>();
 
     /** Pending socket registrations and removals, which the polling thread applies. */
     private final Queue<Change> changes = new ConcurrentLinkedQueue<>();
@@ -48,9 +48,9 @@ final class DescriptorWatch {
         return started;
     }
 
-    void add(Pollable socket, HostSockets.Handler owner) {
-        owners.put(socket, owner);
-        change(() -> poller.add(socket, _ -> serve(owner)));
+    void add(Pollable socket, HostSockets.Handler handler) {
+        handlers.put(socket, handler);
+        change(() -> poller.add(socket, _ -> dispatch(handler)));
     }
 
     /**
@@ -59,7 +59,7 @@ final class DescriptorWatch {
      * @param close runs once the poller has stopped watching the socket
      */
     void remove(Pollable socket, Runnable close) {
-        if (owners.remove(socket) != null) {
+        if (handlers.remove(socket) != null) {
             change(() -> {
                 try {
                     poller.remove(socket);
@@ -75,17 +75,17 @@ final class DescriptorWatch {
         poller.raise();
     }
 
-    List<HostSockets.Handler> owners() {
-        return List.copyOf(owners.values());
+    List<HostSockets.Handler> handlers() {
+        return List.copyOf(handlers.values());
     }
 
     /**
      * Runs the socket's handler on the event loop and waits for it to finish. Polling is level-triggered, so without
      * the wait the socket would immediately be reported as ready again.
      */
-    private int serve(HostSockets.Handler owner) throws IOException {
+    private int dispatch(HostSockets.Handler handler) throws IOException {
         return sockets.call(() -> {
-            owner.ready();
+            handler.ready();
             return 1;
         });
     }
@@ -93,9 +93,9 @@ final class DescriptorWatch {
     private void run() {
         while (!isClosed || !changes.isEmpty()) {
             for (Change next = changes.poll(); next != null; next = changes.poll()) {
-                guarded(next);
+                runSafely(next);
             }
-            guarded(() -> {
+            runSafely(() -> {
                 int ready = isClosed ? 0 : poller.poll(NO_TIMEOUT);
                 for (int i = 0; i < ready; i++) {
                     int _ = poller.ready(i).run(sockets.now());
@@ -105,7 +105,7 @@ final class DescriptorWatch {
         poller.close();
     }
 
-    private void guarded(Change change) {
+    private void runSafely(Change change) {
         try {
             change.run();
         } catch (IOException | RuntimeException e) {

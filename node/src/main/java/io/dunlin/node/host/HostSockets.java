@@ -110,12 +110,12 @@ public final class HostSockets implements Runnable, AutoCloseable {
     }
 
     /** Creates an event loop and starts its thread. */
-    public static HostSockets start(String node, NamespaceRunner inside, LongSupplier nanoClock, ErrorLog errors)
+    public static HostSockets start(String node, NamespaceRunner namespace, LongSupplier nanoClock, ErrorLog errors)
             throws IOException {
         var sockets = new HostSockets(nanoClock, errors);
         var thread = Thread.ofPlatform().name("dunlin-host-" + node).daemon().unstarted(sockets);
         sockets.thread = thread;
-        return inside.call(() -> {
+        return namespace.call(() -> {
             thread.start(); // the thread inherits the namespace in which its sockets must be opened
             return sockets;
         });
@@ -188,22 +188,22 @@ public final class HostSockets implements Runnable, AutoCloseable {
     }
 
     /** Registers a channel. Must be called on the event loop's thread. */
-    public SelectionKey register(SelectableChannel channel, int operations, Handler owner) throws IOException {
+    public SelectionKey register(SelectableChannel channel, int operations, Handler handler) throws IOException {
         channel.configureBlocking(false);
-        return channel.register(selector, operations, owner);
+        return channel.register(selector, operations, handler);
     }
 
     /**
      * Registers a socket for which the JDK has no channel, until it is {@linkplain #release released}. Must be called
      * on the event loop's thread.
      */
-    public void register(Pollable socket, Handler owner) throws IOException {
+    public void register(Pollable socket, Handler handler) throws IOException {
         DescriptorWatch watch = descriptors;
         if (watch == null) {
             watch = DescriptorWatch.start(this, errors);
             descriptors = watch;
         }
-        watch.add(socket, owner);
+        watch.add(socket, handler);
     }
 
     /**
@@ -252,10 +252,10 @@ public final class HostSockets implements Runnable, AutoCloseable {
             isWakeupPending.set(false);
             runTasks();
             while (!timers.isEmpty() && timers.element().nanos() - now() <= 0) {
-                guarded(timers.remove().task());
+                runSafely(timers.remove().task());
             }
         }
-        owners().forEach(owner -> guarded(owner::end));
+        handlers().forEach(handler -> runSafely(handler::end));
         runTasks();
         DescriptorWatch watch = descriptors;
         if (watch != null) {
@@ -272,7 +272,7 @@ public final class HostSockets implements Runnable, AutoCloseable {
         for (int i = tasks.size(); i > 0; i--) { // Tasks that are submitted during this loop run after the next select.
             Runnable task = tasks.poll();
             if (task != null) {
-                guarded(task);
+                runSafely(task);
             }
         }
     }
@@ -290,25 +290,25 @@ public final class HostSockets implements Runnable, AutoCloseable {
 
     private void ready(SelectionKey key) {
         isAsleep = false;
-        guarded(((Handler) key.attachment())::ready);
+        runSafely(((Handler) key.attachment())::ready);
     }
 
     private void sweep() {
         schedule(Duration.ofNanos(SWEEP_INTERVAL), this::sweep);
         long now = now();
-        owners().forEach(owner -> guarded(() -> owner.sweep(now)));
+        handlers().forEach(handler -> runSafely(() -> handler.sweep(now)));
     }
 
-    private List<Handler> owners() {
+    private List<Handler> handlers() {
         DescriptorWatch watch = descriptors;
         return Stream.concat(
                         selector.keys().stream().filter(SelectionKey::isValid).map(key -> (Handler) key.attachment()),
-                        watch == null ? Stream.empty() : watch.owners().stream())
+                        watch == null ? Stream.empty() : watch.handlers().stream())
                 .toList();
     }
 
     /** Runs a task and logs any failure, so that one connection cannot break the others. */
-    private void guarded(Runnable task) {
+    private void runSafely(Runnable task) {
         try {
             task.run();
         } catch (RuntimeException | Error e) {

@@ -67,7 +67,7 @@ public final class ClusterKeys {
      * The maximum number of messages that all members together may encrypt with one gossip key, because nonces are
      * random (NIST SP 800-38D section 8.3). Reaching it triggers an early rotation.
      */
-    private static final long MAX_GOSSIP_SEALED = 1L << 32;
+    private static final long MAX_MESSAGES_PER_GOSSIP_KEY = 1L << 32;
 
     /** The parts of a node that key rotation needs. */
     public interface Node {
@@ -81,7 +81,7 @@ public final class ClusterKeys {
          * Returns whether a member has left the cluster or has been removed from the member list, and is therefore not
          * expected to return soon.
          */
-        boolean isGone(String name);
+        boolean hasDeparted(String name);
 
         /** Returns a node's VTEP address, or null if it is unknown. */
         @Nullable
@@ -94,7 +94,7 @@ public final class ClusterKeys {
         void installGossipKeys(List<byte[]> newestFirst);
 
         /** Returns the number of messages that gossip has encrypted with the newest key. */
-        long sealedByGossipKey();
+        long encryptedWithGossipKey();
 
         /**
          * Installs the security associations in the data path. When this method returns, no worker still uses the
@@ -122,7 +122,7 @@ public final class ClusterKeys {
     private final GenerationWatch generation = new GenerationWatch(CLOCK_STEP);
 
     /** The names of the live nodes that do not have an outbound security association yet. */
-    private volatile List<String> unkeyed = List.of();
+    private volatile List<String> peersWithoutKeys = List.of();
 
     private volatile KeysStatus status = new KeysStatus(0, Instant.EPOCH, List.of(), 0);
 
@@ -213,7 +213,7 @@ public final class ClusterKeys {
         if (status.epoch() == 0) {
             return Optional.of("the first keys of encrypted networks");
         }
-        List<String> peers = unkeyed;
+        List<String> peers = peersWithoutKeys;
         return peers.isEmpty() ? Optional.empty() : Optional.of("key agreement with " + String.join(", ", peers));
     }
 
@@ -225,7 +225,7 @@ public final class ClusterKeys {
         if (areAllKnown) {
             rotation.knowsAllMembers();
         }
-        if (node.sealedByGossipKey() >= MAX_GOSSIP_SEALED / Math.max(1, members.size())) {
+        if (node.encryptedWithGossipKey() >= MAX_MESSAGES_PER_GOSSIP_KEY / Math.max(1, members.size())) {
             rotation.rotate();
         }
         rotation.tick(nanoClock.getAsLong(), wallClock.getAsLong());
@@ -233,7 +233,7 @@ public final class ClusterKeys {
         if (!isRingSaved) {
             saveRing(rotation.ring());
         }
-        unkeyed = members.stream()
+        peersWithoutKeys = members.stream()
                 .map(Member::name)
                 .filter(each -> !each.equals(name) && !table.outbound().containsKey(each) && node.vtepOf(each) != null)
                 .toList();
@@ -241,7 +241,7 @@ public final class ClusterKeys {
         KeyId newest = ring.newest();
         long epoch = newest == null ? 0 : newest.epoch();
         if (epoch != status.epoch()) {
-            RareEvents.keyTurn(name, epoch);
+            RareEvents.keyRotation(name, epoch);
         }
         status = new KeysStatus(
                 epoch,
@@ -266,26 +266,26 @@ public final class ClusterKeys {
     }
 
     private void updateMembers() {
-        var living = new ArrayList<Member>();
+        var liveMembers = new ArrayList<Member>();
         for (Row row : node.nodes()) {
             if (row.key().equals(row.owner())) {
-                living.add(new Member(row.owner(), row.generation()));
+                liveMembers.add(new Member(row.owner(), row.generation()));
             }
         }
-        living.sort(Comparator.comparing(Member::name));
-        if (!living.equals(members)) {
-            members = List.copyOf(living);
+        liveMembers.sort(Comparator.comparing(Member::name));
+        if (!liveMembers.equals(members)) {
+            members = List.copyOf(liveMembers);
             rotation.members(members);
             members.forEach(member -> known.add(member.name()));
         }
         var alive = new HashSet<String>();
         members.forEach(member -> alive.add(member.name()));
         known.removeIf(member -> {
-            boolean isGone = !alive.contains(member) && node.isGone(member);
-            if (isGone) {
+            boolean hasDeparted = !alive.contains(member) && node.hasDeparted(member);
+            if (hasDeparted) {
                 rotation.forget(member);
             }
-            return isGone;
+            return hasDeparted;
         });
     }
 

@@ -46,25 +46,25 @@ public final class NodeEncryption {
      * Replaces the static security associations. When this method returns, no worker still uses the previous
      * associations.
      */
-    public void associate(SecurityAssociations associations) throws IOException {
+    public void setStatic(SecurityAssociations associations) throws IOException {
         configured = associations;
-        adopt();
+        install();
     }
 
     /**
      * Replaces the security associations derived from the cluster's keys. When this method returns, no worker still
      * uses the previous associations.
      */
-    public void derive(SecurityAssociations associations) throws IOException {
+    public void setDerived(SecurityAssociations associations) throws IOException {
         derived = associations;
-        adopt();
+        install();
     }
 
     /**
      * Installs the current security associations in the data-path workers. Associations derived from the cluster's keys
      * are installed only if the node is attached to an encrypted network.
      */
-    public void adopt() throws IOException {
+    public void install() throws IOException {
         SecurityAssociations all = associations();
         if (engine != null || !all.equals(SecurityAssociations.NONE)) {
             dataPaths.adopt(all, engine());

@@ -23,7 +23,7 @@ import java.util.random.RandomGenerator;
  * on a virtual thread.
  *
  * <p>The number of concurrent connections is limited to bound memory use; additional connections wait in the kernel's
- * listen backlog. Idle or slow clients cannot starve other clients: each {@linkplain #within blocking operation} has a
+ * listen backlog. Idle or slow clients cannot starve other clients: each {@linkplain #withTimeout blocking operation} has a
  * timeout, and when the limit is reached, a connection that has been blocked on its client for a second is evicted.
  */
 public final class LocalServer implements AutoCloseable {
@@ -183,7 +183,7 @@ public final class LocalServer implements AutoCloseable {
      * Runs a blocking operation on a connection. If the operation times out, the connection is closed, which aborts the
      * operation.
      */
-    public <T> T within(SocketChannel connection, Step<T> step) throws IOException {
+    public <T> T withTimeout(SocketChannel connection, Step<T> step) throws IOException {
         Connections.Wait wait = connections.beginWait(connection);
         ScheduledFuture<?> stall;
         ScheduledFuture<?> limit;

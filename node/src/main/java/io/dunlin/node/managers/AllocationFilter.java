@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@link #filter} checks each row when it arrives, and stores it regardless of the result.
  *   <li>{@link #update} rechecks all rows when the allocations change, and adds or removes those whose result differs.
  *       The order in which an announcement and its allocation arrive therefore does not matter.
- *   <li>{@link #report} reports, once, each row that is still rejected after {@link #GRACE}.
+ *   <li>{@link #report} reports, once, each row that is still rejected after {@link #GRACE_PERIOD}.
  * </ol>
  *
  * <p>The filter holds one entry per row of the gossip tables, which have their own size limits. Not thread-safe.
@@ -35,7 +35,7 @@ final class AllocationFilter {
      * The grace period before a rejected announcement is reported. Even in a healthy swarm, an announcement can arrive
      * before the matching allocation from the managers, so brief mismatches are expected.
      */
-    static final Duration GRACE = Duration.ofSeconds(10);
+    static final Duration GRACE_PERIOD = Duration.ofSeconds(10);
 
     private final String self;
     private final Map<RowId, Entry> rows = new HashMap<>();
@@ -58,9 +58,9 @@ final class AllocationFilter {
      *
      * @param admitted the row to pass to the node, with any unauthorized service memberships removed, or null if the
      *     whole row is rejected
-     * @param refusal the reason why all or part of the row is rejected, or an empty string
+     * @param rejection the reason why all or part of the row is rejected, or an empty string
      */
-    private record Verdict(@Nullable Row admitted, String refusal) {}
+    private record Verdict(@Nullable Row admitted, String rejection) {}
 
     /**
      * A gossip table row and the result of its most recent check.
@@ -86,7 +86,7 @@ final class AllocationFilter {
                 }
                 case Update.Changed(RowChange change) ->
                     put(new Entry(change.row(), check(change.row()), false), nowNanos, passed);
-                case Update.Forgotten(String table, String owner) -> {
+                case Update.OwnerExpired(String table, String owner) -> {
                     rows.values()
                             .removeIf(entry -> entry.isHeld()
                                     && entry.row().owner().equals(owner)
@@ -124,12 +124,12 @@ final class AllocationFilter {
      * Reports each announcement that is still rejected after the grace period, by passing the announcing node and the
      * reason to {@code refused}. Each rejection is reported only once.
      */
-    void report(long nowNanos, BiConsumer<String, String> refused) {
+    void report(long nowNanos, BiConsumer<String, String> onRejected) {
         unreported.entrySet().removeIf(each -> {
-            boolean isOverdue = nowNanos - each.getValue() >= GRACE.toNanos();
+            boolean isOverdue = nowNanos - each.getValue() >= GRACE_PERIOD.toNanos();
             if (isOverdue) {
                 Entry entry = Objects.requireNonNull(rows.get(each.getKey()));
-                refused.accept(entry.row().owner(), entry.verdict().refusal());
+                onRejected.accept(entry.row().owner(), entry.verdict().rejection());
             }
             return isOverdue;
         });
@@ -144,11 +144,11 @@ final class AllocationFilter {
         RowId id = RowId.of(entry.row());
         Entry before = rows.put(id, entry);
         Verdict verdict = entry.verdict();
-        if (verdict.refusal().isEmpty() || entry.isHeld()) {
+        if (verdict.rejection().isEmpty() || entry.isHeld()) {
             unreported.remove(id);
         } else if (before == null
                 || before.isHeld()
-                || !before.verdict().refusal().equals(verdict.refusal())) {
+                || !before.verdict().rejection().equals(verdict.rejection())) {
             unreported.putIfAbsent(id, nowNanos);
         }
         Row admitted = verdict.admitted();

@@ -22,7 +22,7 @@ public final class CheckedGossip {
 
     private final Managers managers;
     private final Consumer<List<Update>> node;
-    private final BiConsumer<String, String> refused;
+    private final BiConsumer<String, String> onRejected;
     private final LongSupplier nanoClock;
     private final ErrorLog errors;
     private final AllocationFilter filter;
@@ -34,12 +34,12 @@ public final class CheckedGossip {
             String self,
             Managers managers,
             Consumer<List<Update>> node,
-            BiConsumer<String, String> refused,
+            BiConsumer<String, String> onRejected,
             LongSupplier nanoClock,
             ErrorLog errors) {
         this.managers = managers;
         this.node = node;
-        this.refused = refused;
+        this.onRejected = onRejected;
         this.nanoClock = nanoClock;
         this.errors = errors;
         this.filter = new AllocationFilter(self, managers.allocations());
@@ -53,16 +53,16 @@ public final class CheckedGossip {
      *
      * @param self the node's name
      * @param node receives the accepted gossip updates
-     * @param refused receives the announcing node and the reason for each rejected announcement
+     * @param onRejected receives the announcing node and the reason for each rejected announcement
      */
     public static CheckedGossip start(
             String self,
             Managers managers,
             Consumer<List<Update>> node,
-            BiConsumer<String, String> refused,
+            BiConsumer<String, String> onRejected,
             LongSupplier nanoClock,
             ErrorLog errors) {
-        var checked = new CheckedGossip(self, managers, node, refused, nanoClock, errors);
+        var checked = new CheckedGossip(self, managers, node, onRejected, nanoClock, errors);
         checked.thread.start();
         return checked;
     }
@@ -94,7 +94,7 @@ public final class CheckedGossip {
             if (isUpdated) {
                 deliver(filter.update(managers.allocations(), nanoClock.getAsLong()));
             }
-            filter.report(nanoClock.getAsLong(), refused);
+            filter.report(nanoClock.getAsLong(), onRejected);
             // keep the thread alive, because otherwise later allocation changes would never be applied
         } catch (RuntimeException | Error e) {
             errors.record("checking gossip against the managers' allocations", e);

@@ -66,19 +66,19 @@ final class BalancerConnection implements HostSockets.Handler {
 
     @Override
     public void ready() {
-        ProxyHeader reading = header;
-        if (reading == null) {
+        ProxyHeader decoder = header;
+        if (decoder == null) {
             return;
         }
         try {
             var data = ByteBuffer.wrap(sockets.buffer(), 0, ProxyHeader.MAX_LENGTH);
             if (socket.read(data) < 0) {
                 end();
-            } else if (reading.consume(data.flip())) {
+            } else if (decoder.consume(data.flip())) {
                 var earlyData = new byte[data.remaining()];
                 data.get(earlyData);
                 finish();
-                forwarder.forward(socket, reading.caller().orElse(balancer), earlyData);
+                forwarder.forward(socket, decoder.caller().orElse(balancer), earlyData);
             }
         } catch (IOException e) {
             end();

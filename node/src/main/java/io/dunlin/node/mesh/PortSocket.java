@@ -19,11 +19,11 @@ interface PortSocket {
      * @throws BindException if another process has bound the port, or binding it requires root
      */
     static @Nullable PortSocket open(
-            HostSockets sockets, int protocol, InetAddress address, int number, HostSockets.Handler owner)
+            HostSockets sockets, int protocol, InetAddress address, int number, HostSockets.Handler handler)
             throws IOException {
         return protocol == IpProtocol.SCTP
-                ? SctpPortSocket.open(sockets, address, number, owner)
-                : UdpPortSocket.open(sockets, address, number, owner);
+                ? SctpPortSocket.open(sockets, address, number, handler)
+                : UdpPortSocket.open(sockets, address, number, handler);
     }
 
     /** Returns the bound port number. */
@@ -44,7 +44,7 @@ interface PortSocket {
      * Returns whether a backend's reply indicates an established flow, as opposed to a packet whose source address may
      * have been spoofed.
      */
-    boolean isFromFlow(ByteBuffer reply);
+    boolean indicatesEstablished(ByteBuffer reply);
 
     /**
      * Checks that the host's configuration still allows this socket to serve clients.

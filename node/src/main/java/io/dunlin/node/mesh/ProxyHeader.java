@@ -80,11 +80,11 @@ final class ProxyHeader {
      * @throws ProtocolException if the header is malformed or too long
      */
     boolean consume(ByteBuffer data) throws ProtocolException {
-        var piece = new byte[data.remaining()];
-        data.get(piece);
-        consumed += piece.length;
+        var chunk = new byte[data.remaining()];
+        data.get(chunk);
+        consumed += chunk.length;
         try {
-            channel.writeInbound(Unpooled.wrappedBuffer(piece));
+            channel.writeInbound(Unpooled.wrappedBuffer(chunk));
             HAProxyMessage message = channel.readInbound();
             if (message == null) {
                 return false;
@@ -96,9 +96,9 @@ final class ProxyHeader {
             }
             return true;
         } catch (DecoderException | IllegalArgumentException e) {
-            var broken = new ProtocolException("invalid PROXY header: " + e.getMessage());
-            broken.initCause(e);
-            throw broken;
+            var malformed = new ProtocolException("invalid PROXY header: " + e.getMessage());
+            malformed.initCause(e);
+            throw malformed;
         }
     }
 
@@ -150,8 +150,8 @@ final class ProxyHeader {
                 version == PortOptions.Proxy.V1 ? HAProxyProtocolVersion.V1 : HAProxyProtocolVersion.V2,
                 HAProxyCommand.PROXY,
                 isIpv4 ? HAProxyProxiedProtocol.TCP4 : HAProxyProxiedProtocol.TCP6,
-                text(client, isIpv4),
-                text(destination, isIpv4),
+                format(client, isIpv4),
+                format(destination, isIpv4),
                 caller.client().getPort(),
                 caller.destination().getPort()));
         ByteBuf header = encoder.readOutbound();
@@ -166,7 +166,7 @@ final class ProxyHeader {
      * Formats an address. Both addresses of a header must have the same IP version, so an IPv4 address next to an IPv6
      * address is written in IPv4-mapped form.
      */
-    private static String text(InetAddress address, boolean isIpv4) {
+    private static String format(InetAddress address, boolean isIpv4) {
         String literal = IpAddress.of(address).toString();
         return isIpv4 || !(address instanceof Inet4Address) ? literal : "::ffff:" + literal;
     }

@@ -81,7 +81,7 @@ final class SctpPortSocket implements PortSocket {
     }
 
     @Override
-    public boolean isFromFlow(ByteBuffer reply) {
+    public boolean indicatesEstablished(ByteBuffer reply) {
         return reply.remaining() >= SctpPacket.LENGTH && !SctpPacket.isOfNone(SctpPacket.chunkType(reply));
     }
 

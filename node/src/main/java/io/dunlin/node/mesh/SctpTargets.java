@@ -33,7 +33,7 @@ public record SctpTargets(List<Target> next, List<Target> kept) {
     }
 
     private static List<Target> weightedRoundRobin(List<BackendStatus> backends, int port) {
-        int unit = backends.stream().mapToInt(BackendStatus::weight).reduce(0, SctpTargets::commonDivisor);
+        int unit = backends.stream().mapToInt(BackendStatus::weight).reduce(0, SctpTargets::gcd);
         var targets = new ArrayList<Target>();
         // Interleave the backends until each appears in proportion to its weight.
         for (int round = 1; round <= Backend.MAX_WEIGHT; round++) {
@@ -46,8 +46,8 @@ public record SctpTargets(List<Target> next, List<Target> kept) {
         return targets;
     }
 
-    private static int commonDivisor(int one, int other) {
-        return other == 0 ? one : commonDivisor(other, one % other);
+    private static int gcd(int one, int other) {
+        return other == 0 ? one : gcd(other, one % other);
     }
 
     private static List<Target> targets(BackendStatus backend, int port) {

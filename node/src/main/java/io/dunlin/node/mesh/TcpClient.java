@@ -156,7 +156,7 @@ final class TcpClient implements HostSockets.Handler {
             return;
         }
         try {
-            boolean hasMore = relayed();
+            boolean hasMore = transfer();
             if (relay.isOver()) {
                 close();
                 return;
@@ -172,7 +172,7 @@ final class TcpClient implements HostSockets.Handler {
         }
     }
 
-    private boolean relayed() throws IOException {
+    private boolean transfer() throws IOException {
         try {
             return relay.carry(backend, context.sockets().buffer());
         } finally {

@@ -76,12 +76,12 @@ final class TcpPort extends HostPort implements HostSockets.Handler {
             return;
         }
         IpAddress address = port.address();
-        var at = address == null
+        var bindAddress = address == null
                 ? new InetSocketAddress(number())
                 : new InetSocketAddress(address.toInetAddress(), number());
         var opened = ServerSocketChannel.open();
         try {
-            opened.bind(at, BACKLOG);
+            opened.bind(bindAddress, BACKLOG);
             number(((InetSocketAddress) opened.getLocalAddress()).getPort());
             key = sockets.register(opened, SelectionKey.OP_ACCEPT, this);
             listener = opened;

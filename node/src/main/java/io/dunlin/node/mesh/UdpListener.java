@@ -138,7 +138,7 @@ final class UdpListener implements HostSockets.Handler {
             return false;
         }
         ByteBuffer reply = ByteBuffer.wrap(data);
-        boolean isFromFlow = open.isFromFlow(reply);
+        boolean isFromFlow = open.indicatesEstablished(reply);
         try {
             open.send(reply, client);
         } catch (IOException e) {

@@ -71,19 +71,20 @@ final class UdpPort extends HostPort {
 
     /** Opens and closes sockets to match the host's current addresses. */
     private void syncAddresses() throws IOException {
-        IpAddress only = port.address();
-        Set<InetAddress> now = only == null ? new HashSet<>(sockets.addresses()) : Set.of(only.toInetAddress());
+        IpAddress bindAddress = port.address();
+        Set<InetAddress> current =
+                bindAddress == null ? new HashSet<>(sockets.addresses()) : Set.of(bindAddress.toInetAddress());
         listeners.entrySet().removeIf(each -> {
-            boolean isGone = !now.contains(each.getKey());
-            if (isGone) {
+            boolean isRemoved = !current.contains(each.getKey());
+            if (isRemoved) {
                 each.getValue().end();
             }
-            return isGone;
+            return isRemoved;
         });
         for (UdpListener listener : listeners.values()) {
             listener.check();
         }
-        for (InetAddress address : now) {
+        for (InetAddress address : current) {
             if (!listeners.containsKey(address)) {
                 var opened = UdpListener.open(this, address);
                 if (opened != null) {

@@ -48,7 +48,7 @@ record UdpPortSocket(DatagramChannel channel, int number) implements PortSocket 
     }
 
     @Override
-    public boolean isFromFlow(ByteBuffer reply) {
+    public boolean indicatesEstablished(ByteBuffer reply) {
         return true;
     }
 

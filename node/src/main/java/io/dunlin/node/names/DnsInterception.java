@@ -36,9 +36,9 @@ public final class DnsInterception {
 
     /** Returns whether a validated packet to an external address is a DNS query to intercept. */
     boolean isQuery(PacketBatch batch, int index, int vni) {
-        AddressMap<Boolean> now = workloads;
+        AddressMap<Boolean> current = workloads;
         int transport = batch.transport(index);
-        if (now.size() == 0 || transport == PacketBatch.NO_TRANSPORT) {
+        if (current.size() == 0 || transport == PacketBatch.NO_TRANSPORT) {
             return false;
         }
         int protocol = batch.protocol(index);
@@ -48,6 +48,7 @@ public final class DnsInterception {
             return false;
         }
         int ip = batch.start(index);
-        return now.get(vni, IpHeader.sourceHigh(batch.memory(), ip), IpHeader.sourceLow(batch.memory(), ip)) != null;
+        return current.get(vni, IpHeader.sourceHigh(batch.memory(), ip), IpHeader.sourceLow(batch.memory(), ip))
+                != null;
     }
 }

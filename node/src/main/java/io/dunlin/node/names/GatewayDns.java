@@ -123,11 +123,11 @@ public final class GatewayDns {
     }
 
     private @Nullable Zone zoneOf(PacketBatch batch, int index, int vni) {
-        ServiceDirectory now = directory.get();
-        Zone zone = now.zone(vni);
-        return zone == null || workloads.areAllInOne()
+        ServiceDirectory current = directory.get();
+        Zone zone = current.zone(vni);
+        return zone == null || workloads.hasNoMultiNetworkWorkloads()
                 ? zone
-                : workloads.zoneOf(IpHeader.source(batch.memory(), batch.start(index)), vni, zone, now);
+                : workloads.zoneOf(IpHeader.source(batch.memory(), batch.start(index)), vni, zone, current);
     }
 
     private Outcome answerStream(
@@ -154,28 +154,29 @@ public final class GatewayDns {
      * Appends an upstream DNS response to a packet batch, or an error response if the upstream query failed
      * ({@code answer} is null).
      */
-    private interface Packet {
+    private interface ResponseWriter {
         int append(PacketBatch batch, byte @Nullable [] answer);
     }
 
-    private void forward(Object endpoint, int vni, IpAddress client, byte[] query, boolean isStream, Packet packet) {
-        Consumer<byte @Nullable []> answered =
+    private void forward(
+            Object endpoint, int vni, IpAddress client, byte[] query, boolean isStream, ResponseWriter packet) {
+        Consumer<byte @Nullable []> onResponse =
                 answer -> deferred.accept(new DeferredResponse(vni, client, batch -> append(batch, packet, answer)));
         byte[] cached = forwarder.known(query, isStream);
         if (cached != null) {
             counters.add(Counter.NAMES_FROM_CACHE, 1);
-            answered.accept(cached);
+            onResponse.accept(cached);
             return;
         }
         counters.add(Counter.NAMES_ASKED_UPSTREAM, 1);
-        if (!forwarder.forward(endpoint, query, isStream, answered)) {
+        if (!forwarder.forward(endpoint, query, isStream, onResponse)) {
             // Too many queries are pending. The error response is delivered after this packet batch, like any upstream
             // result.
-            answered.accept(null);
+            onResponse.accept(null);
         }
     }
 
-    private int append(PacketBatch batch, Packet packet, byte @Nullable [] answer) {
+    private int append(PacketBatch batch, ResponseWriter packet, byte @Nullable [] answer) {
         if (answer == null) {
             counters.add(Counter.NAMES_FAILED_UPSTREAM, 1);
         }

@@ -55,12 +55,12 @@ final class HostResolvConf {
 
     /** Returns the upstream servers and their timeouts. */
     UpstreamConfig upstream() {
-        Snapshot now = current();
+        Snapshot latest = current();
         // Parse again if a name server has an IPv6 zone ID ("%eth0"): the interface may be created after the file was
         // read, or be recreated with another index.
-        return now.text().contains("%")
-                ? ResolvConf.upstream(now.text(), HostResolvConf::interfaceIndex, _ -> {})
-                : now.upstream();
+        return latest.text().contains("%")
+                ? ResolvConf.upstream(latest.text(), HostResolvConf::interfaceIndex, _ -> {})
+                : latest.upstream();
     }
 
     /** Returns the host's search domains. */
@@ -70,9 +70,9 @@ final class HostResolvConf {
 
     private Snapshot current() {
         Snapshot last = snapshot;
-        Stamp now = stamp();
-        if (!Objects.equals(now, last.stamp())) {
-            last = read(now, last.text());
+        Stamp latest = stamp();
+        if (!Objects.equals(latest, last.stamp())) {
+            last = read(latest, last.text());
             snapshot = last;
         }
         return last;
@@ -99,11 +99,11 @@ final class HostResolvConf {
     /**
      * Reads and parses the file, keeping the previous contents if it cannot be read.
      *
-     * @param now the file's attributes from before the read, so that a concurrent modification is detected on the next
+     * @param latest the file's attributes from before the read, so that a concurrent modification is detected on the next
      *     access
      */
-    private Snapshot read(@Nullable Stamp now, String before) {
-        String text = before;
+    private Snapshot read(@Nullable Stamp latest, String previous) {
+        String text = previous;
         try (var in = Files.newInputStream(file)) {
             text = new String(in.readNBytes(MAX_BYTES), StandardCharsets.UTF_8);
         } catch (IOException e) {
@@ -114,6 +114,7 @@ final class HostResolvConf {
                 HostResolvConf::interfaceIndex,
                 line -> LOG.info("node {}: {}: ignoring \"{}\"", node, file, line));
         LOG.info("node {}: forwarding external DNS queries to {}", node, upstream.servers());
-        return new Snapshot(now, text, upstream, ResolvConf.parse(text, _ -> {}).search());
+        return new Snapshot(
+                latest, text, upstream, ResolvConf.parse(text, _ -> {}).search());
     }
 }

@@ -30,9 +30,9 @@ final class NamespaceFiles {
      * The directories in which ip-netns(8) keeps named network namespaces. Other namespaces get no resolv.conf, because
      * no program would read it.
      */
-    private static final List<Path> NAMED = List.of(Path.of("/run/netns"), Path.of("/var/run/netns"));
+    private static final List<Path> NETNS_DIRECTORIES = List.of(Path.of("/run/netns"), Path.of("/var/run/netns"));
 
-    private static final Duration RETRY = Duration.ofSeconds(1);
+    private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);
 
     /** Identifies an endpoint, whose name is unique only within its network. */
     private record Name(Vni network, String endpoint) {}
@@ -115,7 +115,7 @@ final class NamespaceFiles {
         endpoints.remove(name);
         if (endpoints.isEmpty()) {
             byNamespace.remove(namespace);
-            settled(namespace);
+            clearWriteError(namespace);
             remove(namespace);
         } else if (wasFirst) {
             change(namespace, endpoints.firstEntry().getValue());
@@ -128,20 +128,20 @@ final class NamespaceFiles {
             return null;
         }
         Path directory = path.getParent();
-        return directory != null && NAMED.contains(directory) ? String.valueOf(path.getFileName()) : null;
+        return directory != null && NETNS_DIRECTORIES.contains(directory) ? String.valueOf(path.getFileName()) : null;
     }
 
     private void write(String namespace, Content content) {
         try {
             files.write(namespace, content.nameservers(), content.search());
-            settled(namespace);
+            clearWriteError(namespace);
         } catch (IllegalArgumentException e) {
-            errors.record(missing(namespace), e);
+            errors.record(alarmName(namespace), e);
         } catch (IOException e) {
             unwritten.add(namespace);
-            errors.raise(missing(namespace), String.valueOf(e.getMessage()));
+            errors.raise(alarmName(namespace), String.valueOf(e.getMessage()));
             if (!retries.isShutdown()) {
-                var _ = retries.schedule(() -> retry(namespace), RETRY.toMillis(), TimeUnit.MILLISECONDS);
+                var _ = retries.schedule(() -> retry(namespace), RETRY_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
             }
         }
     }
@@ -153,13 +153,13 @@ final class NamespaceFiles {
         }
     }
 
-    private void settled(String namespace) {
+    private void clearWriteError(String namespace) {
         if (unwritten.remove(namespace)) {
-            errors.clear(missing(namespace));
+            errors.clear(alarmName(namespace));
         }
     }
 
-    private static String missing(String namespace) {
+    private static String alarmName(String namespace) {
         return "no resolv.conf for namespace " + namespace;
     }
 

@@ -67,16 +67,16 @@ public final class NodeDns implements AutoCloseable {
         this.directory = directory;
         this.random = random;
         NamesConfig config = node.names();
-        UpstreamConfig given = config.upstream();
+        UpstreamConfig configured = config.upstream();
         Supplier<UpstreamConfig> upstream;
-        if (given == null) {
+        if (configured == null) {
             var host = new HostResolvConf(HOST_FILE, node.name());
             upstream = host::upstream;
             search = host::search;
         } else {
-            upstream = () -> given;
+            upstream = () -> configured;
             search = List::of;
-            LOG.info("node {}: forwarding external DNS queries to {}", node.name(), given.servers());
+            LOG.info("node {}: forwarding external DNS queries to {}", node.name(), configured.servers());
         }
         this.forwarder = new Forwarder(
                 upstream.get(),
@@ -120,17 +120,13 @@ public final class NodeDns implements AutoCloseable {
     /**
      * Registers an attached endpoint, and points the resolv.conf of its namespace to the gateways.
      *
-     * @param isAnsweredAnywhere whether the endpoint's queries to other servers are intercepted
+     * @param interceptsDns whether the endpoint's queries to other servers are intercepted
      * @param reachable the gateways that the endpoint can reach
      */
     public void attached(
-            Vni vni,
-            NetworkSpec network,
-            EndpointSpec endpoint,
-            boolean isAnsweredAnywhere,
-            List<IpAddress> reachable) {
+            Vni vni, NetworkSpec network, EndpointSpec endpoint, boolean interceptsDns, List<IpAddress> reachable) {
         workloads.attached(vni, endpoint);
-        if (isAnsweredAnywhere) {
+        if (interceptsDns) {
             interception.add(vni, endpoint.addresses());
         }
         if (files != null) {

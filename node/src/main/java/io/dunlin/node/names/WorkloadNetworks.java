@@ -33,23 +33,23 @@ public final class WorkloadNetworks {
      */
     private static final class OtherNetworks {
         private final List<Vni> networks;
-        private volatile @Nullable Known known;
+        private volatile @Nullable CachedZone cached;
 
-        private record Known(ServiceDirectory directory, Zone zone) {}
+        private record CachedZone(ServiceDirectory directory, Zone zone) {}
 
         OtherNetworks(List<Vni> networks) {
             this.networks = networks;
         }
 
-        Zone zone(ServiceDirectory now, Zone primary) {
-            Known last = known;
-            if (last == null || last.directory != now) {
-                List<Zone> further = networks.stream()
-                        .map(network -> now.zone(network.value()))
+        Zone zone(ServiceDirectory current, Zone primary) {
+            CachedZone last = cached;
+            if (last == null || last.directory != current) {
+                List<Zone> additional = networks.stream()
+                        .map(network -> current.zone(network.value()))
                         .filter(Objects::nonNull)
                         .toList();
-                last = new Known(now, primary.beside(further));
-                known = last;
+                last = new CachedZone(current, primary.beside(additional));
+                cached = last;
             }
             return last.zone;
         }
@@ -59,36 +59,36 @@ public final class WorkloadNetworks {
 
     void attached(Vni network, EndpointSpec endpoint) {
         if (!(endpoint.place() instanceof EndpointSpec.Place.InMemory)) { // in-memory endpoints share no namespace
-            List<Attached> here = byPlace.computeIfAbsent(endpoint.place(), _ -> new ArrayList<>());
-            here.add(new Attached(network, endpoint.name(), endpoint.addresses()));
-            reindex(here, others.edit());
+            List<Attached> attachments = byPlace.computeIfAbsent(endpoint.place(), _ -> new ArrayList<>());
+            attachments.add(new Attached(network, endpoint.name(), endpoint.addresses()));
+            reindex(attachments, others.edit());
         }
     }
 
     void detached(Vni network, EndpointSpec endpoint) {
-        List<Attached> here = byPlace.get(endpoint.place());
-        var gone = new Attached(network, endpoint.name(), endpoint.addresses());
-        if (here != null && here.remove(gone)) {
+        List<Attached> attachments = byPlace.get(endpoint.place());
+        var removed = new Attached(network, endpoint.name(), endpoint.addresses());
+        if (attachments != null && attachments.remove(removed)) {
             AddressMap.Edit<OtherNetworks> edit = others.edit();
-            gone.addresses().forEach(address -> edit.remove(network.value(), address.high(), address.low()));
-            reindex(here, edit);
-            if (here.isEmpty()) {
+            removed.addresses().forEach(address -> edit.remove(network.value(), address.high(), address.low()));
+            reindex(attachments, edit);
+            if (attachments.isEmpty()) {
                 byPlace.remove(endpoint.place());
             }
         }
     }
 
-    private void reindex(List<Attached> here, AddressMap.Edit<OtherNetworks> edit) {
-        List<Vni> all = here.stream().map(Attached::network).distinct().toList();
-        for (Attached each : here) {
-            List<Vni> further = all.stream()
+    private void reindex(List<Attached> attachments, AddressMap.Edit<OtherNetworks> edit) {
+        List<Vni> all = attachments.stream().map(Attached::network).distinct().toList();
+        for (Attached each : attachments) {
+            List<Vni> additional = all.stream()
                     .filter(network -> !network.equals(each.network()))
                     .toList();
             for (IpAddress address : each.addresses()) {
-                if (further.isEmpty()) {
+                if (additional.isEmpty()) {
                     edit.remove(each.network().value(), address.high(), address.low());
                 } else {
-                    edit.put(each.network().value(), address.high(), address.low(), new OtherNetworks(further));
+                    edit.put(each.network().value(), address.high(), address.low(), new OtherNetworks(additional));
                 }
             }
         }
@@ -96,14 +96,14 @@ public final class WorkloadNetworks {
     }
 
     /** Returns whether every workload on this node is attached to only one network. Thread-safe. */
-    boolean areAllInOne() {
+    boolean hasNoMultiNetworkWorkloads() {
         return others.size() == 0;
     }
 
     /** Returns the other networks of the workload with this address, in attachment order. Thread-safe. */
     List<Vni> otherNetworks(Vni network, IpAddress address) {
-        OtherNetworks further = others.get(network.value(), address.high(), address.low());
-        return further == null ? List.of() : further.networks;
+        OtherNetworks additional = others.get(network.value(), address.high(), address.low());
+        return additional == null ? List.of() : additional.networks;
     }
 
     /**
@@ -112,8 +112,8 @@ public final class WorkloadNetworks {
      *
      * @param primary the DNS zone of the network in which the query was received
      */
-    Zone zoneOf(IpAddress workload, int vni, Zone primary, ServiceDirectory now) {
-        OtherNetworks further = others.get(vni, workload.high(), workload.low());
-        return further == null ? primary : further.zone(now, primary);
+    Zone zoneOf(IpAddress workload, int vni, Zone primary, ServiceDirectory current) {
+        OtherNetworks additional = others.get(vni, workload.high(), workload.low());
+        return additional == null ? primary : additional.zone(current, primary);
     }
 }

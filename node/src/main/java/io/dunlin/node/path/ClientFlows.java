@@ -39,7 +39,7 @@ final class ClientFlows {
     private static final int RESET = 8;
 
     // Idle timeouts in seconds, the same as in the load balancer's flow table.
-    private static final int OPENING_TIMEOUT = 30;
+    private static final int UNREPLIED_TIMEOUT = 30;
     private static final int ESTABLISHED_TIMEOUT = 7500;
     private static final int CLOSED_TIMEOUT = 10;
     private static final int UDP_TIMEOUT = 300;
@@ -80,21 +80,21 @@ final class ClientFlows {
         int hash = key.hash(seed);
         Shard shard = shards[hash >>> 28];
         synchronized (shard) {
-            int at = shard.find(key, hash);
-            if (at == NONE) {
-                at = shard.allocate(key, hash, now, seed);
-                if (at == NONE) {
+            int slot = shard.find(key, hash);
+            if (slot == NONE) {
+                slot = shard.allocate(key, hash, now, seed);
+                if (slot == NONE) {
                     return false;
                 }
-                shard.begin(at, route);
-            } else if (shard.isExpired(at, now)) {
-                shard.begin(at, route);
-            } else if (!route.equals(shard.routes[at])) {
+                shard.begin(slot, route);
+            } else if (shard.isExpired(slot, now)) {
+                shard.begin(slot, route);
+            } else if (!route.equals(shard.routes[slot])) {
                 return false;
-            } else if ((flags & TcpHeader.FLAG_SYN) != 0 && shard.isClosed(at)) {
-                shard.begin(at, route); // the client has reused the port
+            } else if ((flags & TcpHeader.FLAG_SYN) != 0 && shard.isClosed(slot)) {
+                shard.begin(slot, route); // the client has reused the port
             }
-            shard.update(at, flags, CLIENT_FIN, 0, now);
+            shard.update(slot, flags, CLIENT_FIN, 0, now);
             return true;
         }
     }
@@ -109,12 +109,12 @@ final class ClientFlows {
         int hash = key.hash(seed);
         Shard shard = shards[hash >>> 28];
         synchronized (shard) {
-            int at = shard.find(key, hash);
-            if (at == NONE || shard.isExpired(at, now)) {
+            int slot = shard.find(key, hash);
+            if (slot == NONE || shard.isExpired(slot, now)) {
                 return null;
             }
-            shard.update(at, flags, BACKEND_FIN, REPLIED, now);
-            return shard.routes[at];
+            shard.update(slot, flags, BACKEND_FIN, REPLIED, now);
+            return shard.routes[slot];
         }
     }
 
@@ -126,8 +126,8 @@ final class ClientFlows {
         int hash = key.hash(seed);
         Shard shard = shards[hash >>> 28];
         synchronized (shard) {
-            int at = shard.find(key, hash);
-            return at == NONE || shard.isExpired(at, now) ? null : shard.routes[at];
+            int slot = shard.find(key, hash);
+            return slot == NONE || shard.isExpired(slot, now) ? null : shard.routes[slot];
         }
     }
 
@@ -138,19 +138,19 @@ final class ClientFlows {
         private long[] words = {};
         private Route.@Nullable Remote[] routes = {};
         private int used;
-        private int rebuilt = Integer.MIN_VALUE;
+        private int lastRebuild = Integer.MIN_VALUE;
 
         /** The current idle timeout of UDP flows, in seconds. */
-        private int udp = UDP_TIMEOUT;
+        private int udpTimeout = UDP_TIMEOUT;
 
         int find(ClientKey key, int hash) {
             int mask = routes.length - 1;
             if (mask < 0) {
                 return NONE;
             }
-            for (int at = hash & mask; routes[at] != null; at = at + 1 & mask) {
-                if (key.matches(words, at * WORDS)) {
-                    return at;
+            for (int slot = hash & mask; routes[slot] != null; slot = slot + 1 & mask) {
+                if (key.matches(words, slot * WORDS)) {
+                    return slot;
                 }
             }
             return NONE;
@@ -159,7 +159,7 @@ final class ClientFlows {
         /** Allocates a slot for a new flow. */
         int allocate(ClientKey key, int hash, int now, long seed) {
             if ((used + 1) * 4 > routes.length * 3) {
-                if (rebuilt == now && routes.length == MAX_SLOTS) {
+                if (lastRebuild == now && routes.length == MAX_SLOTS) {
                     return NONE; // the shard is full, and is rebuilt at most once a second
                 }
                 rebuild(now, seed);
@@ -168,23 +168,23 @@ final class ClientFlows {
                 }
             }
             int mask = routes.length - 1;
-            int at = hash & mask;
-            while (routes[at] != null && !isExpired(at, now)) {
-                at = at + 1 & mask;
+            int slot = hash & mask;
+            while (routes[slot] != null && !isExpired(slot, now)) {
+                slot = slot + 1 & mask;
             }
-            used += routes[at] == null ? 1 : 0;
-            key.write(words, at * WORDS);
-            return at;
+            used += routes[slot] == null ? 1 : 0;
+            key.write(words, slot * WORDS);
+            return slot;
         }
 
         /** Removes expired flows, and grows the table if it is still more than half full. */
         private void rebuild(int now, long seed) {
             long[] oldWords = words;
             Route.@Nullable Remote[] oldRoutes = routes;
-            udp = UDP_TIMEOUT;
+            udpTimeout = UDP_TIMEOUT;
             int alive = alive(now);
             if (alive * 2 > MAX_SLOTS) {
-                udp = UDP_TIMEOUT_UNDER_LOAD;
+                udpTimeout = UDP_TIMEOUT_UNDER_LOAD;
                 alive = alive(now);
             }
             int slots = Math.max(INITIAL_SLOTS, oldRoutes.length);
@@ -197,28 +197,28 @@ final class ClientFlows {
                 int from = old * WORDS;
                 if (oldRoutes[old] != null && !isStale(oldWords, from, now)) {
                     key.read(oldWords, from);
-                    int at = key.hash(seed) & slots - 1;
-                    while (routes[at] != null) {
-                        at = at + 1 & slots - 1;
+                    int slot = key.hash(seed) & slots - 1;
+                    while (routes[slot] != null) {
+                        slot = slot + 1 & slots - 1;
                     }
-                    routes[at] = oldRoutes[old];
-                    System.arraycopy(oldWords, from, words, at * WORDS, WORDS);
+                    routes[slot] = oldRoutes[old];
+                    System.arraycopy(oldWords, from, words, slot * WORDS, WORDS);
                 }
             }
-            rebuilt = now;
+            lastRebuild = now;
         }
 
         private int alive(int now) {
             int alive = 0;
-            for (int at = 0; at < routes.length; at++) {
-                alive += routes[at] != null && !isExpired(at, now) ? 1 : 0;
+            for (int slot = 0; slot < routes.length; slot++) {
+                alive += routes[slot] != null && !isExpired(slot, now) ? 1 : 0;
             }
             return alive;
         }
 
-        void begin(int at, Route.Remote route) {
-            routes[at] = route;
-            words[at * WORDS + STATE_WORD] = 0;
+        void begin(int slot, Route.Remote route) {
+            routes[slot] = route;
+            words[slot * WORDS + STATE_WORD] = 0;
         }
 
         /**
@@ -226,39 +226,41 @@ final class ClientFlows {
          *
          * @param finBit the state bit that a FIN in this direction sets
          */
-        void update(int at, int flags, int finBit, int other, int now) {
-            int state = (int) words[at * WORDS + STATE_WORD] & ~RESET | other;
+        void update(int slot, int flags, int finBit, int other, int now) {
+            int state = (int) words[slot * WORDS + STATE_WORD] & ~RESET | other;
             state |= (flags & TcpHeader.FLAG_FIN) != 0 ? finBit : 0;
             // Any later packet clears the RESET bit again, because continued traffic shows that the peer ignored the
             // RST.
             state |= (flags & TcpHeader.FLAG_RST) != 0 ? RESET : 0;
-            words[at * WORDS + STATE_WORD] = (long) now << 32 | state;
+            words[slot * WORDS + STATE_WORD] = (long) now << 32 | state;
         }
 
-        boolean isClosed(int at) {
-            return hasEnded((int) words[at * WORDS + STATE_WORD]);
+        boolean isClosed(int slot) {
+            return isClosedState((int) words[slot * WORDS + STATE_WORD]);
         }
 
-        private static boolean hasEnded(int state) {
+        private static boolean isClosedState(int state) {
             return (state & RESET) != 0 || (state & (CLIENT_FIN | BACKEND_FIN)) == (CLIENT_FIN | BACKEND_FIN);
         }
 
-        boolean isExpired(int at, int now) {
-            return isStale(words, at * WORDS, now);
+        boolean isExpired(int slot, int now) {
+            return isStale(words, slot * WORDS, now);
         }
 
         private boolean isStale(long[] records, int record, int now) {
             long use = records[record + STATE_WORD];
-            int limit = switch (ClientKey.protocol(records[record + PORTS_WORD])) {
-                case IpProtocol.UDP -> udp;
-                case IpProtocol.SCTP -> Math.min(limit((int) use), SCTP_TIMEOUT);
-                default -> limit((int) use);
+            int timeout = switch (ClientKey.protocol(records[record + PORTS_WORD])) {
+                case IpProtocol.UDP -> udpTimeout;
+                case IpProtocol.SCTP -> Math.min(timeout((int) use), SCTP_TIMEOUT);
+                default -> timeout((int) use);
             };
-            return now - (int) (use >> 32) > limit;
+            return now - (int) (use >> 32) > timeout;
         }
 
-        private static int limit(int state) {
-            return hasEnded(state) ? CLOSED_TIMEOUT : (state & REPLIED) == 0 ? OPENING_TIMEOUT : ESTABLISHED_TIMEOUT;
+        private static int timeout(int state) {
+            return isClosedState(state)
+                    ? CLOSED_TIMEOUT
+                    : (state & REPLIED) == 0 ? UNREPLIED_TIMEOUT : ESTABLISHED_TIMEOUT;
         }
     }
 }

@@ -40,17 +40,17 @@ final class ClientFragments {
             routes = new Route.Remote[SLOTS];
             seen = new int[SLOTS];
         }
-        int at = key.hash(seed) & SLOTS - 1;
-        key.write(keys, at * ClientKey.WORDS);
-        routes[at] = route;
-        seen[at] = now;
+        int slot = key.hash(seed) & SLOTS - 1;
+        key.write(keys, slot * ClientKey.WORDS);
+        routes[slot] = route;
+        seen[slot] = now;
     }
 
     /** Returns the route of the packet's first fragment, or null if that fragment has not been seen. */
     synchronized Route.@Nullable Remote get(ClientKey key, int now) {
-        int at = key.hash(seed) & SLOTS - 1;
-        return routes.length == 0 || now - seen[at] > LIFETIME || !key.matches(keys, at * ClientKey.WORDS)
+        int slot = key.hash(seed) & SLOTS - 1;
+        return routes.length == 0 || now - seen[slot] > LIFETIME || !key.matches(keys, slot * ClientKey.WORDS)
                 ? null
-                : routes[at];
+                : routes[slot];
     }
 }

@@ -47,28 +47,28 @@ final class ClientKey {
         return (int) ports & 0xff_ffff;
     }
 
-    boolean matches(long[] words, int at) {
-        return words[at + 1] == clientLow
-                && words[at + 4] == ports
-                && words[at + 3] == backendLow
-                && words[at] == clientHigh
-                && words[at + 2] == backendHigh;
+    boolean matches(long[] words, int offset) {
+        return words[offset + 1] == clientLow
+                && words[offset + 4] == ports
+                && words[offset + 3] == backendLow
+                && words[offset] == clientHigh
+                && words[offset + 2] == backendHigh;
     }
 
-    void write(long[] words, int at) {
-        words[at] = clientHigh;
-        words[at + 1] = clientLow;
-        words[at + 2] = backendHigh;
-        words[at + 3] = backendLow;
-        words[at + 4] = ports;
+    void write(long[] words, int offset) {
+        words[offset] = clientHigh;
+        words[offset + 1] = clientLow;
+        words[offset + 2] = backendHigh;
+        words[offset + 3] = backendLow;
+        words[offset + 4] = ports;
     }
 
-    void read(long[] words, int at) {
-        clientHigh = words[at];
-        clientLow = words[at + 1];
-        backendHigh = words[at + 2];
-        backendLow = words[at + 3];
-        ports = words[at + 4];
+    void read(long[] words, int offset) {
+        clientHigh = words[offset];
+        clientLow = words[offset + 1];
+        backendHigh = words[offset + 2];
+        backendLow = words[offset + 3];
+        ports = words[offset + 4];
     }
 
     int hash(long seed) {

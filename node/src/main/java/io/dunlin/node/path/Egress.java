@@ -87,7 +87,7 @@ final class Egress {
      */
     void toUnderlay(PacketBatch batch, int index, ForwardingTable.Network network, long nowNanos) {
         if (network.isEncrypted()) {
-            sealToUnderlay(batch, index, nowNanos);
+            encryptToUnderlay(batch, index, nowNanos);
         } else {
             toUnderlayUnencrypted(index);
         }
@@ -97,7 +97,7 @@ final class Egress {
      * Encrypts a packet and sends it to the underlay. The caller has already checked that the packet's network is
      * encrypted.
      */
-    void sealToUnderlay(PacketBatch batch, int index, long nowNanos) {
+    void encryptToUnderlay(PacketBatch batch, int index, long nowNanos) {
         destination[index] = null;
         disposition[index] = esp.seal(batch, index, nowNanos) ? SEND : HELD;
     }

@@ -35,8 +35,8 @@ public final class EspContexts implements AutoCloseable {
     record Inbound(int spi, long high, long low, EspOpen open) {}
 
     // The keys of these maps are security associations, which are compared by identity.
-    private final Map<OutboundSa, EspSeal> seals = new HashMap<>();
-    private final Map<InboundSa, EspOpen> opens = new HashMap<>();
+    private final Map<OutboundSa, EspSeal> encryptors = new HashMap<>();
+    private final Map<InboundSa, EspOpen> decryptors = new HashMap<>();
 
     // Open-addressing hash tables that are at most half full.
     private @Nullable Outbound[] outbound = new Outbound[1];
@@ -59,40 +59,40 @@ public final class EspContexts implements AutoCloseable {
         var sending = new HashMap<OutboundSa, EspSeal>();
         var receiving = new HashMap<InboundSa, EspOpen>();
         for (var each : associations.outbound()) {
-            EspSeal seal = seals.computeIfAbsent(each.sa(), sa -> new EspSeal(sa, engine));
+            EspSeal seal = encryptors.computeIfAbsent(each.sa(), sa -> new EspSeal(sa, engine));
             sending.put(each.sa(), seal);
             long high = each.vtep().high();
             long low = each.vtep().low();
-            int at = hash(high ^ low) & newOutbound.length - 1;
-            while (newOutbound[at] != null) {
-                at = at + 1 & newOutbound.length - 1;
+            int slot = hash(high ^ low) & newOutbound.length - 1;
+            while (newOutbound[slot] != null) {
+                slot = slot + 1 & newOutbound.length - 1;
             }
-            newOutbound[at] = new Outbound(high, low, each.port(), seal);
+            newOutbound[slot] = new Outbound(high, low, each.port(), seal);
         }
         for (var each : associations.inbound()) {
-            EspOpen open = opens.computeIfAbsent(each.sa(), sa -> new EspOpen(sa, engine));
+            EspOpen open = decryptors.computeIfAbsent(each.sa(), sa -> new EspOpen(sa, engine));
             receiving.put(each.sa(), open);
             int spi = each.sa().spi().value();
-            int at = hash(spi) & newInbound.length - 1;
-            while (newInbound[at] != null) {
-                at = at + 1 & newInbound.length - 1;
+            int slot = hash(spi) & newInbound.length - 1;
+            while (newInbound[slot] != null) {
+                slot = slot + 1 & newInbound.length - 1;
             }
-            newInbound[at] = new Inbound(spi, each.vtep().high(), each.vtep().low(), open);
+            newInbound[slot] = new Inbound(spi, each.vtep().high(), each.vtep().low(), open);
         }
         outbound = newOutbound;
         inbound = newInbound;
-        seals.forEach((sa, seal) -> {
+        encryptors.forEach((sa, seal) -> {
             if (!sending.containsKey(sa)) {
                 seal.close();
             }
         });
-        opens.forEach((sa, open) -> {
+        decryptors.forEach((sa, open) -> {
             if (!receiving.containsKey(sa)) {
                 open.close();
             }
         });
-        seals.keySet().retainAll(sending.keySet());
-        opens.keySet().retainAll(receiving.keySet());
+        encryptors.keySet().retainAll(sending.keySet());
+        decryptors.keySet().retainAll(receiving.keySet());
     }
 
     private static int tableSize(int entries) {
@@ -107,12 +107,12 @@ public final class EspContexts implements AutoCloseable {
     @Nullable
     Outbound outbound(long high, long low) {
         int mask = outbound.length - 1;
-        int at = hash(high ^ low) & mask;
-        for (Outbound found = outbound[at]; found != null; found = outbound[at]) {
+        int slot = hash(high ^ low) & mask;
+        for (Outbound found = outbound[slot]; found != null; found = outbound[slot]) {
             if (found.low == low && found.high == high) {
                 return found;
             }
-            at = at + 1 & mask;
+            slot = slot + 1 & mask;
         }
         return null;
     }
@@ -121,12 +121,12 @@ public final class EspContexts implements AutoCloseable {
     @Nullable
     Inbound inbound(int spi) {
         int mask = inbound.length - 1;
-        int at = hash(spi) & mask;
-        for (Inbound found = inbound[at]; found != null; found = inbound[at]) {
+        int slot = hash(spi) & mask;
+        for (Inbound found = inbound[slot]; found != null; found = inbound[slot]) {
             if (found.spi == spi) {
                 return found;
             }
-            at = at + 1 & mask;
+            slot = slot + 1 & mask;
         }
         return null;
     }
@@ -134,9 +134,9 @@ public final class EspContexts implements AutoCloseable {
     /** Zeroes the expanded encryption keys. The worker must have stopped. */
     @Override
     public void close() {
-        seals.values().forEach(EspSeal::close);
-        opens.values().forEach(EspOpen::close);
-        seals.clear();
-        opens.clear();
+        encryptors.values().forEach(EspSeal::close);
+        decryptors.values().forEach(EspOpen::close);
+        encryptors.clear();
+        decryptors.clear();
     }
 }

@@ -37,7 +37,7 @@ final class EspInbound {
      * Decrypts an ESP packet and marks it as decrypted, or drops it if decryption fails. Other packets are left
      * unchanged. Afterwards the packet is expected to start with a VXLAN header.
      */
-    void open(PacketBatch batch, int index) {
+    void decrypt(PacketBatch batch, int index) {
         if (batch.length(index) == 0 || batch.memory().u8(batch.start(index)) < ESP) {
             return;
         }
@@ -52,23 +52,23 @@ final class EspInbound {
 
     private @Nullable DropReason fault(PacketBatch batch, int index) {
         Memory memory = batch.memory();
-        int at = batch.start(index);
+        int offset = batch.start(index);
         int length = batch.length(index);
-        if (length == 1 && memory.u8(at) == KEEPALIVE) {
+        if (length == 1 && memory.u8(offset) == KEEPALIVE) {
             return DropReason.NAT_KEEPALIVE;
         }
         if (!EspHeader.checkLength(length)) {
             return DropReason.ESP_MALFORMED;
         }
-        EspContexts.Inbound from = contexts.inbound(EspHeader.spi(memory, at));
+        EspContexts.Inbound from = contexts.inbound(EspHeader.spi(memory, offset));
         if (from == null || from.low() != batch.peerLow(index) || from.high() != batch.peerHigh(index)) {
             return DropReason.ESP_UNKNOWN_SPI;
         }
-        int payload = from.open().open(memory, at, length, IpProtocol.UDP);
+        int payload = from.open().open(memory, offset, length, IpProtocol.UDP);
         if (payload < 0) {
             return reason(payload);
         }
-        int udp = at + EspHeader.LENGTH;
+        int udp = offset + EspHeader.LENGTH;
         if (!UdpHeader.checkLength(payload)) {
             return DropReason.ESP_MALFORMED;
         }

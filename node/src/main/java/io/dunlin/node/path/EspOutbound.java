@@ -79,13 +79,13 @@ final class EspOutbound {
     private static void sealSegments(EspSeal context, PacketBatch batch, int index, int sourcePort, long sequence) {
         Memory memory = batch.memory();
         int datagrams = batch.segments(index);
-        int head = batch.headLength(index);
+        int headerLength = batch.headLength(index);
         batch.laySideBySide(
                 index,
-                EspRoom.sealed(head + batch.segmentSize(index)),
-                EspRoom.sealed(head + batch.bodyLength(index, datagrams - 1)));
+                EspRoom.sealed(headerLength + batch.segmentSize(index)),
+                EspRoom.sealed(headerLength + batch.bodyLength(index, datagrams - 1)));
         for (int k = 0; k < datagrams; k++) {
-            int packet = head + batch.bodyLength(index, k);
+            int packet = headerLength + batch.bodyLength(index, k);
             int udp = batch.gather(index, k, UdpHeader.LENGTH);
             int end = udp + UdpHeader.LENGTH + packet;
             long saved = memory.hostI64(end);

@@ -48,9 +48,9 @@ public final class ExternalClients {
          * The backend's services, as resolved from the most recently used service table. Any worker may replace this
          * cached value.
          */
-        private volatile Known known = new Known(null, List.of());
+        private volatile CachedServices cached = new CachedServices(null, List.of());
 
-        private record Known(@Nullable ServiceTable table, List<Service> services) {}
+        private record CachedServices(@Nullable ServiceTable table, List<Service> services) {}
 
         Backend(int vni, List<String> services, List<Cidr> subnets) {
             this.vni = vni;
@@ -75,10 +75,10 @@ public final class ExternalClients {
         // names looked up again.
         @SuppressWarnings("ReferenceEquality")
         boolean offersUdp(int port, ServiceTable table) {
-            Known last = known;
+            CachedServices last = cached;
             if (last.table != table) {
-                last = new Known(table, servicesIn(table));
-                known = last;
+                last = new CachedServices(table, servicesIn(table));
+                cached = last;
             }
             for (int i = 0; i < last.services.size(); i++) {
                 if (last.services.get(i).isTarget(IpProtocol.UDP, port)) {

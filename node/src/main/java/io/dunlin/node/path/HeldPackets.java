@@ -7,7 +7,7 @@ import io.dunlin.vxlan.wire.Memory;
  * A queue of packets that cannot be encrypted yet, because there is no security association (SA) with their destination
  * VTEP. This happens when a node that starts or resumes receives traffic shortly before its key exchange completes. The
  * queue limits the number of packets, their total size and their age. Packets are stored in plaintext, and can be
- * dequeued only by {@link #take}, for encryption.
+ * dequeued only by {@link #drainTo}, for encryption.
  *
  * <p>All VTEPs share one ring buffer in arrival order, which is also expiry order. A packet removed from the middle
  * leaves a gap until all earlier packets have been removed. Separate queues per VTEP would require allocating or
@@ -79,8 +79,8 @@ public final class HeldPackets {
         int countBefore = count;
         int endBefore = end;
         for (int k = 0; k < segments; k++) {
-            boolean cut = batch.isCut(index);
-            int bytes = cut ? batch.headLength(index) + batch.bodyLength(index, k) : batch.length(index);
+            boolean isSegmented = batch.isCut(index);
+            int bytes = isSegmented ? batch.headLength(index) + batch.bodyLength(index, k) : batch.length(index);
             int at = findSpace(bytes);
             if (at < 0) {
                 count = countBefore;
@@ -88,7 +88,7 @@ public final class HeldPackets {
                 return false;
             }
             add(batch, index, at, bytes, nowNanos);
-            if (cut) {
+            if (isSegmented) {
                 batch.memory().copyTo(memory, batch.head(index, k), at, batch.headLength(index));
                 batch.memory()
                         .copyTo(memory, batch.body(index, k), at + batch.headLength(index), batch.bodyLength(index, k));
@@ -147,7 +147,7 @@ public final class HeldPackets {
      * Moves the queued packets whose VTEP now has a security association into the batch, in arrival order, until the
      * batch is full.
      */
-    void take(PacketBatch into, EspContexts contexts) {
+    void drainTo(PacketBatch into, EspContexts contexts) {
         for (int i = 0; i < count && !into.isFull(); i++) {
             int at = first + i & MAX_PACKETS - 1;
             if (!isRemoved[at] && contexts.outbound(peerHigh[at], peerLow[at]) != null) {

@@ -62,16 +62,16 @@ public final class InboundPath {
     private final HeaderRun run = new HeaderRun();
     private Route.@Nullable Local runDestination;
     private int runVni;
-    private boolean isRunServed;
+    private boolean runHasServices;
 
     /**
      * The batch indexes of the packets that need load balancing (those for local devices in networks with services),
      * and the VNI of each.
      */
-    private final int[] served;
+    private final int[] toBalance;
 
-    private final int[] servedVni;
-    private int servedCount;
+    private final int[] toBalanceVni;
+    private int toBalanceCount;
 
     /**
      * Creates the inbound path of one worker.
@@ -90,8 +90,8 @@ public final class InboundPath {
         this.batch = batch;
         this.probes = probes;
         this.services = services;
-        this.served = new int[batch.capacity()];
-        this.servedVni = new int[batch.capacity()];
+        this.toBalance = new int[batch.capacity()];
+        this.toBalanceVni = new int[batch.capacity()];
         this.underlay = underlay;
         this.counters = counters;
         this.icmpErrors = icmpErrors;
@@ -123,7 +123,7 @@ public final class InboundPath {
         run.end();
         runDestination = null;
         runVni = 0;
-        servedCount = 0;
+        toBalanceCount = 0;
         for (int i = 0; i < batch.count(); ) {
             i = process(i, table, trace, nowNanos);
         }
@@ -140,7 +140,7 @@ public final class InboundPath {
     private void open(@Nullable PacketTrace trace) {
         for (int i = 0; i < batch.count(); i++) {
             if (!batch.isDropped(i)) {
-                esp.open(batch, i);
+                esp.decrypt(batch, i);
             }
             if (trace != null && batch.isOpened(i)) {
                 trace.opened(batch, i);
@@ -202,26 +202,26 @@ public final class InboundPath {
      * that each coalesced packet needs only one flow lookup.
      */
     private void balance(ForwardingTable table, @Nullable PacketTrace trace, long nowNanos) {
-        if (servedCount > 1 && services.isLarge()) {
-            for (int k = 0; k < servedCount; k++) {
-                if (isStandalone(served[k])) {
+        if (toBalanceCount > 1 && services.isLarge()) {
+            for (int k = 0; k < toBalanceCount; k++) {
+                if (isStandalone(toBalance[k])) {
                     // Prefetch the flow table entries for the whole batch.
-                    services.expectInbound(batch, served[k], servedVni[k]);
+                    services.expectInbound(batch, toBalance[k], toBalanceVni[k]);
                 }
             }
         }
         int known = batch.count();
-        for (int k = 0; k < servedCount; k++) {
-            if (isStandalone(served[k])) {
-                services.inbound(batch, served[k], servedVni[k], nowNanos);
+        for (int k = 0; k < toBalanceCount; k++) {
+            if (isStandalone(toBalance[k])) {
+                services.inbound(batch, toBalance[k], toBalanceVni[k], nowNanos);
                 if (services.isHeld()) {
-                    egress.awaitFirst(served[k]);
+                    egress.awaitFirst(toBalance[k]);
                 }
                 for (; known < batch.count(); known++) {
                     if (trace != null) {
                         trace.released(batch, known);
                     }
-                    release(known, servedVni[k], table, nowNanos);
+                    release(known, toBalanceVni[k], table, nowNanos);
                 }
             }
         }
@@ -248,9 +248,9 @@ public final class InboundPath {
 
     /** Queues the packet to be {@linkplain #balance rewritten} after coalescing, if its network has services. */
     private void queueForBalancer(int i) {
-        if (isRunServed) {
-            served[servedCount] = i;
-            servedVni[servedCount++] = runVni;
+        if (runHasServices) {
+            toBalance[toBalanceCount] = i;
+            toBalanceVni[toBalanceCount++] = runVni;
         }
     }
 
@@ -322,7 +322,7 @@ public final class InboundPath {
                     runDestination = local;
                     if (runVni != vni) {
                         runVni = vni;
-                        isRunServed = services.isServed(vni);
+                        runHasServices = services.hasServices(vni);
                     }
                     egress.toDevice(i, local);
                     queueForBalancer(i);

@@ -68,7 +68,7 @@ public final class OutboundPath {
     private final @Nullable GatewayDns names;
 
     /** Whether the current batch belongs to a network with services. */
-    private boolean isServed;
+    private boolean hasServices;
 
     /** Whether the load balancer has rewritten the current packet's addresses. */
     private boolean isRewritten;
@@ -121,8 +121,8 @@ public final class OutboundPath {
             trace.received(batch, device.name());
         }
         ForwardingTable.Network network = table.network(vni);
-        isServed = services.isServed(vni);
-        boolean isPrefetched = isServed && network != null && received > 1 && services.isLarge();
+        hasServices = services.hasServices(vni);
+        boolean isPrefetched = hasServices && network != null && received > 1 && services.isLarge();
         if (isPrefetched) {
             prefetch(vni);
         }
@@ -177,9 +177,9 @@ public final class OutboundPath {
         expireHeld(nowNanos);
         do {
             batch.clear();
-            esp.held().take(batch, esp);
+            esp.held().drainTo(batch, esp);
             for (int i = 0; i < batch.count(); i++) {
-                egress.sealToUnderlay(batch, i, nowNanos);
+                egress.encryptToUnderlay(batch, i, nowNanos);
             }
             flush();
         } while (batch.count() > 0);
@@ -216,7 +216,7 @@ public final class OutboundPath {
         if (egress.hadTooBig()) {
             for (int i = 0; i < batch.count(); i++) {
                 if (batch.dropReason(i) == DropReason.UNDERLAY_TOO_BIG) {
-                    mtus.refused(batch.peerHigh(i), batch.peerLow(i));
+                    mtus.rejected(batch.peerHigh(i), batch.peerLow(i));
                 }
             }
         }
@@ -284,11 +284,11 @@ public final class OutboundPath {
             batch.drop(i, DropReason.SPOOFED_SOURCE);
             return;
         }
-        if (isServed && !balance(i, own, vni, trace, nowNanos)) {
+        if (hasServices && !balance(i, own, vni, trace, nowNanos)) {
             return;
         }
         Route route = PacketRoute.ofDestination(batch, i, vni, table);
-        if (route == null && isServed) {
+        if (route == null && hasServices) {
             route = toClient(i, vni, table, nowNanos);
         }
         if (route == null) {
@@ -310,7 +310,7 @@ public final class OutboundPath {
             }
             case Route.Local local -> {
                 boolean isFromIngress = isExternalSource
-                        && isServed
+                        && hasServices
                         && !isRewritten
                         && own.equals(services.clients().ingress(vni));
                 if (isFromIngress && !services.clients().isFromIngress(batch, i, vni, nowNanos)) {
@@ -386,7 +386,7 @@ public final class OutboundPath {
             return;
         }
         if (names == null || !answerDns(i, own, names, network, nowNanos)) {
-            refuseForGateway(i, own);
+            rejectForGateway(i, own);
         }
     }
 
@@ -409,7 +409,7 @@ public final class OutboundPath {
      * Rejects a packet to the gateway address that is neither a ping nor a DNS query. A TCP connection is reset, so
      * that the application does not wait for a timeout.
      */
-    private void refuseForGateway(int i, Route.Local own) {
+    private void rejectForGateway(int i, Route.Local own) {
         if (NameStreams.refuseOtherPort(batch, i)) {
             counters.drop(DropReason.GATEWAY); // Count the original packet as dropped. Its buffer now holds the RST.
             egress.toDevice(i, own);
@@ -444,7 +444,7 @@ public final class OutboundPath {
             // Count the original packet as dropped. Its buffer now holds the ICMP error.
             counters.drop(DropReason.TOO_BIG);
             counters.add(Counter.TOO_BIG_ANSWERED, 1);
-            if (isServed) {
+            if (hasServices) {
                 services.inbound(
                         // Undo the address translation: the ICMP error must quote the packet as the workload sent it.
                         batch, i, network.vni().value(), nowNanos);

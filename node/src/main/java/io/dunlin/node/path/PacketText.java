@@ -22,25 +22,25 @@ final class PacketText {
     /** Describes an underlay datagram: its VXLAN and Ethernet headers and their payload. */
     static String ofDatagram(PacketBatch batch, int index) {
         Memory memory = batch.memory();
-        int at = batch.start(index);
+        int offset = batch.start(index);
         int bytes = batch.length(index);
-        if (EspHeader.checkLength(bytes) && EspHeader.spi(memory, at) < 0) {
-            return bytes + " B ESP, SPI " + new Spi(EspHeader.spi(memory, at)) + ", sequence "
-                    + Integer.toUnsignedString(EspHeader.sequence(memory, at));
+        if (EspHeader.checkLength(bytes) && EspHeader.spi(memory, offset) < 0) {
+            return bytes + " B ESP, SPI " + new Spi(EspHeader.spi(memory, offset)) + ", sequence "
+                    + Integer.toUnsignedString(EspHeader.sequence(memory, offset));
         }
         if (!VxlanHeader.checkLength(bytes) || !EthernetHeader.checkLength(bytes - VxlanHeader.LENGTH)) {
             return bytes + " B too short for VXLAN and Ethernet";
         }
-        int ethernet = at + VxlanHeader.LENGTH;
+        int ethernet = offset + VxlanHeader.LENGTH;
         int payload = ethernet + EthernetHeader.LENGTH;
-        int left = bytes - (payload - at);
+        int remaining = bytes - (payload - offset);
         int type = EthernetHeader.type(memory, ethernet);
         String inner = switch (type) {
-            case EthernetHeader.TYPE_ARP -> ofArp(memory, payload, left);
-            case EthernetHeader.TYPE_IPV4, EthernetHeader.TYPE_IPV6 -> ofPacket(memory, payload, left);
+            case EthernetHeader.TYPE_ARP -> ofArp(memory, payload, remaining);
+            case EthernetHeader.TYPE_IPV4, EthernetHeader.TYPE_IPV6 -> ofPacket(memory, payload, remaining);
             default -> "EtherType 0x%04x".formatted(type);
         };
-        return bytes + " B VXLAN, VNI " + VxlanHeader.vni(memory, at) + ", " + inner;
+        return bytes + " B VXLAN, VNI " + VxlanHeader.vni(memory, offset) + ", " + inner;
     }
 
     /** Describes an IP packet. */
@@ -69,25 +69,25 @@ final class PacketText {
         return bytes + " B, not an IP packet";
     }
 
-    private static String ofTransport(Memory memory, int protocol, int at, int bytes) {
+    private static String ofTransport(Memory memory, int protocol, int offset, int bytes) {
         return switch (protocol) {
-            case IpProtocol.TCP -> "TCP" + ports(memory, at, bytes);
-            case IpProtocol.UDP -> "UDP" + ports(memory, at, bytes);
-            case IpProtocol.ICMP -> "ICMP" + type(memory, at, bytes);
-            case IpProtocol.ICMPV6 -> "ICMPv6" + type(memory, at, bytes);
+            case IpProtocol.TCP -> "TCP" + ports(memory, offset, bytes);
+            case IpProtocol.UDP -> "UDP" + ports(memory, offset, bytes);
+            case IpProtocol.ICMP -> "ICMP" + type(memory, offset, bytes);
+            case IpProtocol.ICMPV6 -> "ICMPv6" + type(memory, offset, bytes);
             default -> "protocol " + protocol;
         };
     }
 
-    private static String ports(Memory memory, int at, int bytes) {
+    private static String ports(Memory memory, int offset, int bytes) {
         return UdpHeader.checkLength(bytes)
-                ? " " + UdpHeader.sourcePort(memory, at) + " → " + UdpHeader.destinationPort(memory, at)
+                ? " " + UdpHeader.sourcePort(memory, offset) + " → " + UdpHeader.destinationPort(memory, offset)
                 : "";
     }
 
-    private static String type(Memory memory, int at, int bytes) {
+    private static String type(Memory memory, int offset, int bytes) {
         return IcmpHeader.checkLength(bytes)
-                ? " type " + IcmpHeader.type(memory, at) + " code " + IcmpHeader.code(memory, at)
+                ? " type " + IcmpHeader.type(memory, offset) + " code " + IcmpHeader.code(memory, offset)
                 : "";
     }
 

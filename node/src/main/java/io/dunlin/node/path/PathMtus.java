@@ -15,7 +15,7 @@ public final class PathMtus {
     public static final int UNLIMITED = Integer.MAX_VALUE;
 
     /** The maximum number of VTEPs with a pending "packet too big" report. */
-    private static final int MAX_REFUSED = 1000;
+    private static final int MAX_REJECTED = 1000;
 
     private static final long GOLDEN = 0x9E37_79B9_7F4A_7C15L;
 
@@ -25,8 +25,8 @@ public final class PathMtus {
     private static final int WORDS = 3;
 
     private volatile long[] slots = {};
-    private final Set<IpAddress> refused = new LinkedHashSet<>(); // guarded by its own monitor
-    private volatile Runnable onRefused = () -> {};
+    private final Set<IpAddress> rejected = new LinkedHashSet<>(); // guarded by its own monitor
+    private volatile Runnable onRejected = () -> {};
 
     /** Returns the path MTU to a VTEP in bytes, or {@link #UNLIMITED} if none is known. Thread-safe. */
     int mtuTo(long high, long low) {
@@ -71,31 +71,31 @@ public final class PathMtus {
 
     /**
      * Sets the callback to run when the kernel rejects a packet as too big. The callback must not block, and should
-     * arrange for {@link #takeRefused} to be called.
+     * arrange for {@link #drainRejected} to be called.
      */
-    public void onRefused(Runnable task) {
-        onRefused = task;
+    public void onRejected(Runnable task) {
+        onRejected = task;
     }
 
     /** Reports that the kernel rejected a packet to a VTEP as too big. Thread-safe. */
-    void refused(long high, long low) {
+    void rejected(long high, long low) {
         boolean isFirst;
-        synchronized (refused) {
-            isFirst = refused.isEmpty();
-            if (refused.size() < MAX_REFUSED) {
-                refused.add(new IpAddress(high, low));
+        synchronized (rejected) {
+            isFirst = rejected.isEmpty();
+            if (rejected.size() < MAX_REJECTED) {
+                rejected.add(new IpAddress(high, low));
             }
         }
         if (isFirst) {
-            onRefused.run();
+            onRejected.run();
         }
     }
 
     /** Returns and clears the VTEPs for which packets were rejected since the last call. */
-    public List<IpAddress> takeRefused() {
-        synchronized (refused) {
-            List<IpAddress> taken = List.copyOf(refused);
-            refused.clear();
+    public List<IpAddress> drainRejected() {
+        synchronized (rejected) {
+            List<IpAddress> taken = List.copyOf(rejected);
+            rejected.clear();
             return taken;
         }
     }

@@ -31,21 +31,21 @@ final class QuotedClient {
         int ip = batch.start(index);
         int icmp = batch.transport(index);
         int quoted = icmp + IcmpHeader.LENGTH;
-        int left = ip + batch.length(index) - quoted;
+        int remaining = ip + batch.length(index) - quoted;
         boolean isIpv4 = IpHeader.version(memory, ip) == 4;
         boolean isError = isIpv4
                 ? batch.protocol(index) == IpProtocol.ICMP && IcmpHeader.type(memory, icmp) == IcmpHeader.UNREACHABLE
                 : batch.protocol(index) == IpProtocol.ICMPV6
                         && IcmpHeader.type(memory, icmp) < IcmpHeader.V6_FIRST_INFORMATIONAL;
         if (!isError
-                || left < (isIpv4 ? Ipv4Header.LENGTH : Ipv6Header.LENGTH) + QUOTED
+                || remaining < (isIpv4 ? Ipv4Header.LENGTH : Ipv6Header.LENGTH) + QUOTED
                 || IpHeader.version(memory, quoted) != (isIpv4 ? 4 : 6)) {
             return false;
         }
         int header = isIpv4 ? Ipv4Header.headerLength(memory, quoted) : Ipv6Header.LENGTH;
         int protocol = isIpv4 ? Ipv4Header.protocol(memory, quoted) : Ipv6Header.nextHeader(memory, quoted);
         boolean isAboutClient = header >= Ipv4Header.LENGTH
-                && left >= header + QUOTED
+                && remaining >= header + QUOTED
                 && (protocol == IpProtocol.UDP || protocol == IpProtocol.TCP)
                 && IpHeader.sourceLow(memory, quoted) == key.clientLow
                 && IpHeader.sourceHigh(memory, quoted) == key.clientHigh

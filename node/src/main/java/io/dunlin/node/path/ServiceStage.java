@@ -29,7 +29,7 @@ public final class ServiceStage {
      * Returns whether the network's packets must be load-balanced. Call this once for each sequence of consecutive
      * packets from the same network.
      */
-    boolean isServed(int vni) {
+    boolean hasServices(int vni) {
         return networks.contains(vni);
     }
 

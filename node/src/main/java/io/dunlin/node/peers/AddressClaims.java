@@ -23,15 +23,15 @@ final class AddressClaims {
     Claim add(IpAddress address, Claim claim) {
         TreeSet<Claim> claimants = claims.computeIfAbsent(claim.endpoint().vni(), _ -> new HashMap<>())
                 .computeIfAbsent(address, _ -> new TreeSet<>(Claim.BEST_FIRST));
-        Claim rival = null;
+        Claim conflicting = null;
         for (Claim other : claimants) {
             if (claim.conflictsWith(other)) {
-                rival = other;
+                conflicting = other;
                 break;
             }
         }
         claimants.add(claim);
-        return rival;
+        return conflicting;
     }
 
     void remove(IpAddress address, Claim claim) {

@@ -6,28 +6,28 @@ import java.util.Comparator;
 /**
  * An endpoint as announced by its node, which thereby claims the endpoint's addresses.
  *
- * @param isHeld whether the announcing node has failed, and the endpoint is only being retained
+ * @param isRetained whether the announcing node has failed, and the endpoint is only being retained
  * @param generation the gossip generation of the announcing node
  * @param owner the node that hosts the endpoint
  * @param key the key of the gossip table row
  */
-public record Claim(boolean isHeld, long generation, String owner, String key, EndpointRecord endpoint) {
+public record Claim(boolean isRetained, long generation, String owner, String key, EndpointRecord endpoint) {
     /**
      * Orders endpoints that claim the same address by priority: live nodes before failed nodes, and then the oldest
      * gossip generation first. The order depends only on announced values, so all nodes agree on it. Arrival order
      * could not be used, because a node that joins later receives all announcements at once.
      */
-    public static final Comparator<Claim> BEST_FIRST = Comparator.comparing(Claim::isHeld)
+    public static final Comparator<Claim> BEST_FIRST = Comparator.comparing(Claim::isRetained)
             .thenComparingLong(Claim::generation)
             .thenComparing(Claim::owner)
             .thenComparing(Claim::key);
 
-    public Claim held() {
+    public Claim retained() {
         return new Claim(true, generation, owner, key, endpoint);
     }
 
     /** Returns whether the two endpoints are announced by different nodes, neither of which has failed. */
     boolean conflictsWith(Claim other) {
-        return !isHeld && !other.isHeld && !owner.equals(other.owner);
+        return !isRetained && !other.isRetained && !owner.equals(other.owner);
     }
 }

@@ -65,7 +65,7 @@ public final class ClusterMember implements AutoCloseable {
     public sealed interface Update {
         record Changed(RowChange change) implements Update {}
 
-        record Forgotten(String table, String owner) implements Update {}
+        record OwnerExpired(String table, String owner) implements Update {}
     }
 
     /** A factory that creates and starts the gossip instance. */
@@ -125,7 +125,7 @@ public final class ClusterMember implements AutoCloseable {
 
             @Override
             public void forgot(String owner) {
-                updates.add(new Update.Forgotten(table.name(), owner));
+                updates.add(new Update.OwnerExpired(table.name(), owner));
             }
         });
     }
@@ -217,7 +217,7 @@ public final class ClusterMember implements AutoCloseable {
     }
 
     /** Returns whether a member has left the cluster or is no longer in the member list. */
-    public boolean isGone(String name) {
+    public boolean hasDeparted(String name) {
         return gossip.member(name)
                 .map(member -> member.state() == Member.State.LEFT)
                 .orElse(true);
@@ -249,7 +249,7 @@ public final class ClusterMember implements AutoCloseable {
     }
 
     /** Returns the number of messages encrypted with the newest key. */
-    public long sealedByNewestKey() {
+    public long encryptedWithNewestKey() {
         return gossip.sealedByNewestKey();
     }
 

@@ -5,7 +5,7 @@ import static io.dunlin.node.background.NodeLog.LOG;
 import io.dunlin.gossip.Row;
 import io.dunlin.node.ClusterStats;
 import io.dunlin.node.background.LogOnce;
-import io.dunlin.node.background.Refusals;
+import io.dunlin.node.background.RejectionLog;
 import io.dunlin.node.records.EndpointRecord;
 import io.dunlin.node.records.NodeRecord;
 import io.dunlin.node.records.RowKey;
@@ -50,7 +50,7 @@ public final class GossipedPeers implements RowConsumer {
     private final Map<Vni, Addresses> networks = new HashMap<>();
     private final Set<NetworkAddress> changed = new LinkedHashSet<>();
     private final LogOnce warned = new LogOnce();
-    private final Refusals refusals;
+    private final RejectionLog rejections;
     private final MembershipLog membershipLog;
     private long conflicts;
 
@@ -85,7 +85,7 @@ public final class GossipedPeers implements RowConsumer {
         /**
          * Whether the node has failed, in which case gossip has removed its announcement but its routes are retained.
          */
-        boolean isHeld;
+        boolean hasFailed;
 
         final Map<String, Claim> endpoints = new HashMap<>();
     }
@@ -103,9 +103,9 @@ public final class GossipedPeers implements RowConsumer {
             IpAddress dataPath,
             IpAddress reachedAt,
             int port,
-            Refusals refusals,
+            RejectionLog rejections,
             EndpointWatcher watcher) {
-        this.refusals = refusals;
+        this.rejections = rejections;
         this.watcher = watcher;
         this.localName = localName;
         this.membershipLog = new MembershipLog(localName);
@@ -126,15 +126,15 @@ public final class GossipedPeers implements RowConsumer {
         Peer peer = peers.computeIfAbsent(row.owner(), _ -> new Peer());
         if (row.table().equals(NodeRecord.TABLE)) {
             if (row.key().equals(row.owner())) {
-                boolean wasHeld = peer.isHeld;
+                boolean wasHeld = peer.hasFailed;
                 boolean wasKnown = peer.vtep != null;
-                peer.isHeld = false;
-                moveTo(peer, vtepIn(row));
+                peer.hasFailed = false;
+                setVtep(peer, vtepIn(row));
                 if (peer.vtep != null && (wasHeld || !wasKnown)) {
                     membershipLog.add(wasHeld ? MembershipLog.Event.RETURNED : MembershipLog.Event.JOINED, row.owner());
                 }
             } else {
-                refusals.refuse(
+                rejections.reject(
                         ClusterStats.Refusal.KEY,
                         row.owner(),
                         "the node row \"" + row.key() + "\" belongs to another node");
@@ -142,7 +142,7 @@ public final class GossipedPeers implements RowConsumer {
         } else {
             replace(peer, row.key(), claimIn(row));
         }
-        forgetIfEmpty(row.owner(), peer);
+        removeIfEmpty(row.owner(), peer);
     }
 
     @Override
@@ -153,15 +153,15 @@ public final class GossipedPeers implements RowConsumer {
         }
         if (!row.table().equals(NodeRecord.TABLE)) {
             Claim before = peer.endpoints.get(row.key());
-            replace(peer, row.key(), hasFailed && before != null ? before.held() : null);
+            replace(peer, row.key(), hasFailed && before != null ? before.retained() : null);
         } else if (row.key().equals(row.owner())) {
-            peer.isHeld = hasFailed;
+            peer.hasFailed = hasFailed;
             membershipLog.add(hasFailed ? MembershipLog.Event.FAILED : MembershipLog.Event.LEFT, row.owner());
             if (!hasFailed) {
-                moveTo(peer, null);
+                setVtep(peer, null);
             }
         }
-        forgetIfEmpty(row.owner(), peer);
+        removeIfEmpty(row.owner(), peer);
     }
 
     @Override
@@ -172,15 +172,15 @@ public final class GossipedPeers implements RowConsumer {
         }
         if (table.equals(EndpointRecord.TABLE)) {
             for (Claim claim : List.copyOf(peer.endpoints.values())) {
-                if (claim.isHeld()) {
+                if (claim.isRetained()) {
                     replace(peer, claim.key(), null);
                 }
             }
-        } else if (peer.isHeld) {
-            peer.isHeld = false;
-            moveTo(peer, null);
+        } else if (peer.hasFailed) {
+            peer.hasFailed = false;
+            setVtep(peer, null);
         }
-        forgetIfEmpty(owner, peer);
+        removeIfEmpty(owner, peer);
     }
 
     /** Returns a node's VTEP address, or null if the node has not announced a usable address. */
@@ -190,19 +190,19 @@ public final class GossipedPeers implements RowConsumer {
         return peer == null ? null : peer.vtep;
     }
 
-    private void forgetIfEmpty(String owner, Peer peer) {
+    private void removeIfEmpty(String owner, Peer peer) {
         if (peer.vtep == null && peer.endpoints.isEmpty()) {
             peers.remove(owner);
         }
     }
 
     private @Nullable IpAddress vtepIn(Row row) {
-        NodeRecord node = refusals.read(row, "node", NodeRecord::decode);
+        NodeRecord node = rejections.decode(row, "node", NodeRecord::decode);
         if (node == null) {
             return null;
         }
         if (node.port() != port) {
-            refusals.refuse(
+            rejections.reject(
                     ClusterStats.Refusal.PORT,
                     row.owner(),
                     "its data path is on port " + node.port() + " and this node's on " + port
@@ -214,7 +214,7 @@ public final class GossipedPeers implements RowConsumer {
                 return vtep;
             }
         }
-        refusals.refuse(
+        rejections.reject(
                 ClusterStats.Refusal.VTEP,
                 row.owner(),
                 "none of its VTEPs " + node.vteps() + " is usable from " + dataPath);
@@ -232,12 +232,12 @@ public final class GossipedPeers implements RowConsumer {
     }
 
     private @Nullable Claim claimIn(Row row) {
-        EndpointRecord endpoint = refusals.read(row, "endpoint", EndpointRecord::decode);
+        EndpointRecord endpoint = rejections.decode(row, "endpoint", EndpointRecord::decode);
         if (endpoint == null) {
             return null;
         }
         if (!RowKey.isOf(endpoint.vni(), row.key())) {
-            refusals.refuse(
+            rejections.reject(
                     ClusterStats.Refusal.KEY,
                     row.owner(),
                     "the endpoint row \"" + row.key() + "\" contains a record for VNI " + endpoint.vni());
@@ -246,7 +246,7 @@ public final class GossipedPeers implements RowConsumer {
         return new Claim(false, row.generation(), row.owner(), row.key(), endpoint);
     }
 
-    private void moveTo(Peer peer, @Nullable IpAddress vtep) {
+    private void setVtep(Peer peer, @Nullable IpAddress vtep) {
         if (vtep == null ? peer.vtep == null : vtep.equals(peer.vtep)) {
             return;
         }
@@ -285,9 +285,9 @@ public final class GossipedPeers implements RowConsumer {
         Vni vni = claim.endpoint().vni();
         Addresses network = networks.get(vni);
         for (IpAddress address : claim.endpoint().addresses()) {
-            Claim rival = claims.add(address, claim);
-            if (rival != null) {
-                conflict(vni, address, rival.owner(), claim.owner());
+            Claim conflicting = claims.add(address, claim);
+            if (conflicting != null) {
+                conflict(vni, address, conflicting.owner(), claim.owner());
             }
             changed.add(new NetworkAddress(vni, address));
             if (network != null) {
@@ -298,12 +298,12 @@ public final class GossipedPeers implements RowConsumer {
 
     private void validate(Addresses network, Vni vni, IpAddress address, Claim claim) {
         if (!network.admits(address)) {
-            refusals.refuse(
+            rejections.reject(
                     ClusterStats.Refusal.ADDRESS,
                     claim.owner(),
                     "its endpoint \"" + claim.key() + "\" has the address " + address
                             + ", which is not assignable in VNI " + vni);
-        } else if (!claim.isHeld() && network.isTaken(address)) {
+        } else if (!claim.isRetained() && network.isTaken(address)) {
             conflict(vni, address, localName, claim.owner());
         }
     }
@@ -344,7 +344,7 @@ public final class GossipedPeers implements RowConsumer {
     public void taken(Vni vni, List<IpAddress> addresses) {
         for (IpAddress address : addresses) {
             Claim best = claims.best(vni, address);
-            if (best != null && !best.isHeld()) {
+            if (best != null && !best.isRetained()) {
                 conflict(vni, address, localName, best.owner());
             }
         }
@@ -379,23 +379,25 @@ public final class GossipedPeers implements RowConsumer {
 
     /** Writes the routes that have changed since the previous call. */
     public void writeRoutes(ForwardingTable.Edit table) {
-        for (NetworkAddress place : changed) {
-            Addresses network = networks.get(place.vni());
-            if (network == null || !network.admits(place.address()) || network.isTaken(place.address())) {
+        for (NetworkAddress networkAddress : changed) {
+            Addresses network = networks.get(networkAddress.vni());
+            if (network == null
+                    || !network.admits(networkAddress.address())
+                    || network.isTaken(networkAddress.address())) {
                 continue;
             }
-            Route.Remote route = route(place);
+            Route.Remote route = route(networkAddress);
             if (route == null) {
-                table.removeRoute(place.vni(), place.address());
+                table.removeRoute(networkAddress.vni(), networkAddress.address());
             } else {
-                table.putRoute(place.vni(), place.address(), route);
+                table.putRoute(networkAddress.vni(), networkAddress.address(), route);
             }
         }
         changed.clear();
     }
 
-    private Route.@Nullable Remote route(NetworkAddress place) {
-        Claim best = claims.best(place.vni(), place.address());
+    private Route.@Nullable Remote route(NetworkAddress networkAddress) {
+        Claim best = claims.best(networkAddress.vni(), networkAddress.address());
         Peer peer = best == null ? null : peers.get(best.owner());
         if (best == null || peer == null || peer.vtep == null) {
             return null;
@@ -406,10 +408,10 @@ public final class GossipedPeers implements RowConsumer {
     /**
      * A node with a known VTEP address, including a failed node whose routes are retained.
      *
-     * @param isHeld whether the node has failed
+     * @param hasFailed whether the node has failed
      * @param endpoints the number of its endpoints in networks that this node is attached to
      */
-    public record KnownNode(String name, IpAddress vtep, boolean isHeld, int endpoints) {}
+    public record KnownNode(String name, IpAddress vtep, boolean hasFailed, int endpoints) {}
 
     /** Returns the known nodes, sorted by name. Takes time proportional to the number of endpoints. */
     public List<KnownNode> nodes() {
@@ -417,7 +419,7 @@ public final class GossipedPeers implements RowConsumer {
         peers.forEach((name, peer) -> {
             IpAddress vtep = peer.vtep;
             if (vtep != null) {
-                known.add(new KnownNode(name, vtep, peer.isHeld, endpointsHere(peer)));
+                known.add(new KnownNode(name, vtep, peer.hasFailed, endpointsHere(peer)));
             }
         });
         known.sort(Comparator.comparing(KnownNode::name));
@@ -460,7 +462,7 @@ public final class GossipedPeers implements RowConsumer {
     public ClusterStats stats(int members) {
         List<KnownNode> nodes = nodes();
         int endpoints = nodes.stream().mapToInt(KnownNode::endpoints).sum();
-        return new ClusterStats(members, nodes.size(), endpoints, conflicts, refusals.counts());
+        return new ClusterStats(members, nodes.size(), endpoints, conflicts, rejections.counts());
     }
 
     // Rejections and conflicts.
@@ -469,8 +471,8 @@ public final class GossipedPeers implements RowConsumer {
      * Counts a rejected announcement that contradicts the allocations of the swarm's managers. Only the first such
      * announcement from each node is logged.
      */
-    public void refuseUnallocated(String owner, String detail) {
-        refusals.refuse(ClusterStats.Refusal.ADDRESS, owner, detail);
+    public void rejectUnallocated(String owner, String detail) {
+        rejections.reject(ClusterStats.Refusal.ADDRESS, owner, detail);
     }
 
     private void conflict(Vni vni, IpAddress address, String one, String other) {

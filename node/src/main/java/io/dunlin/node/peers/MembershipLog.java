@@ -43,7 +43,7 @@ public final class MembershipLog {
 
     /** Logs the events added since the previous call. */
     void flush() {
-        take().forEach((event, text) -> {
+        drain().forEach((event, text) -> {
             if (event == Event.FAILED) {
                 PEERS.warn(
                         "node {}: {}; their endpoints are retained, because only gossip may be affected", self, text);
@@ -54,7 +54,7 @@ public final class MembershipLog {
     }
 
     /** Returns the pending events as one log line per event type, and clears them. */
-    Map<Event, String> take() {
+    Map<Event, String> drain() {
         var lines = new EnumMap<Event, String>(Event.class);
         pending.forEach((event, nodes) -> lines.put(event, "peers " + event.text + ": " + names(nodes)));
         pending.clear();

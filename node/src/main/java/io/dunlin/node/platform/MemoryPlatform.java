@@ -25,18 +25,18 @@ public final class MemoryPlatform extends PortablePlatform {
     /**
      * Creates an in-memory platform whose connectivity is controlled by a predicate.
      *
-     * @param passes tests whether packets from the first address currently reach the second
+     * @param isReachable tests whether packets from the first address currently reach the second
      */
-    public MemoryPlatform(BiPredicate<InetAddress, InetAddress> passes) {
+    public MemoryPlatform(BiPredicate<InetAddress, InetAddress> isReachable) {
         super("in memory");
-        this.underlay = new MemoryUnderlay(passes);
-        this.gossip = new MemoryNetwork(passes);
+        this.underlay = new MemoryUnderlay(isReachable);
+        this.gossip = new MemoryNetwork(isReachable);
     }
 
     @Override
     public List<UdpBatchSocket> openSockets(IpAddress address, int port, int workers, boolean offloads)
             throws IOException {
-        requireOne(workers);
+        requireSingleWorker(workers);
         return List.of(underlay.open(address, port));
     }
 

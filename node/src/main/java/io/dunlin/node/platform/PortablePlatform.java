@@ -49,11 +49,11 @@ class PortablePlatform implements Platform {
     @Override
     public List<? extends UdpBatchSocket> openSockets(IpAddress address, int port, int workers, boolean offloads)
             throws IOException {
-        requireOne(workers);
+        requireSingleWorker(workers);
         return List.of(NioUdpSocket.open(new InetSocketAddress(address.toInetAddress(), port)));
     }
 
-    final void requireOne(int workers) {
+    final void requireSingleWorker(int workers) {
         if (workers > 1) {
             throw new IllegalArgumentException(workers + " workers requested, but this node uses the portable socket ("
                     + remark + "), which supports only one");

@@ -123,7 +123,7 @@ public final class PathProber implements ProbeStage.Prober {
             interfaceMtu = expectedMtu;
             sizes = new PathSizes(expectedMtu, routes, mtus, change -> PEERS.info("node {}: {}", name, change));
         });
-        mtus.onRefused(() -> agent.execute(() -> known().refused(mtus.takeRefused())));
+        mtus.onRejected(() -> agent.execute(() -> known().onPacketsTooBig(mtus.drainRejected())));
         agent.repeat(PathSizes.POLL_INTERVAL, () -> known().poll());
         var watch = new UnderlayWatch(
                 localAddress, expectedMtu, underlay, change -> PEERS.warn("node {}: {}", name, change));
@@ -212,7 +212,7 @@ public final class PathProber implements ProbeStage.Prober {
     }
 
     private void logChanges(PeerPaths current) {
-        List<PeerPaths.Peer> blocked = current.takeBlocked();
+        List<PeerPaths.Peer> blocked = current.drainBlocked();
         if (!blocked.isEmpty()) {
             PEERS.warn(
                     "node {}: UDP port {} is blocked between {} and {}, although gossip gets through: workloads cannot reach each other; check the"
@@ -220,16 +220,20 @@ public final class PathProber implements ProbeStage.Prober {
                     name,
                     port,
                     localAddress,
-                    text(blocked));
+                    formatPeers(blocked));
         }
-        List<PeerPaths.Peer> recovered = current.takeRecovered();
+        List<PeerPaths.Peer> recovered = current.drainRecovered();
         if (!recovered.isEmpty()) {
             PEERS.info(
-                    "node {}: UDP port {} is open again between {} and {}", name, port, localAddress, text(recovered));
+                    "node {}: UDP port {} is open again between {} and {}",
+                    name,
+                    port,
+                    localAddress,
+                    formatPeers(recovered));
         }
     }
 
-    private static String text(List<PeerPaths.Peer> peers) {
+    private static String formatPeers(List<PeerPaths.Peer> peers) {
         return MembershipLog.names(peers.stream()
                 .map(peer -> peer.name() + " (" + peer.vtep() + ")")
                 .toList());

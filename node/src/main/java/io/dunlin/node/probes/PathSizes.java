@@ -43,7 +43,7 @@ final class PathSizes {
     /**
      * Refreshes the kernel's path MTU for the given VTEPs, after the kernel has rejected packets to them as too big.
      */
-    void refused(List<IpAddress> vteps) {
+    void onPacketsTooBig(List<IpAddress> vteps) {
         vteps.forEach(this::queryKernel);
         publish();
     }
@@ -87,12 +87,12 @@ final class PathSizes {
     }
 
     private void logChange(IpAddress vtep, int before) {
-        int now = mtuTo(vtep);
-        if (now < before) {
-            log.accept("the path MTU to " + vtep + " is " + now + " bytes, below the underlay MTU of " + interfaceMtu
-                    + ": workloads are told to send smaller packets");
-        } else if (now > before) {
-            log.accept("the path MTU to " + vtep + " has increased to " + now + " bytes");
+        int current = mtuTo(vtep);
+        if (current < before) {
+            log.accept("the path MTU to " + vtep + " is " + current + " bytes, below the underlay MTU of "
+                    + interfaceMtu + ": workloads are told to send smaller packets");
+        } else if (current > before) {
+            log.accept("the path MTU to " + vtep + " has increased to " + current + " bytes");
         }
     }
 

@@ -113,18 +113,18 @@ final class PeerPaths {
     }
 
     /** Replaces the set of peers, keeping the state of those that are unchanged. */
-    void updatePeers(Collection<Peer> living, long nowNanos) {
-        var now = new HashMap<String, Peer>();
-        living.forEach(peer -> now.put(peer.name, peer));
+    void updatePeers(Collection<Peer> peers, long nowNanos) {
+        var current = new HashMap<String, Peer>();
+        peers.forEach(peer -> current.put(peer.name, peer));
         paths.values().removeIf(path -> {
-            boolean isGone = !now.containsKey(path.peer.name);
-            if (isGone) {
+            boolean hasDeparted = !current.containsKey(path.peer.name);
+            if (hasDeparted) {
                 byNumber.remove(path.number);
                 departed.put(path.peer.name, new PeerPath(path.peer.vtep, State.UNKNOWN, path.lastContact));
             }
-            return isGone;
+            return hasDeparted;
         });
-        for (Peer peer : living) {
+        for (Peer peer : peers) {
             Path before = paths.get(peer.name);
             if (before == null || !before.peer.equals(peer)) {
                 add(peer, before, nowNanos);
@@ -262,16 +262,16 @@ final class PeerPaths {
     }
 
     /** Returns and clears the peers whose paths have become blocked since the last call. */
-    List<Peer> takeBlocked() {
-        return take(blocked);
+    List<Peer> drainBlocked() {
+        return drain(blocked);
     }
 
     /** Returns and clears the peers whose blocked paths have recovered since the last call. */
-    List<Peer> takeRecovered() {
-        return take(recovered);
+    List<Peer> drainRecovered() {
+        return drain(recovered);
     }
 
-    private static List<Peer> take(List<Peer> changed) {
+    private static List<Peer> drain(List<Peer> changed) {
         List<Peer> taken = List.copyOf(changed);
         changed.clear();
         return taken;

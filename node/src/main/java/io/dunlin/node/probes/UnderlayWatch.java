@@ -13,7 +13,7 @@ public final class UnderlayWatch {
     /** The interval between checks, each of which costs a few system calls per interface. */
     public static final Duration POLL_INTERVAL = Duration.ofSeconds(5);
 
-    private static final int GONE = -1;
+    private static final int ADDRESS_REMOVED = -1;
 
     /** The underlay interface of the node. */
     @FunctionalInterface
@@ -48,28 +48,28 @@ public final class UnderlayWatch {
 
     /** Checks the underlay address and its interface MTU, and logs any change since the previous check. */
     public void poll() {
-        int now = Math.min(mtu(), expected); // a larger MTU than the node needs makes no difference
-        if (now == previousMtu) {
+        int current = Math.min(mtu(), expected); // a larger MTU than the node needs makes no difference
+        if (current == previousMtu) {
             return;
         }
-        if (now == GONE) {
+        if (current == ADDRESS_REMOVED) {
             warnings.accept("the data-path address " + localAddress
                     + " has been removed from this host: other nodes cannot reach its workloads until it is restored. If the"
                     + " host's address has changed permanently, configure the new one and restart the node");
-        } else if (now < expected) {
+        } else if (current < expected) {
             warnings.accept("the MTU of the interface with " + localAddress + " has dropped from " + expected + " to "
-                    + now + " bytes: workloads are told to send smaller packets");
+                    + current + " bytes: workloads are told to send smaller packets");
         } else {
             warnings.accept(localAddress + " is back with its original MTU");
         }
-        previousMtu = now;
+        previousMtu = current;
     }
 
     private int mtu() {
         try {
             return underlay.mtu();
         } catch (IOException e) {
-            return GONE;
+            return ADDRESS_REMOVED;
         }
     }
 }

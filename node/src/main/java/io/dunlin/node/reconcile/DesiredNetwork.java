@@ -41,7 +41,7 @@ public record DesiredNetwork(
     }
 
     /** Returns the prefix for error messages about this network, which identifies where it was defined. */
-    public String place() {
+    public String errorPrefix() {
         return origin.prefix();
     }
 
@@ -98,7 +98,7 @@ public record DesiredNetwork(
         Record spec();
 
         /** Returns the prefix for error messages about this resource, which identifies where it was defined. */
-        default String place() {
+        default String errorPrefix() {
             return origin().prefix();
         }
     }

@@ -38,7 +38,7 @@ public record DesiredState(String node, List<DesiredNetwork> networks, Rules rul
          * Returns an error message for each resource whose configuration is consistent but can never become
          * operational. Commands that would add such a resource are rejected.
          */
-        default List<String> deadEnds(List<DesiredNetwork> networks) {
+        default List<String> unsatisfiable(List<DesiredNetwork> networks) {
             return List.of();
         }
     }
@@ -70,11 +70,11 @@ public record DesiredState(String node, List<DesiredNetwork> networks, Rules rul
         networks().forEach(network -> before.put(network.name(), network));
         var networks = new ArrayList<DesiredNetwork>();
         for (DesiredNetwork network : file) {
-            DesiredNetwork was = before.remove(network.name());
-            networks.add(was == null ? network : withOtherSources(network, was));
+            DesiredNetwork previous = before.remove(network.name());
+            networks.add(previous == null ? network : withOtherSources(network, previous));
         }
         before.values().stream().flatMap(DesiredState::remainder).forEach(networks::add);
-        return checked(networks);
+        return validated(networks);
     }
 
     private static DesiredNetwork withOtherSources(DesiredNetwork inFile, DesiredNetwork before) {
@@ -147,7 +147,7 @@ public record DesiredState(String node, List<DesiredNetwork> networks, Rules rul
     public DesiredState create(NetworkSpec network, boolean hasGateway) {
         var created =
                 new DesiredNetwork(Origin.COMMAND, network, hasGateway, List.of(), List.of(), List.of(), List.of());
-        return checkedCommand(concat(networks(), Stream.of(created)));
+        return validatedCommand(concat(networks(), Stream.of(created)));
     }
 
     /**
@@ -156,7 +156,7 @@ public record DesiredState(String node, List<DesiredNetwork> networks, Rules rul
      * @throws RejectedStateException if the network conflicts with the current state
      */
     public DesiredState with(DesiredNetwork network) {
-        return checked(concat(networks(), Stream.of(network)));
+        return validated(concat(networks(), Stream.of(network)));
     }
 
     /**
@@ -166,7 +166,7 @@ public record DesiredState(String node, List<DesiredNetwork> networks, Rules rul
      * @param services the swarm's services, keyed by network name
      */
     public DesiredState withSwarmServices(Map<String, List<OfferedService>> services) {
-        return checked(new SwarmServiceMerge(services).applyTo(networks()));
+        return validated(new SwarmServiceMerge(services).applyTo(networks()));
     }
 
     /**
@@ -196,7 +196,7 @@ public record DesiredState(String node, List<DesiredNetwork> networks, Rules rul
                             .collect(Collectors.joining(", "))
                     + " (detach them with overlay-node endpoint detach)");
         }
-        return checked(
+        return validated(
                 networks().stream().filter(each -> !each.name().equals(network)).toList());
     }
 
@@ -211,7 +211,7 @@ public record DesiredState(String node, List<DesiredNetwork> networks, Rules rul
         }
         return require(network).ports().isEmpty()
                 ? remove(network)
-                : checked(changed(network, existing -> existing.origin(Origin.SWARM)));
+                : validated(changed(network, existing -> existing.origin(Origin.SWARM)));
     }
 
     /**
@@ -230,7 +230,7 @@ public record DesiredState(String node, List<DesiredNetwork> networks, Rules rul
      */
     public DesiredState attach(String network, EndpointSpec endpoint, @Nullable Boolean gateway) {
         var attached = new DesiredNetwork.Endpoint(Origin.COMMAND, endpoint, gateway);
-        return checkedCommand(
+        return validatedCommand(
                 changed(network, existing -> existing.endpoints(concat(existing.endpoints(), Stream.of(attached)))));
     }
 
@@ -240,7 +240,7 @@ public record DesiredState(String node, List<DesiredNetwork> networks, Rules rul
      * @throws RejectedStateException if the endpoint does not exist
      */
     public DesiredState detach(String network, String endpoint) {
-        return checked(changed(
+        return validated(changed(
                 network, existing -> existing.endpoints(without(endpoint, existing.endpoints(), "endpoint", network))));
     }
 
@@ -251,7 +251,7 @@ public record DesiredState(String node, List<DesiredNetwork> networks, Rules rul
      * @throws RejectedStateException if the network does not exist, or the service conflicts with it
      */
     public DesiredState offer(String network, ServiceSpec service, List<PublishedPort> published) {
-        return checkedCommand(changed(
+        return validatedCommand(changed(
                 network,
                 existing -> existing.services(concat(
                                 existing.services(), Stream.of(new DesiredNetwork.Service(Origin.COMMAND, service))))
@@ -268,7 +268,7 @@ public record DesiredState(String node, List<DesiredNetwork> networks, Rules rul
      * @throws RejectedStateException if the network does not exist, or another service uses one of the ports
      */
     public DesiredState publish(String network, String service, List<PublishedPort> published) {
-        return checkedCommand(changed(
+        return validatedCommand(changed(
                 network,
                 existing ->
                         existing.ports(concat(withoutPorts(existing, service).ports(), ports(service, published)))));
@@ -302,7 +302,7 @@ public record DesiredState(String node, List<DesiredNetwork> networks, Rules rul
      * @throws RejectedStateException if the service does not exist
      */
     public DesiredState withdraw(String network, String service) {
-        return checked(changed(
+        return validated(changed(
                 network,
                 existing -> withoutPorts(existing, service)
                         .services(without(service, existing.services(), "service", network))));
@@ -310,15 +310,15 @@ public record DesiredState(String node, List<DesiredNetwork> networks, Rules rul
 
     private static <T extends DesiredNetwork.Part> List<T> without(
             String name, List<T> parts, String kind, String network) {
-        List<T> left = parts.stream()
+        List<T> remaining = parts.stream()
                 .filter(part -> !part.name().equalsIgnoreCase(name))
                 .toList();
-        if (left.size() == parts.size()) {
+        if (remaining.size() == parts.size()) {
             throw new RejectedStateException(
                     "network \"" + network + "\" has no " + kind + " \"" + name + "\" on this node: it has "
                             + parts.stream().map(DesiredNetwork.Part::name).toList());
         }
-        return left;
+        return remaining;
     }
 
     private List<DesiredNetwork> changed(String name, UnaryOperator<DesiredNetwork> change) {
@@ -340,13 +340,14 @@ public record DesiredState(String node, List<DesiredNetwork> networks, Rules rul
      * Validates a change requested by a command. Error messages omit the "created by a command" prefix, which would be
      * redundant for the user who ran the command.
      */
-    private DesiredState checkedCommand(List<DesiredNetwork> networks) {
+    private DesiredState validatedCommand(List<DesiredNetwork> networks) {
         try {
-            DesiredState after = checked(networks);
-            var deadEnds = new ArrayList<>(rules.deadEnds(after.networks()));
-            deadEnds.removeAll(rules.deadEnds(networks())); // ignore problems that existed before this command
-            if (!deadEnds.isEmpty()) {
-                throw new RejectedStateException(deadEnds.getFirst());
+            DesiredState after = validated(networks);
+            var unsatisfiable = new ArrayList<>(rules.unsatisfiable(after.networks()));
+            unsatisfiable.removeAll(
+                    rules.unsatisfiable(networks())); // ignore problems that existed before this command
+            if (!unsatisfiable.isEmpty()) {
+                throw new RejectedStateException(unsatisfiable.getFirst());
             }
             return after;
         } catch (RejectedStateException e) {
@@ -366,7 +367,7 @@ public record DesiredState(String node, List<DesiredNetwork> networks, Rules rul
                 : rejection;
     }
 
-    private DesiredState checked(List<DesiredNetwork> networks) {
+    private DesiredState validated(List<DesiredNetwork> networks) {
         rules.check(networks);
         return networks(networks);
     }

@@ -40,8 +40,8 @@ final class JoinedNetwork {
     private final OverlayNetwork network;
     private final ReconcileLoop loop;
     private final Consumer<String> log;
-    private final Map<StateDiff.Item, ResourceReconciler> reconcilers = new ConcurrentHashMap<>();
-    private final Map<StateDiff.Item, RemoteEndpoint> remotes = new ConcurrentHashMap<>();
+    private final Map<StateDiff.ResourceId, ResourceReconciler> reconcilers = new ConcurrentHashMap<>();
+    private final Map<StateDiff.ResourceId, RemoteEndpoint> remotes = new ConcurrentHashMap<>();
 
     JoinedNetwork(OverlayNetwork network, ReconcileLoop loop, Consumer<String> log) {
         this.network = network;
@@ -57,73 +57,80 @@ final class JoinedNetwork {
      * @return the progress of each resource that was started
      * @throws RejectedStateException if a remote endpoint is invalid, in which case nothing is started
      */
-    Map<StateDiff.Item, ReconcileLoop.Progress> create(DesiredNetwork desired, Predicate<StateDiff.Item> isNew) {
+    Map<StateDiff.ResourceId, ReconcileLoop.Progress> create(
+            DesiredNetwork desired, Predicate<StateDiff.ResourceId> isNew) {
         Predicate<DesiredNetwork.Part> isMissing = part ->
                 isNew.test(item(part)) && !reconcilers.containsKey(item(part)) && !remotes.containsKey(item(part));
         // Add remote endpoints before local ones, so that a workload's first packet can be forwarded.
         addRemotes(desired.remotes().stream().filter(isMissing).toList());
-        var progress = new LinkedHashMap<StateDiff.Item, ReconcileLoop.Progress>();
+        var progress = new LinkedHashMap<StateDiff.ResourceId, ReconcileLoop.Progress>();
         List<DesiredNetwork.Endpoint> endpoints =
                 desired.endpoints().stream().filter(isMissing).toList();
         endpoints.forEach(
                 // reserve addresses now, so that a service cannot take them before the workload starts
                 each -> network.reserve(each.spec()));
         for (var endpoint : endpoints) {
-            var one = new EndpointReconciler(endpoint.spec(), () -> attach(endpoint, desired.options(endpoint)), log);
-            progress.put(item(endpoint), register(endpoint, one, "endpoint "));
+            var reconciler =
+                    new EndpointReconciler(endpoint.spec(), () -> attach(endpoint, desired.options(endpoint)), log);
+            progress.put(item(endpoint), register(endpoint, reconciler, "endpoint "));
         }
         for (var service : desired.services()) {
             if (isMissing.test(service)) {
-                var one = new ServiceReconciler(service.name(), () -> offer(service, desired.origin()), log);
-                progress.put(item(service), register(service, one, "service "));
+                var reconciler =
+                        new ServiceReconciler(service.name(), () -> createService(service, desired.origin()), log);
+                progress.put(item(service), register(service, reconciler, "service "));
             }
         }
         for (var port : desired.ports()) {
             if (isMissing.test(port)) {
-                var one = new PortReconciler(port.name(), () -> open(port), log);
-                progress.put(item(port), register(port, one, "port "));
+                var reconciler = new PortReconciler(port.name(), () -> open(port), log);
+                progress.put(item(port), register(port, reconciler, "port "));
             }
         }
         return progress;
     }
 
-    private StateDiff.Item item(DesiredNetwork.Part part) {
-        return StateDiff.Item.of(network.spec().name(), part);
+    private StateDiff.ResourceId item(DesiredNetwork.Part part) {
+        return StateDiff.ResourceId.of(network.spec().name(), part);
     }
 
-    private ReconcileLoop.Progress register(DesiredNetwork.Part part, ResourceReconciler one, String kind) {
-        reconcilers.put(item(part), one);
-        return loop.register(one, kind + part.name());
+    private ReconcileLoop.Progress register(DesiredNetwork.Part part, ResourceReconciler reconciler, String kind) {
+        reconcilers.put(item(part), reconciler);
+        return loop.register(reconciler, kind + part.name());
     }
 
-    private void addRemotes(List<DesiredNetwork.Remote> some) {
-        if (some.isEmpty()) {
+    private void addRemotes(List<DesiredNetwork.Remote> desiredRemotes) {
+        if (desiredRemotes.isEmpty()) {
             return;
         }
         try {
-            network.remotes(some.stream().map(DesiredNetwork.Remote::spec).toList())
+            network.remotes(desiredRemotes.stream()
+                            .map(DesiredNetwork.Remote::spec)
+                            .toList())
                     .forEach(known -> remotes.put(
-                            new StateDiff.Item(
+                            new StateDiff.ResourceId(
                                     StateDiff.Kind.REMOTE,
                                     network.spec().name(),
                                     known.spec().name()),
                             known));
         } catch (IllegalArgumentException | IllegalStateException e) {
             String message = String.valueOf(e.getMessage());
-            String place = some.stream()
+            String place = desiredRemotes.stream()
                     .filter(each -> message.contains("endpoint \"" + each.name() + "\""))
                     .findFirst()
-                    .map(DesiredNetwork.Remote::place)
+                    .map(DesiredNetwork.Remote::errorPrefix)
                     .orElse("");
             throw new RejectedStateException(place + message, e);
         }
-        if (some.size() > MAX_LOGGED_REMOTES) {
-            long vteps =
-                    some.stream().map(each -> each.spec().vtep()).distinct().count();
-            log.accept(some.size() + " remote endpoints behind " + vteps + " VTEPs");
+        if (desiredRemotes.size() > MAX_LOGGED_REMOTES) {
+            long vteps = desiredRemotes.stream()
+                    .map(each -> each.spec().vtep())
+                    .distinct()
+                    .count();
+            log.accept(desiredRemotes.size() + " remote endpoints behind " + vteps + " VTEPs");
             return;
         }
-        for (var remote : some) {
+        for (var remote : desiredRemotes) {
             log.accept("remote " + remote.name() + ": " + remote.spec().addresses() + " behind "
                     + remote.spec().vtep());
         }
@@ -133,13 +140,13 @@ final class JoinedNetwork {
         try {
             Endpoint attached = network.attach(desired.spec(), options);
             log.accept("endpoint " + desired.name() + ": " + attached.spec().addresses() + " on "
-                    + desired.spec().device() + where(desired.spec().place()));
+                    + desired.spec().device() + describePlace(desired.spec().place()));
             return new AttachedEndpoint(attached::suspend, attached::close, attached::refusal);
         } catch (IllegalArgumentException e) {
-            throw new RejectedStateException(desired.place() + e.getMessage(), e);
+            throw new RejectedStateException(desired.errorPrefix() + e.getMessage(), e);
         } catch (LinuxException e) {
             if (e.errno() == EPERM || e.errno() == EACCES) {
-                throw new RejectedStateException(desired.place() + e.getMessage(), e);
+                throw new RejectedStateException(desired.errorPrefix() + e.getMessage(), e);
             }
             network.reserve(desired.spec());
             throw e;
@@ -150,7 +157,7 @@ final class JoinedNetwork {
         }
     }
 
-    private static String where(EndpointSpec.Place place) {
+    private static String describePlace(EndpointSpec.Place place) {
         return switch (place) {
             case EndpointSpec.Place.NamespacePath(var path) -> " in " + path;
             case EndpointSpec.Place.NamespacePid(long pid) -> " in the namespace of process " + pid;
@@ -159,7 +166,8 @@ final class JoinedNetwork {
         };
     }
 
-    private ResourceFactory.Handle offer(DesiredNetwork.Service desired, Origin networkOrigin) throws IOException {
+    private ResourceFactory.Handle createService(DesiredNetwork.Service desired, Origin networkOrigin)
+            throws IOException {
         try {
             // Reuse the service if a command has just created it. In an application's network, do not reuse it, because
             // the reconciler must not close a service that the application created.
@@ -171,7 +179,7 @@ final class JoinedNetwork {
                             : service.vips().toString()));
             return service::close;
         } catch (IllegalArgumentException | IllegalStateException e) {
-            throw new RejectedStateException(desired.place() + e.getMessage(), e);
+            throw new RejectedStateException(desired.errorPrefix() + e.getMessage(), e);
         }
     }
 
@@ -195,16 +203,16 @@ final class JoinedNetwork {
      * Returns the reason why an endpoint, service or port is not ready, or empty if it is ready or unknown.
      * Thread-safe.
      */
-    Optional<String> pendingReason(StateDiff.Item item) {
-        ResourceReconciler one = reconcilers.get(item);
-        return one == null ? Optional.empty() : one.pendingReason();
+    Optional<String> pendingReason(StateDiff.ResourceId item) {
+        ResourceReconciler reconciler = reconcilers.get(item);
+        return reconciler == null ? Optional.empty() : reconciler.pendingReason();
     }
 
     /** Removes those of the given resources that belong to this network, and blocks until they are removed. */
-    void remove(Collection<StateDiff.Item> items) {
+    void remove(Collection<StateDiff.ResourceId> items) {
         loop.unregister(
                 items.stream().map(reconcilers::remove).filter(Objects::nonNull).toList());
-        for (StateDiff.Item item : items) {
+        for (StateDiff.ResourceId item : items) {
             if (item.kind() == StateDiff.Kind.ENDPOINT
                     && item.network().equals(network.spec().name())) {
                 network.unreserve(item.name());

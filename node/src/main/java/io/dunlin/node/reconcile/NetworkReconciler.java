@@ -48,7 +48,7 @@ public final class NetworkReconciler {
      *
      * @param progress the progress of each endpoint, service and port that is being created
      */
-    public record Change(StateDiff difference, Map<StateDiff.Item, ReconcileLoop.Progress> progress) {}
+    public record Change(StateDiff diff, Map<StateDiff.ResourceId, ReconcileLoop.Progress> progress) {}
 
     /**
      * Creates a reconciler that has exclusive control over the node's networks. Nothing is applied until {@link #start}
@@ -168,7 +168,7 @@ public final class NetworkReconciler {
      * Returns the reason why an endpoint, service or port is not ready, or empty if it is ready or is not in the
      * desired state.
      */
-    public Optional<String> pendingReason(StateDiff.Item item) {
+    public Optional<String> pendingReason(StateDiff.ResourceId item) {
         return Optional.ofNullable(networks.get(item.network())).flatMap(network -> network.pendingReason(item));
     }
 
@@ -182,18 +182,18 @@ public final class NetworkReconciler {
     public synchronized Change change(UnaryOperator<DesiredState> step) {
         adoptApplicationNetworks();
         DesiredState before = wanted;
-        DesiredState after = withHeld(before, step.apply(before), step);
-        var difference = StateDiff.between(before.networks(), after.networks());
+        DesiredState after = withRetainedNetworks(before, step.apply(before), step);
+        var diff = StateDiff.between(before.networks(), after.networks());
         try {
-            remove(difference);
+            remove(diff);
             open(after.networks());
-            var progress = new LinkedHashMap<StateDiff.Item, ReconcileLoop.Progress>();
-            Set<StateDiff.Item> toCreate = difference.toCreate();
+            var progress = new LinkedHashMap<StateDiff.ResourceId, ReconcileLoop.Progress>();
+            Set<StateDiff.ResourceId> toCreate = diff.toCreate();
             for (DesiredNetwork network : after.networks()) {
                 progress.putAll(joined(network).create(network, toCreate::contains));
             }
             wanted = after;
-            return new Change(difference, progress);
+            return new Change(diff, progress);
         } catch (RejectedStateException e) {
             rollBack(before, StateDiff.between(after.networks(), before.networks()));
             throw e;
@@ -219,28 +219,29 @@ public final class NetworkReconciler {
      *
      * @param after the result of applying {@code step} to {@code before}
      */
-    private DesiredState withHeld(DesiredState before, DesiredState after, UnaryOperator<DesiredState> step) {
-        DesiredState whole = after;
+    private DesiredState withRetainedNetworks(
+            DesiredState before, DesiredState after, UnaryOperator<DesiredState> step) {
+        DesiredState result = after;
         for (DesiredNetwork network : before.networks()) {
-            Optional<String> user = after.network(network.name()).isEmpty() ? holder(network) : Optional.empty();
+            Optional<String> user = after.network(network.name()).isEmpty() ? userOf(network) : Optional.empty();
             if (user.isPresent()) {
                 // Keep the network, but still apply the requested changes to its services and ports.
-                DesiredNetwork stays = step.apply(before.retaining(network.name()))
+                DesiredNetwork retained = step.apply(before.retaining(network.name()))
                         .network(network.name())
                         .orElse(network.endpoints(List.of()));
-                whole = whole.with(stays.origin(network.origin()));
+                result = result.with(retained.origin(network.origin()));
                 log.accept("network " + network.name() + " is retained: " + user.get() + " need"
                         + (user.get().endsWith("s") ? "" : "s") + " it");
             }
         }
-        return whole;
+        return result;
     }
 
     /**
      * Returns the name of a user (such as Docker or the application) that still needs the network, or empty if the
      * network can be removed.
      */
-    private Optional<String> holder(DesiredNetwork network) {
+    private Optional<String> userOf(DesiredNetwork network) {
         return held.stream()
                 .filter(each -> each.network().equalsIgnoreCase(network.name()))
                 .map(Hold::user)
@@ -275,9 +276,9 @@ public final class NetworkReconciler {
         }
     }
 
-    private void remove(StateDiff difference) {
-        Set<StateDiff.Item> obsolete = difference.toRemove();
-        for (StateDiff.Item item : obsolete) {
+    private void remove(StateDiff diff) {
+        Set<StateDiff.ResourceId> obsolete = diff.toRemove();
+        for (StateDiff.ResourceId item : obsolete) {
             JoinedNetwork left = item.kind() == StateDiff.Kind.NETWORK ? networks.remove(item.name()) : null;
             if (left != null) {
                 left.close();
@@ -311,8 +312,8 @@ public final class NetworkReconciler {
             String place = missing.stream()
                     .filter(each -> message.startsWith("network \"" + each.name() + "\""))
                     .findFirst()
-                    .map(DesiredNetwork::place)
-                    .orElse(missing.getFirst().place());
+                    .map(DesiredNetwork::errorPrefix)
+                    .orElse(missing.getFirst().errorPrefix());
             throw new RejectedStateException(place + message, e);
         }
     }
@@ -327,7 +328,7 @@ public final class NetworkReconciler {
      */
     private void rollBack(DesiredState before, StateDiff undo) {
         remove(undo);
-        Set<StateDiff.Item> toCreate = undo.toCreate();
+        Set<StateDiff.ResourceId> toCreate = undo.toCreate();
         var restored = new ArrayList<DesiredNetwork>();
         for (DesiredNetwork network : before.networks()) {
             try {

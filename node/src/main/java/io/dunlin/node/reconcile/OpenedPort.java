@@ -13,7 +13,7 @@ record OpenedPort(OpenPort port) implements ResourceFactory.Handle {
     }
 
     @Override
-    public Optional<String> outdated() {
+    public Optional<String> staleReason() {
         return port.trouble();
     }
 }

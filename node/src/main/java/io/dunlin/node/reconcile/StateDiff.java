@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
  * @param added the resources that exist only in the new state
  * @param changed the resources that must be recreated, because they or their network have changed
  */
-public record StateDiff(List<Item> removed, List<Item> added, List<Item> changed) {
+public record StateDiff(List<ResourceId> removed, List<ResourceId> added, List<ResourceId> changed) {
     public StateDiff {
         removed = List.copyOf(removed);
         added = List.copyOf(added);
@@ -37,65 +37,65 @@ public record StateDiff(List<Item> removed, List<Item> added, List<Item> changed
      *
      * @param network the name of the resource's network, or the resource's own name if it is a network
      */
-    public record Item(Kind kind, String network, String name) {
-        static Item of(DesiredNetwork network) {
-            return new Item(Kind.NETWORK, network.name(), network.name());
+    public record ResourceId(Kind kind, String network, String name) {
+        static ResourceId of(DesiredNetwork network) {
+            return new ResourceId(Kind.NETWORK, network.name(), network.name());
         }
 
-        static Item of(String network, DesiredNetwork.Part part) {
+        static ResourceId of(String network, DesiredNetwork.Part part) {
             Kind kind = switch (part) {
                 case DesiredNetwork.Endpoint _ -> Kind.ENDPOINT;
                 case DesiredNetwork.Remote _ -> Kind.REMOTE;
                 case DesiredNetwork.Service _ -> Kind.SERVICE;
                 case DesiredNetwork.Port _ -> Kind.PORT;
             };
-            return new Item(kind, network, part.name());
+            return new ResourceId(kind, network, part.name());
         }
     }
 
     public static StateDiff between(List<DesiredNetwork> before, List<DesiredNetwork> after) {
-        Map<Item, Object> old = items(before);
-        Map<Item, Object> now = items(after);
-        Set<String> changedNetworks = now.keySet().stream()
+        Map<ResourceId, Object> old = items(before);
+        Map<ResourceId, Object> current = items(after);
+        Set<String> changedNetworks = current.keySet().stream()
                 .filter(item -> item.kind() == Kind.NETWORK && old.containsKey(item))
-                .filter(item -> !Objects.equals(now.get(item), old.get(item)))
-                .map(Item::name)
+                .filter(item -> !Objects.equals(current.get(item), old.get(item)))
+                .map(ResourceId::name)
                 .collect(Collectors.toSet());
         var removed = new ArrayList<>(old.keySet());
-        removed.removeIf(now::containsKey);
-        var added = new ArrayList<Item>();
-        var changed = new ArrayList<Item>();
-        now.forEach((item, spec) -> {
-            Object was = old.get(item);
-            if (was == null) {
+        removed.removeIf(current::containsKey);
+        var added = new ArrayList<ResourceId>();
+        var changed = new ArrayList<ResourceId>();
+        current.forEach((item, spec) -> {
+            Object previous = old.get(item);
+            if (previous == null) {
                 added.add(item);
-            } else if (changedNetworks.contains(item.network()) || !was.equals(spec)) {
+            } else if (changedNetworks.contains(item.network()) || !previous.equals(spec)) {
                 changed.add(item);
             }
         });
         return new StateDiff(removed, added, changed);
     }
 
-    private static Map<Item, Object> items(List<DesiredNetwork> networks) {
-        var items = new LinkedHashMap<Item, Object>();
+    private static Map<ResourceId, Object> items(List<DesiredNetwork> networks) {
+        var items = new LinkedHashMap<ResourceId, Object>();
         for (DesiredNetwork network : networks) {
-            items.put(Item.of(network), network.spec());
-            network.parts().forEach(part -> items.put(Item.of(network.name(), part), network.settings(part)));
+            items.put(ResourceId.of(network), network.spec());
+            network.parts().forEach(part -> items.put(ResourceId.of(network.name(), part), network.settings(part)));
         }
         return items;
     }
 
     /** Returns the resources to tear down, which are those that were removed or changed. */
-    Set<Item> toRemove() {
+    Set<ResourceId> toRemove() {
         return union(removed, changed);
     }
 
     /** Returns the resources to create, which are those that were added or changed. */
-    Set<Item> toCreate() {
+    Set<ResourceId> toCreate() {
         return union(added, changed);
     }
 
-    private static Set<Item> union(List<Item> some, List<Item> others) {
+    private static Set<ResourceId> union(List<ResourceId> some, List<ResourceId> others) {
         var all = new HashSet<>(some);
         all.addAll(others);
         return all;

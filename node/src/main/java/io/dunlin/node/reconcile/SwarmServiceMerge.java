@@ -31,15 +31,15 @@ record SwarmServiceMerge(Map<String, List<OfferedService>> services) {
             List<DesiredNetwork.Port> ports = network.ports().stream()
                     .filter(port -> !port.origin().equals(Origin.SWARM) && !taken.contains(port.name()))
                     .toList();
-            DesiredNetwork now = network.services(merged(offered, network.services()))
+            DesiredNetwork merged = network.services(merged(offered, network.services()))
                     .ports(concat(offered.stream().flatMap(SwarmServiceMerge::ports), ports));
             boolean isForPorts =
-                    network.origin().equals(Origin.SWARM) && now.ports().isEmpty();
+                    network.origin().equals(Origin.SWARM) && merged.ports().isEmpty();
             if (!isForPorts) {
-                all.add(now);
+                all.add(merged);
             } else if (!network.endpoints().isEmpty()) {
                 // the network has no published ports left, but is kept because it still has endpoints
-                all.add(now.origin(Origin.COMMAND));
+                all.add(merged.origin(Origin.COMMAND));
             }
         }
         services.forEach((name, offered) -> {

@@ -113,17 +113,17 @@ public record EndpointRecord(
                 .number(mac, MAC_BYTES)
                 .addresses(addresses);
         if (role != null) {
-            out.text(role.service())
+            out.string(role.service())
                     .number(role.weight(), 1)
                     .number(STATES.indexOf(role.state()), 1)
                     .number(role.drain().toMillis(), DRAIN_BYTES);
         } else if (hasMore) {
-            out.text("");
+            out.string("");
         }
         if (hasMore) {
             out.number(additionalServices.size(), 1);
-            additionalServices.forEach(out::text);
-            out.text(reservation);
+            additionalServices.forEach(out::string);
+            out.string(reservation);
         }
         return out.bytes();
     }
@@ -165,7 +165,7 @@ public record EndpointRecord(
 
     /** Reads a name, which must be valid or empty. */
     private static String readName(RecordReader in) {
-        String name = in.text();
+        String name = in.string();
         if (!name.isEmpty() && !LegalName.isLegal(name)) {
             in.markMalformed();
         }
@@ -179,7 +179,7 @@ public record EndpointRecord(
      *     unknown backend state is treated as unhealthy
      */
     private static @Nullable ServiceRole readRole(RecordReader in, boolean isNewerVersion) {
-        String service = in.text();
+        String service = in.string();
         if (service.isEmpty()) {
             return null;
         }

@@ -21,16 +21,16 @@ import java.util.Optional;
  *
  * @param subnets one or two subnets
  * @param owner the node that allocates the network's addresses
- * @param sinceMillis the creation time by the owner's clock. Of two networks with the same name or VNI, the older one
+ * @param createdAtMillis the creation time by the owner's clock. Of two networks with the same name or VNI, the older one
  *     wins
  */
 public record NetworkRecord(
-        Vni vni, List<Cidr> subnets, boolean isEncrypted, boolean isInternal, String owner, long sinceMillis) {
+        Vni vni, List<Cidr> subnets, boolean isEncrypted, boolean isInternal, String owner, long createdAtMillis) {
     public static final String TABLE = "network";
 
     /** Orders network definitions from oldest to newest. The order is the same on every node. */
     static final Comparator<NetworkRecord> OLDEST_FIRST =
-            Comparator.comparingLong(NetworkRecord::sinceMillis).thenComparing(NetworkRecord::owner);
+            Comparator.comparingLong(NetworkRecord::createdAtMillis).thenComparing(NetworkRecord::owner);
 
     private static final int VERSION = 1;
     private static final int ENCRYPTED = 1;
@@ -48,7 +48,7 @@ public record NetworkRecord(
     }
 
     /** Returns whether the two definitions are interoperable: they have the same VNI, subnets and encryption. */
-    public boolean isSameOnTheWire(NetworkRecord other) {
+    public boolean isCompatibleWith(NetworkRecord other) {
         return vni.equals(other.vni)
                 && isEncrypted == other.isEncrypted
                 && new HashSet<>(subnets).equals(new HashSet<>(other.subnets));
@@ -63,12 +63,12 @@ public record NetworkRecord(
      * resulting network is internal if either the request or this definition is internal.
      */
     public NetworkSpec complete(NetworkSpec requested) {
-        boolean isClosed = requested.isInternal() || isInternal;
-        return new NetworkSpec(requested.name(), vni, subnets, isEncrypted, isClosed, requested.mtu());
+        boolean isInternalNetwork = requested.isInternal() || isInternal;
+        return new NetworkSpec(requested.name(), vni, subnets, isEncrypted, isInternalNetwork, requested.mtu());
     }
 
     /** Returns a human-readable description. */
-    public String text() {
+    public String describe() {
         return "VNI " + vni + ", " + subnets + (isEncrypted ? ", encrypted" : "") + (isInternal ? ", internal" : "")
                 + ", owner " + owner;
     }
@@ -78,8 +78,8 @@ public record NetworkRecord(
                 .number(VERSION, 1)
                 .number((isEncrypted ? ENCRYPTED : 0) | (isInternal ? INTERNAL : 0), 1)
                 .number(vni.value(), VNI_BYTES)
-                .number(sinceMillis, TIME_BYTES)
-                .text(owner)
+                .number(createdAtMillis, TIME_BYTES)
+                .string(owner)
                 .subnets(subnets)
                 .bytes();
     }
@@ -91,7 +91,7 @@ public record NetworkRecord(
         long flags = in.number(1);
         int vni = (int) in.number(VNI_BYTES);
         long since = in.number(TIME_BYTES);
-        String owner = in.text();
+        String owner = in.string();
         List<Cidr> subnets = in.subnets(MAX_SUBNETS);
         boolean hasValidLength = version > VERSION || (version == VERSION && in.isAtEnd());
         if (in.isMalformed() || vni == 0 || !hasValidLength || !LegalName.isLegal(owner) || !isValid(vni, subnets)) {

@@ -14,7 +14,7 @@ import java.util.List;
  */
 public final class RecordReader {
     private final byte[] bytes;
-    private int at;
+    private int offset;
     private boolean malformed;
 
     public RecordReader(Bytes bytes) {
@@ -23,13 +23,13 @@ public final class RecordReader {
 
     /** Reads an unsigned number of up to seven bytes. */
     public long number(int size) {
-        if (bytes.length - at < size) {
+        if (bytes.length - offset < size) {
             markMalformed();
             return 0;
         }
         long value = 0;
         for (int i = 0; i < size; i++) {
-            value = value << 8 | bytes[at++] & 0xff;
+            value = value << 8 | bytes[offset++] & 0xff;
         }
         return value;
     }
@@ -77,20 +77,20 @@ public final class RecordReader {
      * Reads a string with a one-byte length prefix. Invalid UTF-8 is treated as malformed, because it would not survive
      * re-encoding unchanged.
      */
-    public String text() {
+    public String string() {
         int length = (int) number(1);
-        if (bytes.length - at < length) {
+        if (bytes.length - offset < length) {
             markMalformed();
             return "";
         }
-        at += length;
-        var text = new String(bytes, at - length, length, StandardCharsets.UTF_8);
-        byte[] utf8 = text.getBytes(StandardCharsets.UTF_8);
-        if (!Arrays.equals(bytes, at - length, at, utf8, 0, utf8.length)) {
+        offset += length;
+        var string = new String(bytes, offset - length, length, StandardCharsets.UTF_8);
+        byte[] utf8 = string.getBytes(StandardCharsets.UTF_8);
+        if (!Arrays.equals(bytes, offset - length, offset, utf8, 0, utf8.length)) {
             markMalformed();
             return "";
         }
-        return text;
+        return string;
     }
 
     private IpAddress address() {
@@ -116,6 +116,6 @@ public final class RecordReader {
     }
 
     public boolean isAtEnd() {
-        return at == bytes.length;
+        return offset == bytes.length;
     }
 }

@@ -11,7 +11,7 @@ import java.util.List;
 public final class RecordWriter {
     static final int IPV4 = 4;
     static final int IPV6 = 6;
-    static final int MAX_TEXT = 255;
+    static final int MAX_STRING_BYTES = 255;
 
     private final ByteArrayOutputStream out = new ByteArrayOutputStream(32);
 
@@ -43,10 +43,10 @@ public final class RecordWriter {
         return this;
     }
 
-    /** Writes a one-byte length and then the string, truncated at a character boundary to {@value #MAX_TEXT} bytes. */
-    public RecordWriter text(String text) {
-        byte[] utf8 = text.getBytes(StandardCharsets.UTF_8);
-        int length = Math.min(utf8.length, MAX_TEXT);
+    /** Writes a one-byte length and then the string, truncated at a character boundary to {@value #MAX_STRING_BYTES} bytes. */
+    public RecordWriter string(String string) {
+        byte[] utf8 = string.getBytes(StandardCharsets.UTF_8);
+        int length = Math.min(utf8.length, MAX_STRING_BYTES);
         while (length < utf8.length && isContinuation(utf8[length])) {
             length--;
         }

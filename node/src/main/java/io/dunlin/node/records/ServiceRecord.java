@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * version (1) │ flags (1): 1 DNS round robin, 2 prefers local │ strategy (1) │ VNI (3) │ since (6) │ creator, service: length (1), name each
  * │ VIPs: count (1), each: 4 or 6 (1), address │ ports: count (1), each: protocol (1), port (2), target (2)
- * │ timeouts in milliseconds (4 each), mapped by {@link ReleasedTimeouts}: established, opening, half-closed, closed, UDP, echo
+ * │ timeouts in milliseconds (4 each), mapped by {@link LegacyTimeouts}: established, opening, half-closed, closed, UDP, echo
  * │ health check: 0 none, 1 TCP, 2 UDP (1), and unless none: port (2), interval, timeout in milliseconds (4 each), retries (1)
  * </pre>
  *
@@ -33,15 +33,15 @@ import org.jspecify.annotations.Nullable;
  *
  * @param spec the complete specification
  * @param creator the node that created the service
- * @param sinceMillis the creation time by the creator's clock. Of two services with the same name or virtual IP, the
+ * @param createdAtMillis the creation time by the creator's clock. Of two services with the same name or virtual IP, the
  *     older one wins
  */
-public record ServiceRecord(Vni vni, ServiceSpec spec, String creator, long sinceMillis) {
+public record ServiceRecord(Vni vni, ServiceSpec spec, String creator, long createdAtMillis) {
     public static final String TABLE = "service";
 
     /** Orders service definitions from oldest to newest. The order is the same on every node. */
     public static final Comparator<ServiceRecord> OLDEST_FIRST =
-            Comparator.comparingLong(ServiceRecord::sinceMillis).thenComparing(ServiceRecord::creator);
+            Comparator.comparingLong(ServiceRecord::createdAtMillis).thenComparing(ServiceRecord::creator);
 
     private static final int VERSION = 1;
     private static final int DNS_ROUND_ROBIN = 1;
@@ -81,15 +81,15 @@ public record ServiceRecord(Vni vni, ServiceSpec spec, String creator, long sinc
                 .number(flags, 1)
                 .number(STRATEGIES.indexOf(spec.strategy()), 1)
                 .number(vni.value(), VNI_BYTES)
-                .number(sinceMillis, SINCE_BYTES)
-                .text(creator)
-                .text(spec.name())
+                .number(createdAtMillis, SINCE_BYTES)
+                .string(creator)
+                .string(spec.name())
                 .addresses(spec.vips())
                 .number(spec.ports().size(), 1);
         for (ServicePort port : spec.ports()) {
             out.number(port.protocol(), 1).number(port.port(), PORT_BYTES).number(port.target(), PORT_BYTES);
         }
-        FlowTimeouts timeouts = ReleasedTimeouts.swap(spec.timeouts());
+        FlowTimeouts timeouts = LegacyTimeouts.swap(spec.timeouts());
         for (Duration timeout : List.of(
                 timeouts.established(),
                 timeouts.opening(),
@@ -132,11 +132,11 @@ public record ServiceRecord(Vni vni, ServiceSpec spec, String creator, long sinc
         int strategy = (int) in.number(1);
         int vni = (int) in.number(VNI_BYTES);
         long since = in.number(SINCE_BYTES);
-        String creator = in.text();
-        String name = in.text();
+        String creator = in.string();
+        String name = in.string();
         List<IpAddress> vips = in.addresses(0, MAX_VIPS);
         List<ServicePort> ports = readPorts(in);
-        FlowTimeouts timeouts = ReleasedTimeouts.swap(
+        FlowTimeouts timeouts = LegacyTimeouts.swap(
                 new FlowTimeouts(millis(in), millis(in), millis(in), millis(in), millis(in), millis(in)));
         HealthCheck health = readHealth(in, version > VERSION);
         boolean hasValidLength = version > VERSION || version == VERSION && in.isAtEnd();

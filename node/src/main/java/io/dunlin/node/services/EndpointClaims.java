@@ -39,7 +39,7 @@ final class EndpointClaims {
     private final Map<NameInNetwork, TreeSet<Claim>> byName = new HashMap<>();
     private final Map<NameInNetwork, TreeSet<Claim>> byService = new HashMap<>();
     private final Map<Drained, Drain> drains = new HashMap<>();
-    private final Map<Drained, NameInNetwork> leftDraining = new HashMap<>();
+    private final Map<Drained, NameInNetwork> removedWhileDraining = new HashMap<>();
 
     private record Drained(String owner, String key) {}
 
@@ -70,7 +70,7 @@ final class EndpointClaims {
                 byService.computeIfAbsent(service, _ -> new TreeSet<>(BY_NAME)).add(claim);
                 changed.add(service);
             }
-            noteDrain(claim, role, nowNanos);
+            trackDrain(claim, role, nowNanos);
         }
     }
 
@@ -78,7 +78,7 @@ final class EndpointClaims {
      * Tracks an endpoint's drain deadline. The drain timeout starts when this node first sees that the endpoint is
      * draining.
      */
-    private void noteDrain(Claim claim, ServiceRole role, long nowNanos) {
+    private void trackDrain(Claim claim, ServiceRole role, long nowNanos) {
         var drained = new Drained(claim.owner(), claim.key());
         Drain before = drains.get(drained);
         if (role.state() != Backend.State.DRAINING) {
@@ -103,7 +103,7 @@ final class EndpointClaims {
                 remove(byService, service, claim);
             }
             if (role.state() == Backend.State.DRAINING) {
-                leftDraining.put(new Drained(claim.owner(), claim.key()), name);
+                removedWhileDraining.put(new Drained(claim.owner(), claim.key()), name);
             }
         }
     }
@@ -112,8 +112,8 @@ final class EndpointClaims {
      * Discards the drain deadlines of endpoints that were removed since the previous call and not added again, so that
      * a later drain starts a new timeout.
      */
-    void forgetDrained() {
-        leftDraining.forEach((drained, name) -> {
+    void expireDrainDeadlines() {
+        removedWhileDraining.forEach((drained, name) -> {
             boolean isBack = claimsOf(name).stream()
                     .anyMatch(claim ->
                             claim.owner().equals(drained.owner()) && claim.key().equals(drained.key()));
@@ -121,7 +121,7 @@ final class EndpointClaims {
                 drains.remove(drained);
             }
         });
-        leftDraining.clear();
+        removedWhileDraining.clear();
     }
 
     private static List<NameInNetwork> servicesOf(Claim claim) {
@@ -183,8 +183,8 @@ final class EndpointClaims {
             return null;
         }
         Drain drain = drains.get(new Drained(claim.owner(), claim.key()));
-        long until = drain == null || claim.isHeld() ? 0 : drain.untilNanos();
-        Backend.State state = claim.isHeld() ? Backend.State.UNHEALTHY : role.state();
+        long until = drain == null || claim.isRetained() ? 0 : drain.untilNanos();
+        Backend.State state = claim.isRetained() ? Backend.State.UNHEALTHY : role.state();
         return new Backend(text(claim), addresses, claim.owner(), role.weight(), state, until);
     }
 
@@ -197,7 +197,7 @@ final class EndpointClaims {
         var addresses = new LinkedHashSet<IpAddress>();
         String text = null;
         for (Claim claim : claimsOf(name)) {
-            if (!claim.isHeld()
+            if (!claim.isRetained()
                     && addresses.size() < Service.MAX_BACKENDS
                     && addresses.addAll(reachable(claim, network))) {
                 text = text == null ? text(claim) : text;
@@ -218,8 +218,8 @@ final class EndpointClaims {
                 new TreeMap<IpAddress, String>();
         for (Claim claim : claimsOf(name)) {
             ServiceRole role = claim.endpoint().role();
-            if (!claim.isHeld() && locations.size() < MAX_LISTED) {
-                services.add(role == null ? "" : servicesOf(claim).getFirst().folded());
+            if (!claim.isRetained() && locations.size() < MAX_LISTED) {
+                services.add(role == null ? "" : servicesOf(claim).getFirst().lowerCase());
                 IpAddress address = claim.endpoint().addresses().getFirst();
                 locations.putIfAbsent(
                         address, address + (claim.owner().isEmpty() ? " (static)" : " on node " + claim.owner()));

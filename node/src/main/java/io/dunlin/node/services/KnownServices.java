@@ -14,7 +14,7 @@ import io.dunlin.node.ServiceSpec;
 import io.dunlin.node.ServiceStatus;
 import io.dunlin.node.background.ErrorLog;
 import io.dunlin.node.background.LogOnce;
-import io.dunlin.node.background.Refusals;
+import io.dunlin.node.background.RejectionLog;
 import io.dunlin.node.path.ServedNetworks;
 import io.dunlin.node.peers.Claim;
 import io.dunlin.node.peers.GossipedPeers;
@@ -66,7 +66,7 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
     private final Runnable onPublished;
     private final Runnable onChanged;
     private final ServiceWatches watches;
-    private final Refusals refusals;
+    private final RejectionLog refusals;
 
     private final ServiceDefinitions definitions = new ServiceDefinitions();
     private final Map<Vni, GossipedPeers.Addresses> networks = new HashMap<>();
@@ -84,7 +84,7 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
     public KnownServices(
             String self,
             LongSupplier nanoClock,
-            Refusals refusals,
+            RejectionLog refusals,
             ErrorLog errors,
             Runnable onPublished,
             Runnable onChanged) {
@@ -166,13 +166,13 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
      * service.
      */
     public Optional<ServiceStatus> status(NameInNetwork name) {
-        ServiceTable now = table.getPlain();
-        Service service = now.service(name.vni().value(), name.folded());
+        ServiceTable current = table.getPlain();
+        Service service = current.service(name.vni().value(), name.lowerCase());
         ServiceRecord record = definitions.service(name);
         if (service == null || record == null) {
             return Optional.empty();
         }
-        Map<Backend, Integer> flows = now.flows(name.vni().value(), service.name());
+        Map<Backend, Integer> flows = current.flows(name.vni().value(), service.name());
         List<ServiceStatus.BackendStatus> backends = service.backends().stream()
                 .map(backend -> new ServiceStatus.BackendStatus(
                         backend.name(),
@@ -222,12 +222,12 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
     }
 
     private @Nullable ServiceRecord recordIn(Row row) {
-        ServiceRecord record = refusals.read(row, "service", ServiceRecord::decode);
+        ServiceRecord record = refusals.decode(row, "service", ServiceRecord::decode);
         if (record == null) {
             return null;
         }
         if (!record.key().equals(row.key())) {
-            refusals.refuse(
+            refusals.reject(
                     ClusterStats.Refusal.KEY,
                     row.owner(),
                     "the service row \"" + row.key() + "\" contains a record for \"" + record.key() + "\"");
@@ -240,7 +240,7 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
     private void validate(Announcement announcement, GossipedPeers.Addresses network) {
         for (IpAddress vip : announcement.record().vips()) {
             if (!network.admits(vip)) {
-                refusals.refuse(
+                refusals.reject(
                         ClusterStats.Refusal.ADDRESS,
                         announcement.announcer(),
                         "its service \"" + announcement.record().key() + "\" has the virtual IP " + vip
@@ -317,11 +317,11 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
     private void publishChanges() {
         var services = new LinkedHashMap<NameInNetwork, @Nullable Service>();
         var named = new LinkedHashMap<NameInNetwork, @Nullable NamedEndpoint>();
-        ServiceTable now = table.getPlain();
+        ServiceTable current = table.getPlain();
         for (NameInNetwork name : changedServices) {
             GossipedPeers.Addresses network = networks.get(name.vni());
             Service service = network == null ? null : service(name, network);
-            Service before = now.service(name.vni().value(), name.folded());
+            Service before = current.service(name.vni().value(), name.lowerCase());
             if (service == null ? before != null : !service.equals(before)) {
                 services.put(name, service);
             }
@@ -332,19 +332,19 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
             if (network != null) {
                 warnIfShared(name);
             }
-            NamedEndpoint before = now.endpoint(name.vni().value(), name.folded());
+            NamedEndpoint before = current.endpoint(name.vni().value(), name.lowerCase());
             if (endpoint == null ? before != null : !endpoint.equals(before)) {
                 named.put(name, endpoint);
             }
         }
         changedServices.clear();
         changedEndpoints.clear();
-        endpoints.forgetDrained();
+        endpoints.expireDrainDeadlines();
         if (!services.isEmpty() || !named.isEmpty()) {
             services.keySet().forEach(name -> served.add(name.vni().value()));
             publish(directory.getPlain().with(edit -> {
                 putServices(services, edit);
-                putEndpoints(named, now, edit);
+                putEndpoints(named, current, edit);
             }));
             if (!services.isEmpty()) {
                 onPublished.run();
@@ -367,7 +367,7 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
      */
     private static void putServices(Map<NameInNetwork, @Nullable Service> services, ServiceDirectory.Edit edit) {
         services.forEach((name, service) -> {
-            Service before = edit.service(name.vni(), name.folded());
+            Service before = edit.service(name.vni(), name.lowerCase());
             if (before == null) {
                 return;
             }
@@ -408,15 +408,15 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
                     "node {}: VNI {} has several endpoints called {}: {}; the name resolves to all of them: give each a unique name, or make them backends of one service",
                     self,
                     name.vni(),
-                    name.folded(),
+                    name.lowerCase(),
                     String.join(", ", locations));
         }
     }
 
     private static void putEndpoints(
-            Map<NameInNetwork, @Nullable NamedEndpoint> named, ServiceTable now, ServiceDirectory.Edit edit) {
+            Map<NameInNetwork, @Nullable NamedEndpoint> named, ServiceTable current, ServiceDirectory.Edit edit) {
         named.forEach((name, endpoint) -> {
-            NamedEndpoint before = now.endpoint(name.vni().value(), name.folded());
+            NamedEndpoint before = current.endpoint(name.vni().value(), name.lowerCase());
             if (before != null) {
                 edit.removeEndpoint(name.vni(), before.name());
             }

@@ -6,9 +6,9 @@ import java.util.Locale;
 /**
  * The name of a service or endpoint within its network. Names are case-insensitive, as in DNS (RFC 4343).
  *
- * @param folded the name in lower case
+ * @param lowerCase the name in lower case
  */
-public record NameInNetwork(Vni vni, String folded) {
+public record NameInNetwork(Vni vni, String lowerCase) {
     public static NameInNetwork of(Vni vni, String name) {
         return new NameInNetwork(vni, name.toLowerCase(Locale.ROOT));
     }

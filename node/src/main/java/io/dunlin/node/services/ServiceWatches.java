@@ -70,9 +70,9 @@ public final class ServiceWatches {
         isNotifying = true;
         try {
             while (!pending.isEmpty()) {
-                List<NameInNetwork> now = List.copyOf(pending);
+                List<NameInNetwork> batch = List.copyOf(pending);
                 pending.clear();
-                now.forEach(service -> notifyWatchers(service, status));
+                batch.forEach(service -> notifyWatchers(service, status));
             }
             watches.removeAll(closing);
             closing.clear();
@@ -85,7 +85,7 @@ public final class ServiceWatches {
         for (Watch watch : watches) {
             if (watch.vni.equals(service.vni())) {
                 try {
-                    watch.watcher.changed(service.folded(), status.apply(service));
+                    watch.watcher.changed(service.lowerCase(), status.apply(service));
                 } catch (RuntimeException e) {
                     errors.record("service watcher", e);
                 }

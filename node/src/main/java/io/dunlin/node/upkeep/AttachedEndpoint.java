@@ -9,19 +9,19 @@ import java.util.function.Supplier;
  * reattachment, unless they have since been allocated to another endpoint.
  *
  * @param suspend detaches the endpoint and keeps its addresses
- * @param end detaches the endpoint and releases its addresses
- * @param refusal supplies the reason why the endpoint's addresses were revoked, or empty if they are still valid
+ * @param release detaches the endpoint and releases its addresses
+ * @param rejection supplies the reason why the endpoint's addresses were revoked, or empty if they are still valid
  */
 public record AttachedEndpoint(
-        ResourceFactory.Handle suspend, ResourceFactory.Handle end, Supplier<Optional<String>> refusal)
+        ResourceFactory.Handle suspend, ResourceFactory.Handle release, Supplier<Optional<String>> rejection)
         implements ResourceFactory.Handle {
     @Override
     public void close() throws IOException {
-        (outdated().isPresent() ? end : suspend).close();
+        (staleReason().isPresent() ? release : suspend).close();
     }
 
     @Override
-    public Optional<String> outdated() {
-        return refusal.get();
+    public Optional<String> staleReason() {
+        return rejection.get();
     }
 }

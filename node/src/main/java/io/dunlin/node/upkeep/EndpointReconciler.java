@@ -37,27 +37,27 @@ public final class EndpointReconciler implements ResourceReconciler {
      *
      * @param log receives a log line for each change
      */
-    public EndpointReconciler(EndpointSpec spec, ResourceFactory attachment, Consumer<String> log) {
-        this(spec.name(), Workload.at(spec.place()), attachment, log);
+    public EndpointReconciler(EndpointSpec spec, ResourceFactory factory, Consumer<String> log) {
+        this(spec.name(), Workload.at(spec.place()), factory, log);
     }
 
-    EndpointReconciler(String name, Workload workload, ResourceFactory attachment, Consumer<String> log) {
+    EndpointReconciler(String name, Workload workload, ResourceFactory factory, Consumer<String> log) {
         this.name = "endpoint " + name;
         this.workload = workload;
-        this.retries = new Retries(this.name, attachment, log);
+        this.retries = new Retries(this.name, factory, log);
         this.log = log;
     }
 
     @Override
     public Duration reconcile() {
-        Optional<Object> now = workload.identity();
-        if (attached != null && !now.equals(namespace)) {
+        Optional<Object> current = workload.identity();
+        if (attached != null && !current.equals(namespace)) {
             log.accept(name + " is detached: "
-                    + (now.isEmpty() ? workload.missingReason() : "its namespace was recreated"));
+                    + (current.isEmpty() ? workload.missingReason() : "its namespace was recreated"));
             detach();
-            isAbsent = now.isEmpty(); // the missing namespace has just been logged, so do not log it again below
+            isAbsent = current.isEmpty(); // the missing namespace has just been logged, so do not log it again below
         }
-        if (now.isEmpty()) {
+        if (current.isEmpty()) {
             if (!isAbsent) {
                 log.accept(name + " waits: " + workload.missingReason());
             }
@@ -66,7 +66,7 @@ public final class EndpointReconciler implements ResourceReconciler {
         }
         isAbsent = false;
         ResourceFactory.Handle handle = attached;
-        Optional<String> outdated = handle == null ? Optional.empty() : handle.outdated();
+        Optional<String> outdated = handle == null ? Optional.empty() : handle.staleReason();
         if (handle != null && outdated.isEmpty()) {
             return POLL_INTERVAL;
         }
@@ -75,7 +75,7 @@ public final class EndpointReconciler implements ResourceReconciler {
             detach();
         });
         attached = retries.attempt();
-        namespace = attached == null ? Optional.empty() : now;
+        namespace = attached == null ? Optional.empty() : current;
         return attached == null ? retries.backoff() : POLL_INTERVAL;
     }
 

@@ -24,16 +24,16 @@ public final class PortReconciler implements ResourceReconciler {
      * @param name the port number and protocol
      * @param log receives a log line for each change
      */
-    public PortReconciler(String name, ResourceFactory attachment, Consumer<String> log) {
+    public PortReconciler(String name, ResourceFactory factory, Consumer<String> log) {
         this.name = "port " + name;
-        this.retries = new Retries(this.name, attachment, log);
+        this.retries = new Retries(this.name, factory, log);
         this.log = log;
     }
 
     @Override
     public Duration reconcile() {
-        ResourceFactory.Handle now = open;
-        if (now != null && now.outdated().isEmpty()) {
+        ResourceFactory.Handle current = open;
+        if (current != null && current.staleReason().isEmpty()) {
             return POLL_INTERVAL;
         }
         close();

@@ -66,13 +66,13 @@ public final class ReconcileLoop implements AutoCloseable {
 
         private Duration reconcileOnce() {
             try {
-                Duration pause = reconciler.reconcile();
+                Duration delay = reconciler.reconcile();
                 failure = null;
                 if (reconciler.isSettled()) {
                     progress.settled().complete(null);
                 }
                 progress.tried().complete(null);
-                return pause;
+                return delay;
             } catch (RuntimeException | Error e) {
                 failure = e;
                 progress.settled().completeExceptionally(e);
@@ -95,9 +95,9 @@ public final class ReconcileLoop implements AutoCloseable {
 
         private void run() {
             try {
-                Duration pause = Duration.ZERO;
-                while (!closed.await(pause.toNanos(), TimeUnit.NANOSECONDS)) {
-                    pause = reconcileOnce();
+                Duration delay = Duration.ZERO;
+                while (!closed.await(delay.toNanos(), TimeUnit.NANOSECONDS)) {
+                    delay = reconcileOnce();
                 }
             } catch (InterruptedException e) {
                 // Interrupted by stop().
@@ -121,17 +121,17 @@ public final class ReconcileLoop implements AutoCloseable {
 
     /** Stops reconciling the resources and removes them. Blocks until they are removed. */
     public void unregister(Collection<ResourceReconciler> some) {
-        var dropped = new ArrayList<Worker>();
+        var removed = new ArrayList<Worker>();
         synchronized (workers) {
             for (ResourceReconciler each : some) {
                 Worker worker = workers.remove(each);
                 if (worker != null) {
-                    dropped.add(worker);
+                    removed.add(worker);
                 }
             }
         }
-        stop(dropped);
-        for (Worker worker : dropped) {
+        stop(removed);
+        for (Worker worker : removed) {
             worker.reconciler.remove();
             worker.completeProgress();
         }

@@ -12,7 +12,7 @@ public interface ResourceFactory {
         void close() throws IOException;
 
         /** Returns why the resource must be recreated, or empty if it is still valid. */
-        default Optional<String> outdated() {
+        default Optional<String> staleReason() {
             return Optional.empty();
         }
     }
@@ -23,5 +23,5 @@ public interface ResourceFactory {
      * @throws IOException if the failure may be temporary, for example when no address can be allocated
      * @throws RuntimeException if the failure is permanent
      */
-    Handle attach() throws IOException;
+    Handle create() throws IOException;
 }

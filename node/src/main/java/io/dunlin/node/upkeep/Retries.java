@@ -12,7 +12,7 @@ final class Retries {
     static final Duration MAX_BACKOFF = Duration.ofSeconds(15);
 
     private final String resourceName;
-    private final ResourceFactory attachment;
+    private final ResourceFactory factory;
     private final Consumer<String> log;
     private Duration backoff = INITIAL_BACKOFF;
     private volatile @Nullable String reason;
@@ -24,9 +24,9 @@ final class Retries {
      *
      * @param resourceName the resource's name in log lines, such as {@code endpoint web.1}
      */
-    Retries(String resourceName, ResourceFactory attachment, Consumer<String> log) {
+    Retries(String resourceName, ResourceFactory factory, Consumer<String> log) {
         this.resourceName = resourceName;
-        this.attachment = attachment;
+        this.factory = factory;
         this.log = log;
     }
 
@@ -39,12 +39,12 @@ final class Retries {
      */
     ResourceFactory.@Nullable Handle attempt() {
         try {
-            ResourceFactory.Handle undo = attachment.attach();
+            ResourceFactory.Handle handle = factory.create();
             backoff = INITIAL_BACKOFF;
             reason = null;
             loggedReason = null;
             hasFirstResult = true;
-            return undo;
+            return handle;
         } catch (IOException e) {
             failed(e);
         } catch (RuntimeException e) {
@@ -59,8 +59,8 @@ final class Retries {
         return null;
     }
 
-    private void failed(Exception why) {
-        String now = String.valueOf(why.getMessage());
+    private void failed(Exception cause) {
+        String now = String.valueOf(cause.getMessage());
         // An interrupt means that the resource was removed or the node is shutting down, so the failure is not logged.
         boolean isStopped = Thread.currentThread().isInterrupted();
         if (!now.equals(loggedReason) && !isStopped) {

@@ -20,9 +20,9 @@ public final class ServiceReconciler implements ResourceReconciler {
      *
      * @param log receives a log line for each change
      */
-    public ServiceReconciler(String name, ResourceFactory attachment, Consumer<String> log) {
+    public ServiceReconciler(String name, ResourceFactory factory, Consumer<String> log) {
         this.name = "service " + name;
-        this.retries = new Retries(this.name, attachment, log);
+        this.retries = new Retries(this.name, factory, log);
         this.log = log;
     }
 

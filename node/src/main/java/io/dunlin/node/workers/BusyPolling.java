@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
  * than forwarding a packet, so a worker polls during request/response traffic: single packets that arrive from
  * alternating sources in quick succession. Bulk transfers, floods, sparse packets and idle periods never cause polling.
  *
- * <p>A packet is <em>on time</em> if it arrives within {@link #PROMPT_NANOS} of the previous one, and <em>late</em>
+ * <p>A packet is <em>on time</em> if it arrives within {@link #POLL_WINDOW_NANOS} of the previous one, and <em>late</em>
  * otherwise. When polling stops, the worker sleeps between packets for a backoff period, which doubles each time. If
  * the worker was preempted while polling, the backoff starts at a high value, so a busy host rarely polls. The backoff
  * is measured in on-time packets. They need not be consecutive, because a machine with a high wake-up latency never
@@ -18,7 +18,7 @@ final class BusyPolling {
      * The maximum time to busy-poll for one packet, in nanoseconds. It covers the wake-up latency of a sleeping peer.
      * With a shorter time, neither of two communicating nodes would ever start polling.
      */
-    static final long PROMPT_NANOS = 400_000;
+    static final long POLL_WINDOW_NANOS = 400_000;
 
     /**
      * The accumulated delay of packets that miss the polling window, in nanoseconds, after which busy polling stops.
@@ -54,7 +54,7 @@ final class BusyPolling {
     private long lastNanos;
     private long lastPollNanos;
     private int pollsLeft;
-    private int promptCount;
+    private int onTimeCount;
     private int successes;
     private long lateNanos;
 
@@ -78,10 +78,10 @@ final class BusyPolling {
         long gap = nowNanos - lastNanos;
         if (packets != 1 || source == lastSource) {
             stop();
-        } else if (gap > PROMPT_NANOS) {
-            late(gap);
+        } else if (gap > POLL_WINDOW_NANOS) {
+            recordLate(gap);
         } else {
-            prompt();
+            recordOnTime();
         }
         lastSource = source;
         lastNanos = nowNanos;
@@ -91,7 +91,7 @@ final class BusyPolling {
     /** Records a poll that returned no packets. */
     void onIdle(long nowNanos) {
         onPoll(nowNanos);
-        pollsLeft = nowNanos - lastNanos > PROMPT_NANOS ? 0 : Math.max(pollsLeft - 1, 0);
+        pollsLeft = nowNanos - lastNanos > POLL_WINDOW_NANOS ? 0 : Math.max(pollsLeft - 1, 0);
     }
 
     private void onPoll(long nowNanos) {
@@ -103,12 +103,12 @@ final class BusyPolling {
     }
 
     private boolean isActive() {
-        return promptCount == START_THRESHOLD && backoff == 0;
+        return onTimeCount == START_THRESHOLD && backoff == 0;
     }
 
-    private void prompt() {
+    private void recordOnTime() {
         if (!isActive()) {
-            promptCount = Math.min(promptCount + 1, START_THRESHOLD);
+            onTimeCount = Math.min(onTimeCount + 1, START_THRESHOLD);
             backoff = Math.max(backoff - 1, 0);
         } else if (++successes == RESET_THRESHOLD) {
             lateNanos = 0;
@@ -116,7 +116,7 @@ final class BusyPolling {
         }
     }
 
-    private void late(long gap) {
+    private void recordLate(long gap) {
         lateNanos += gap;
         successes = 0;
         if (!isActive() || lateNanos > MAX_LATE_NANOS) {
@@ -129,7 +129,7 @@ final class BusyPolling {
             backoff = nextBackoff;
             nextBackoff = Math.min(2 * nextBackoff, MAX_BACKOFF);
         }
-        promptCount = 0;
+        onTimeCount = 0;
         successes = 0;
         lateNanos = 0;
     }

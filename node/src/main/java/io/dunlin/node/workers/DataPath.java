@@ -188,7 +188,7 @@ public final class DataPath implements AutoCloseable {
     }
 
     /** Starts reading packets from this worker's queue of the device. */
-    void serve(PacketDevice device, String endpoint, int vni) throws IOException {
+    void register(PacketDevice device, String endpoint, int vni) throws IOException {
         PacketDevice queue = device.queue(number);
         worker.add(
                 "endpoint \"" + endpoint + "\"",
@@ -197,7 +197,7 @@ public final class DataPath implements AutoCloseable {
     }
 
     /** Stops reading from the device. When this method returns, all batches that started earlier have completed. */
-    void release(PacketDevice device) throws IOException {
+    void unregister(PacketDevice device) throws IOException {
         worker.remove(device.queue(number));
     }
 

@@ -54,7 +54,7 @@ public final class DataPaths implements AutoCloseable {
     public static DataPaths start(
             NodeConfig config,
             IpAddress address,
-            IpAddress reachedAt,
+            IpAddress advertisedAddress,
             Platform platform,
             AtomicReference<ForwardingTable> table,
             ServiceFlows services,
@@ -92,7 +92,7 @@ public final class DataPaths implements AutoCloseable {
                 "node {}: data path on {}{} port {}, {}, workers: {}",
                 config.name(),
                 address,
-                address.equals(reachedAt) ? "" : ", advertised as " + reachedAt + ",",
+                address.equals(advertisedAddress) ? "" : ", advertised as " + advertisedAddress + ",",
                 config.port(),
                 paths.socketKind(),
                 workers);

@@ -56,15 +56,15 @@ public final class Devices {
      * registered with one of the workers.
      */
     public void serve(PacketDevice device, String endpoint, int vni) throws IOException {
-        var served = new ArrayList<DataPath>();
+        var registered = new ArrayList<DataPath>();
         try {
             for (DataPath path : pathsOf(device)) {
-                path.serve(device, endpoint, vni);
-                served.add(path);
+                path.register(device, endpoint, vni);
+                registered.add(path);
             }
         } catch (IOException | RuntimeException e) {
-            for (DataPath path : served) {
-                path.release(device);
+            for (DataPath path : registered) {
+                path.unregister(device);
             }
             throw e;
         }
@@ -74,7 +74,7 @@ public final class Devices {
     public void release(PacketDevice device) throws IOException {
         try {
             for (DataPath path : dataPaths) {
-                path.release(device); // This also waits for any packet batch that is still using the old routes.
+                path.unregister(device); // This also waits for any packet batch that is still using the old routes.
             }
         } finally {
             device.close();

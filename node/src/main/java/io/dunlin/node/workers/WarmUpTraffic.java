@@ -121,36 +121,38 @@ final class WarmUpTraffic {
 
     private Template tcp(IpAddress from, IpAddress to, int flags, int payload, int segment) {
         Memory packet = ip(from, to, IpProtocol.TCP, TCP_HEADER + payload);
-        int at = IpHeader.length(from);
-        packet.i32(at, PORTS + payload % FLOWS);
-        packet.u8(at + TcpHeader.DATA_OFFSET, TCP_HEADER << 2);
-        packet.u8(at + TcpHeader.FLAGS, flags);
-        packet.i32(at + TcpHeader.LENGTH, flags == TcpHeader.FLAG_SYN ? MSS_1460 : NOP_NOP_TIMESTAMPS);
-        TcpHeader.setChecksum(packet, at, partialChecksum(packet, IpProtocol.TCP, at));
-        return new Template(packet, IpProtocol.TCP, at, at + TcpHeader.CHECKSUM, payload > segment ? segment : 0);
+        int offset = IpHeader.length(from);
+        packet.i32(offset, PORTS + payload % FLOWS);
+        packet.u8(offset + TcpHeader.DATA_OFFSET, TCP_HEADER << 2);
+        packet.u8(offset + TcpHeader.FLAGS, flags);
+        packet.i32(offset + TcpHeader.LENGTH, flags == TcpHeader.FLAG_SYN ? MSS_1460 : NOP_NOP_TIMESTAMPS);
+        TcpHeader.setChecksum(packet, offset, partialChecksum(packet, IpProtocol.TCP, offset));
+        return new Template(
+                packet, IpProtocol.TCP, offset, offset + TcpHeader.CHECKSUM, payload > segment ? segment : 0);
     }
 
     private Template udp(IpAddress from, IpAddress to, int payload, int segment) {
         int length = UdpHeader.LENGTH + payload;
         Memory packet = ip(from, to, IpProtocol.UDP, length);
-        int at = IpHeader.length(from);
-        packet.i32(at, PORTS);
-        UdpHeader.setDatagramLength(packet, at, length);
-        UdpHeader.setChecksum(packet, at, partialChecksum(packet, IpProtocol.UDP, at));
-        return new Template(packet, IpProtocol.UDP, at, at + UdpHeader.CHECKSUM, payload > segment ? segment : 0);
+        int offset = IpHeader.length(from);
+        packet.i32(offset, PORTS);
+        UdpHeader.setDatagramLength(packet, offset, length);
+        UdpHeader.setChecksum(packet, offset, partialChecksum(packet, IpProtocol.UDP, offset));
+        return new Template(
+                packet, IpProtocol.UDP, offset, offset + UdpHeader.CHECKSUM, payload > segment ? segment : 0);
     }
 
     /** Builds an echo request, because a ping is the first thing that users send. */
     private Template echo(IpAddress from, IpAddress to) {
         int protocol = from.isIpv4() ? IpProtocol.ICMP : IpProtocol.ICMPV6;
         Memory packet = ip(from, to, protocol, ECHO);
-        int at = IpHeader.length(from);
-        packet.u8(at, from.isIpv4() ? IcmpHeader.ECHO_REQUEST : IcmpHeader.V6_ECHO_REQUEST);
+        int offset = IpHeader.length(from);
+        packet.u8(offset, from.isIpv4() ? IcmpHeader.ECHO_REQUEST : IcmpHeader.V6_ECHO_REQUEST);
         if (from.isIpv4()) { // clear the DF flag, as in Linux's echo replies
             packet.u16(Ipv4Header.FRAGMENT, 0);
-            Ipv4Header.setOwn(packet, 0, packet.size(), 1, Ipv4Header.sumOfShared(packet, 0, at));
+            Ipv4Header.setOwn(packet, 0, packet.size(), 1, Ipv4Header.sumOfShared(packet, 0, offset));
         }
-        return new Template(packet, protocol, at, NO_CHECKSUM, 0);
+        return new Template(packet, protocol, offset, NO_CHECKSUM, 0);
     }
 
     /**

@@ -197,8 +197,8 @@ class AddressBytesTest {
     void aTextThatIsTooLongEndsWithAWholeCharacter() {
         for (String before : List.of("", "x", "xy", "xyz")) {
             String text = before + "€".repeat(100);
-            var read = new RecordReader(new RecordWriter().text(text).bytes());
-            assertThat(text).startsWith(read.text());
+            var read = new RecordReader(new RecordWriter().string(text).bytes());
+            assertThat(text).startsWith(read.string());
             assertThat(read.isMalformed()).as("%d before", before.length()).isFalse();
         }
     }
@@ -206,7 +206,7 @@ class AddressBytesTest {
     @Test
     void rejectsInvalidUtf8() {
         var read = new RecordReader(Bytes.wrap(new byte[] {2, 'a', (byte) 0xff}));
-        assertThat(read.text()).isEmpty();
+        assertThat(read.string()).isEmpty();
         assertThat(read.isMalformed()).isTrue();
     }
 

@@ -86,13 +86,13 @@ class AddressLedgerTest {
     @Test
     void resourcesOfOtherNodesAreNotAllocated() {
         int vni = create(NetworkSpec.named("one")).vni().value();
-        ledger.forget("one");
+        ledger.removeNetwork("one");
         nowMillis += 100_000;
         ledger.learn("far", other(vni, "10.0.0.0/23"));
         NetworkRecord one = create(NetworkSpec.named("one"));
         assertThat(one.subnets()).containsExactly(Cidr.parse("10.0.2.0/24"));
         assertThat(one.vni().value()).isEqualTo(vni + 1);
-        ledger.forget("far");
+        ledger.removeNetwork("far");
         assertThat(ledger.own("far")).isNull();
         assertThat(ledger.usage().getFirst().granted()).isEqualTo(1);
     }
@@ -150,7 +150,7 @@ class AddressLedgerTest {
     @Test
     void choosingAgainGivesADifferentResult() {
         NetworkRecord first = create(NetworkSpec.named("one"));
-        ledger.forget("one");
+        ledger.removeNetwork("one");
         nowMillis++;
         NetworkRecord second = create(NetworkSpec.named("one"));
         assertThat(second.subnets()).isNotEqualTo(first.subnets());
@@ -167,8 +167,8 @@ class AddressLedgerTest {
         nowMillis += 60_000;
         create(NetworkSpec.named("two"));
         assertThat(ledger.usage().getFirst().granted()).as("both").isEqualTo(2);
-        ledger.forget("one");
-        ledger.forget("two");
+        ledger.removeNetwork("one");
+        ledger.removeNetwork("two");
         assertThat(ledger.usage())
                 .allSatisfy(usage -> assertThat(usage.granted()).isZero());
     }
@@ -254,7 +254,7 @@ class AddressLedgerTest {
         assertThat(ledger.request("one", WEB, 1, List.of())).isEqualTo(has("10.0.0.2"));
         assertThat(ledger.request("two", WEB, 1, List.of()))
                 .isEqualTo(new AllocationResult.Denied("10.0.0.0/25 overlaps the allocated subnet 10.0.0.0/24"));
-        ledger.forget("one");
+        ledger.removeNetwork("one");
         nowMillis += 60_000;
         assertThat(ledger.request("two", WEB, 1, List.of())).isEqualTo(has("10.0.0.2"));
     }
@@ -268,7 +268,7 @@ class AddressLedgerTest {
         }
         assertThat(vnis).hasSize(1000);
         for (int i = 0; i < 1000; i++) {
-            ledger.forget("net" + i);
+            ledger.removeNetwork("net" + i);
         }
         assertThat(ledger.usage())
                 .allSatisfy(usage -> assertThat(usage.granted()).isZero());

@@ -109,7 +109,7 @@ class ClusterKeysTest {
         }
 
         @Override
-        public boolean isGone(String other) {
+        public boolean hasDeparted(String other) {
             return left.contains(other);
         }
 
@@ -136,7 +136,7 @@ class ClusterKeysTest {
         }
 
         @Override
-        public long sealedByGossipKey() {
+        public long encryptedWithGossipKey() {
             return sealedByGossipKey;
         }
 

@@ -7,7 +7,7 @@ import io.dunlin.gossip.RowChange;
 import io.dunlin.gossip.RowChange.Cause;
 import io.dunlin.node.ServiceSpec;
 import io.dunlin.node.background.ErrorLog;
-import io.dunlin.node.background.Refusals;
+import io.dunlin.node.background.RejectionLog;
 import io.dunlin.node.peers.Claim;
 import io.dunlin.node.peers.ClusterMember.Update;
 import io.dunlin.node.peers.GossipedPeers;
@@ -30,9 +30,9 @@ class AllocationFilterTest {
     private static final Vni VNI = new Vni(7);
     private static final IpAddress SELF = IpAddress.parse("192.0.2.1");
     private static final IpAddress ADDRESS = IpAddress.parse("10.0.0.2");
-    private static final long GRACE = AllocationFilter.GRACE.toNanos();
+    private static final long GRACE = AllocationFilter.GRACE_PERIOD.toNanos();
 
-    private final Refusals refusals = new Refusals("me");
+    private final RejectionLog refusals = new RejectionLog("me");
     private final GossipedPeers peers = new GossipedPeers(
             "me",
             SELF,
@@ -89,7 +89,7 @@ class AllocationFilterTest {
         for (Update news : batch) {
             switch (news) {
                 case Update.Changed(var change) -> peers.apply(change);
-                case Update.Forgotten(var table, var owner) -> peers.discardRetained(table, owner);
+                case Update.OwnerExpired(var table, var owner) -> peers.discardRetained(table, owner);
             }
         }
     }
@@ -162,12 +162,12 @@ class AllocationFilterTest {
         hear(new RowChange.Added(claim("a", ADDRESS)));
         hear(new RowChange.Removed(claim("a", ADDRESS), Cause.OWNER_FAILED));
         allocateTo("a");
-        assertThat(known()).extracting(Claim::isHeld).containsExactly(true);
+        assertThat(known()).extracting(Claim::isRetained).containsExactly(true);
 
         allocateTo("b");
         assertThat(known()).isEmpty();
 
-        learn(filter.filter(List.of(new Update.Forgotten(EndpointRecord.TABLE, "a")), now));
+        learn(filter.filter(List.of(new Update.OwnerExpired(EndpointRecord.TABLE, "a")), now));
         allocateTo("a");
         advance(GRACE);
         assertThat(known()).isEmpty();

@@ -44,7 +44,7 @@ final class HeldPacketsFixture implements AutoCloseable {
         var packets = new ArrayList<byte[]>();
         do {
             batch.clear();
-            held.take(batch, contexts);
+            held.drainTo(batch, contexts);
             for (int i = 0; i < batch.count(); i++) {
                 packets.add(batch.memory().toArray(batch.start(i), batch.length(i)));
                 assertThat(batch.flow(i)).isEqualTo(batch.length(i));

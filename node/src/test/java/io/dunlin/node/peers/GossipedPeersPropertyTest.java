@@ -8,7 +8,7 @@ import io.dunlin.gossip.RowChange.Cause;
 import io.dunlin.gossip.RowChange.Removed;
 import io.dunlin.gossip.RowChange.Updated;
 import io.dunlin.node.background.ErrorLog;
-import io.dunlin.node.background.Refusals;
+import io.dunlin.node.background.RejectionLog;
 import io.dunlin.node.records.EndpointRecord;
 import io.dunlin.node.records.NodeRecord;
 import io.dunlin.node.records.RowKey;
@@ -49,8 +49,8 @@ class GossipedPeersPropertyTest {
             IpAddress.parse("192.0.2.1"),
             IpAddress.parse("192.0.2.1"),
             4789,
-            new Refusals("me"),
-            new KnownServices("me", () -> 0, new Refusals("me"), new ErrorLog("me"), () -> {}, () -> {}));
+            new RejectionLog("me"),
+            new KnownServices("me", () -> 0, new RejectionLog("me"), new ErrorLog("me"), () -> {}, () -> {}));
     private ForwardingTable table = ForwardingTable.empty();
 
     private final Map<String, Seen> rows = new LinkedHashMap<>();

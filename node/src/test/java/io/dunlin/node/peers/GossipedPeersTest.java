@@ -10,7 +10,7 @@ import io.dunlin.gossip.RowChange.Updated;
 import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.node.ClusterStats;
 import io.dunlin.node.background.ErrorLog;
-import io.dunlin.node.background.Refusals;
+import io.dunlin.node.background.RejectionLog;
 import io.dunlin.node.peers.MembershipLog.Event;
 import io.dunlin.node.records.EndpointRecord;
 import io.dunlin.node.records.NodeRecord;
@@ -43,8 +43,8 @@ class GossipedPeersTest {
             IpAddress.parse("192.0.2.1"),
             IpAddress.parse("192.0.2.1"),
             PORT,
-            new Refusals("me"),
-            new KnownServices("me", () -> 0, new Refusals("me"), new ErrorLog("me"), () -> {}, () -> {}));
+            new RejectionLog("me"),
+            new KnownServices("me", () -> 0, new RejectionLog("me"), new ErrorLog("me"), () -> {}, () -> {}));
     private ForwardingTable table = ForwardingTable.empty();
     private final Set<IpAddress> taken = new HashSet<>();
 
@@ -188,14 +188,14 @@ class GossipedPeersTest {
         Row b = node("b", PORT, "192.0.2.3");
         added(a, b);
         peers.apply(new Updated(a, node("a", PORT, "192.0.2.4"))); // an update is not a membership event
-        assertThat(peers.membershipLog().take()).isEqualTo(Map.of(Event.JOINED, "peers joined: a, b"));
+        assertThat(peers.membershipLog().drain()).isEqualTo(Map.of(Event.JOINED, "peers joined: a, b"));
         peers.apply(new Removed(a, Cause.OWNER_FAILED));
         peers.apply(new Removed(b, Cause.REMOVED));
-        assertThat(peers.membershipLog().take())
+        assertThat(peers.membershipLog().drain())
                 .isEqualTo(Map.of(Event.FAILED, "peers failed: a", Event.LEFT, "peers left: b"));
         added(a);
-        assertThat(peers.membershipLog().take()).isEqualTo(Map.of(Event.RETURNED, "peers returned: a"));
-        assertThat(peers.membershipLog().take()).isEmpty();
+        assertThat(peers.membershipLog().drain()).isEqualTo(Map.of(Event.RETURNED, "peers returned: a"));
+        assertThat(peers.membershipLog().drain()).isEmpty();
     }
 
     @Test
@@ -257,8 +257,8 @@ class GossipedPeersTest {
                 IpAddress.parse("127.0.0.1"),
                 IpAddress.parse("127.0.0.1"),
                 PORT,
-                new Refusals("me"),
-                new KnownServices("me", () -> 0, new Refusals("me"), new ErrorLog("me"), () -> {}, () -> {}));
+                new RejectionLog("me"),
+                new KnownServices("me", () -> 0, new RejectionLog("me"), new ErrorLog("me"), () -> {}, () -> {}));
         open();
         added(node("a", PORT, "127.0.0.2"), endpoint("a", 1, "web", "10.0.0.2"));
         added(node("b", PORT, "192.0.2.2"), endpoint("b", 1, "db", "10.0.0.3"));

@@ -69,8 +69,8 @@ class PeerPathsTest {
                     paths.onResponse(asked.vtep(), question.number(), now(), Instant.ofEpochSecond(seconds));
                 }
             }
-            paths.takeBlocked().forEach(peer -> events.add(peer.name() + " blocked"));
-            paths.takeRecovered().forEach(peer -> events.add(peer.name() + " mended"));
+            paths.drainBlocked().forEach(peer -> events.add(peer.name() + " blocked"));
+            paths.drainRecovered().forEach(peer -> events.add(peer.name() + " mended"));
         }
     }
 

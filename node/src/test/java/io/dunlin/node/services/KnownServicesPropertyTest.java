@@ -12,7 +12,7 @@ import io.dunlin.lb.dns.ZoneSpec;
 import io.dunlin.node.ServiceSpec;
 import io.dunlin.node.ServiceStatus;
 import io.dunlin.node.background.ErrorLog;
-import io.dunlin.node.background.Refusals;
+import io.dunlin.node.background.RejectionLog;
 import io.dunlin.node.peers.Claim;
 import io.dunlin.node.peers.GossipedPeers;
 import io.dunlin.node.records.EndpointRecord;
@@ -56,7 +56,7 @@ class KnownServicesPropertyTest {
     private record Expected(List<IpAddress> vips, List<String> backends) {}
 
     private final KnownServices services =
-            new KnownServices("me", () -> 0, new Refusals("me"), new ErrorLog("me"), () -> {}, () -> {});
+            new KnownServices("me", () -> 0, new RejectionLog("me"), new ErrorLog("me"), () -> {}, () -> {});
     private final Map<String, Seen> rows = new LinkedHashMap<>();
     private final Map<String, Claim> endpoints = new TreeMap<>(); // keyed by the unique endpoint name
     private final Map<String, Expected> told = new TreeMap<>();
@@ -237,7 +237,7 @@ class KnownServicesPropertyTest {
                 .filter(claim -> Objects.requireNonNull(claim.endpoint().role())
                         .service()
                         .equals(service))
-                .map(claim -> EndpointClaims.nameOf(claim).folded())
+                .map(claim -> EndpointClaims.nameOf(claim).lowerCase())
                 .toList();
     }
 

@@ -13,7 +13,7 @@ import io.dunlin.lb.dns.ZoneSpec;
 import io.dunlin.node.ClusterStats;
 import io.dunlin.node.ServiceSpec;
 import io.dunlin.node.background.ErrorLog;
-import io.dunlin.node.background.Refusals;
+import io.dunlin.node.background.RejectionLog;
 import io.dunlin.node.peers.Claim;
 import io.dunlin.node.peers.GossipedPeers;
 import io.dunlin.node.records.EndpointRecord;
@@ -41,7 +41,7 @@ class KnownServicesTest {
     private static final Duration SECOND = Duration.ofSeconds(1);
 
     private long now;
-    private final Refusals refusals = new Refusals("me");
+    private final RejectionLog refusals = new RejectionLog("me");
     private final KnownServices services =
             new KnownServices("me", () -> now, refusals, new ErrorLog("me"), () -> {}, () -> {});
 
@@ -141,14 +141,14 @@ class KnownServicesTest {
                 .containsExactlyInAnyOrder("me", "a", "b");
         assertThat(addressesOf("agent")).containsExactlyInAnyOrder("10.0.0.11", "10.0.0.12", "10.0.0.13");
         services.left(backend("a", "agent", "10.0.0.12"));
-        services.entered(backend("a", "agent", "10.0.0.12").held());
+        services.entered(backend("a", "agent", "10.0.0.12").retained());
         assertThat(addressesOf("agent")).as("a failed").containsExactlyInAnyOrder("10.0.0.11", "10.0.0.13");
     }
 
     @Test
     void aMovedEndpointIsOneBackendWhileBothNodesAnnounceIt() {
         announces("c", record("web", "10.0.0.5", "c", 1));
-        services.entered(backend("a", "agent", "10.0.0.12").held());
+        services.entered(backend("a", "agent", "10.0.0.12").retained());
         services.entered(backend("b", "agent", "10.0.0.12"));
         assertThat(Objects.requireNonNull(service("web")).backends())
                 .extracting(Backend::node, Backend::state)
@@ -253,10 +253,10 @@ class KnownServicesTest {
         services.entered(there);
         assertThat(backendOf("web", "web.1").state()).isEqualTo(Backend.State.HEALTHY);
         services.left(there);
-        services.entered(there.held());
+        services.entered(there.retained());
         assertThat(backendOf("web", "web.1").state()).isEqualTo(Backend.State.UNHEALTHY);
         assertThat(services.table().getPlain().endpoint(7, "web.1")).isNull();
-        services.left(there.held());
+        services.left(there.retained());
         services.entered(there);
         assertThat(backendOf("web", "web.1").state()).isEqualTo(Backend.State.HEALTHY);
     }

@@ -56,7 +56,7 @@ class EndpointReconcilerTest {
             }
 
             @Override
-            public Optional<String> outdated() {
+            public Optional<String> staleReason() {
                 return Optional.ofNullable(refusals.pollFirst());
             }
         };

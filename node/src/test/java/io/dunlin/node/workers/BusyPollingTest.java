@@ -30,9 +30,9 @@ class BusyPollingTest {
 
     /** Polls until the worker would sleep. The next packet arrives {@code gapNanos} after the previous one. */
     private void pollUntilTimeout(long gapNanos) {
-        polling.onIdle(now + BusyPolling.PROMPT_NANOS);
+        polling.onIdle(now + BusyPolling.POLL_WINDOW_NANOS);
         assertThat(polling.shouldPoll()).isTrue();
-        polling.onIdle(now + BusyPolling.PROMPT_NANOS + 1);
+        polling.onIdle(now + BusyPolling.POLL_WINDOW_NANOS + 1);
         assertThat(polling.shouldPoll()).isFalse();
         talk(1, 2, 1, gapNanos);
     }
@@ -111,7 +111,7 @@ class BusyPollingTest {
         talk(1, 2, 1, BusyPolling.PREEMPTION_NANOS + 1);
         for (int i = 0; i < 20; i++) {
             talk(50, 2, 1, 1000);
-            talk(1, 2, 1, BusyPolling.PROMPT_NANOS + 1);
+            talk(1, 2, 1, BusyPolling.POLL_WINDOW_NANOS + 1);
         }
         assertThat(packetsUntilItPolls()).isEqualTo(24);
     }

@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ContainerTasks implements TaskRunner, NodeExtension {
     private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);
-    private static final int EXIT_OF_KILLED = 137;
+    private static final int KILLED_EXIT_CODE = 137;
 
     private final List<Path> sockets;
     private final Path directory;
@@ -191,16 +191,16 @@ public final class ContainerTasks implements TaskRunner, NodeExtension {
             try {
                 var _ = ended.get(RETRY_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
             } catch (TimeoutException e) {
-                completeIfGone();
+                completeIfRemoved();
             } catch (ExecutionException | InterruptedException e) {
                 ended.cancel(false);
             }
         }
 
-        private void completeIfGone() {
+        private void completeIfRemoved() {
             try {
                 if (engine.find(container.task()).isEmpty()) {
-                    ended.complete(EXIT_OF_KILLED); // the container was removed externally
+                    ended.complete(KILLED_EXIT_CODE); // the container was removed externally
                 }
             } catch (IOException e) {
                 // the engine is still unavailable, and the container may still be running

@@ -16,9 +16,9 @@ import java.util.Optional;
  * Starts a task's program through a chain of helpers, each of which executes the next:
  *
  * <ol>
- *   <li>{@code setsid} starts a session, and {@link #JOIN_GROUPS} joins the task's cgroups.
+ *   <li>{@code setsid} starts a session, and {@link #JOIN_CGROUPS} joins the task's cgroups.
  *   <li>{@code ip netns exec} enters the network namespace, and creates a mount namespace.
- *   <li>{@link #RESTORE_GROUPS} and {@link #MOUNT_SECRETS} add mounts to the mount namespace.
+ *   <li>{@link #RESTORE_CGROUP_MOUNTS} and {@link #MOUNT_SECRETS} add mounts to the mount namespace.
  *   <li>{@link #SUPERVISE} stays as the parent, to record the exit code.
  *   <li>{@code setpriv} changes the user.
  *   <li>A shell reads the {@link ProgramScript} from standard input. It sets the task's variables and executes the program.
@@ -39,7 +39,7 @@ record ProgramLauncher(
         List<Path> groups,
         Optional<Path> secrets,
         Optional<HostUser> user) {
-    private static final String JOIN_GROUPS = """
+    private static final String JOIN_CGROUPS = """
             while [ "$1" != -- ]; do echo $$ > "$1" || exit 125; shift; done; shift
             exec "$@"
             """;
@@ -49,12 +49,12 @@ record ProgramLauncher(
      * a new {@code /sys} without them, so they are first bind-mounted elsewhere in the task's mount namespace and then
      * moved back.
      */
-    private static final String SAVE_GROUPS = """
+    private static final String SAVE_CGROUP_MOUNTS = """
             mount -n --rbind /sys/fs/cgroup "$1"
             shift; exec "$@"
             """;
 
-    private static final String RESTORE_GROUPS = """
+    private static final String RESTORE_CGROUP_MOUNTS = """
             mount -n --move "$1" /sys/fs/cgroup
             shift; exec "$@"
             """;
@@ -125,42 +125,43 @@ record ProgramLauncher(
      * same prefix, so that the resources it uses count against the task's limits.
      */
     private List<String> inSession() throws IOException {
-        var words = new ArrayList<>(List.of("setsid"));
-        words.addAll(shell(JOIN_GROUPS));
-        groups.forEach(group -> words.add(group.toString()));
-        words.add("--");
-        return words;
+        var commandLine = new ArrayList<>(List.of("setsid"));
+        commandLine.addAll(shell(JOIN_CGROUPS));
+        groups.forEach(group -> commandLine.add(group.toString()));
+        commandLine.add("--");
+        return commandLine;
     }
 
     private List<String> chain(List<String> command, Path directory) throws IOException {
-        List<String> words = inSession();
+        List<String> commandLine = inSession();
         boolean mountsGroups = !groups.isEmpty()
                 && HostCommand.find("unshare").isPresent()
                 && HostCommand.find("mount").isPresent();
         if (mountsGroups) {
-            words.addAll(List.of(HostCommand.require("unshare"), "--mount", "--propagation", "slave"));
-            words.addAll(shell(
-                    SAVE_GROUPS, Files.createDirectories(files.mountPoint()).toString()));
+            commandLine.addAll(List.of(HostCommand.require("unshare"), "--mount", "--propagation", "slave"));
+            commandLine.addAll(shell(
+                    SAVE_CGROUP_MOUNTS,
+                    Files.createDirectories(files.mountPoint()).toString()));
         }
-        words.addAll(List.of(HostCommand.require("ip"), "netns", "exec", namespace));
+        commandLine.addAll(List.of(HostCommand.require("ip"), "netns", "exec", namespace));
         if (mountsGroups) {
-            words.addAll(shell(RESTORE_GROUPS, files.mountPoint().toString()));
+            commandLine.addAll(shell(RESTORE_CGROUP_MOUNTS, files.mountPoint().toString()));
         }
         if (secrets.isPresent()) {
-            words.addAll(shell(MOUNT_SECRETS, secrets.get().toString(), TaskSecret.DIRECTORY));
+            commandLine.addAll(shell(MOUNT_SECRETS, secrets.get().toString(), TaskSecret.DIRECTORY));
         }
-        words.addAll(shell(SUPERVISE, files.status().toString(), directory.toString()));
+        commandLine.addAll(shell(SUPERVISE, files.status().toString(), directory.toString()));
         if (user.isPresent()) {
-            words.addAll(user.get().prefix());
+            commandLine.addAll(user.get().prefix());
         }
-        words.addAll(List.of(HostCommand.require("sh"), "-s", "--"));
-        words.addAll(command);
-        return words;
+        commandLine.addAll(List.of(HostCommand.require("sh"), "-s", "--"));
+        commandLine.addAll(command);
+        return commandLine;
     }
 
     private static List<String> shell(String script, String... arguments) throws IOException {
-        var words = new ArrayList<>(List.of(HostCommand.require("sh"), "-c", script, "sh"));
-        words.addAll(List.of(arguments));
-        return words;
+        var commandLine = new ArrayList<>(List.of(HostCommand.require("sh"), "-c", script, "sh"));
+        commandLine.addAll(List.of(arguments));
+        return commandLine;
     }
 }

@@ -45,8 +45,9 @@ final class ProgramScript {
      *     command line
      */
     static String of(Map<String, String> environment, Path directory, Optional<String> env) {
-        String place = quoted(directory.toString());
-        var script = new StringBuilder("{\n[ \"$PWD\" = " + place + " ] || cd -P " + place + " || exit 125\n");
+        String quotedDirectory = quoted(directory.toString());
+        var script = new StringBuilder(
+                "{\n[ \"$PWD\" = " + quotedDirectory + " ] || cd -P " + quotedDirectory + " || exit 125\n");
         var references = new StringBuilder("--");
         int count = 0;
         for (Map.Entry<String, String> variable : environment.entrySet()) {

@@ -33,8 +33,8 @@ import java.util.stream.Stream;
 public record Programs(Path directory) implements TaskRunner {
     private static final String NAMESPACE = "dunlin-";
     private static final Path NAMESPACES = Path.of("/run/netns"); // ip-netns(8)
-    private static final Path CONTROL_GROUPS = Path.of("/sys/fs/cgroup");
-    private static final int EXIT_OF_KILLED = 137; // 128 + SIGKILL, as shells report it
+    private static final Path CGROUP_ROOT = Path.of("/sys/fs/cgroup");
+    private static final int KILLED_EXIT_CODE = 137; // 128 + SIGKILL, as shells report it
 
     /** The maximum time to wait for a task's logger process to drain its pipe. */
     private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(2);
@@ -45,7 +45,7 @@ public record Programs(Path directory) implements TaskRunner {
     }
 
     /** Returns why this host cannot run programs, or empty if it can. */
-    public static Optional<String> obstacle() {
+    public static Optional<String> unavailableReason() {
         if (!Files.isDirectory(Path.of("/proc/self/ns"))) {
             return Optional.of("Linux is required");
         }
@@ -65,7 +65,7 @@ public record Programs(Path directory) implements TaskRunner {
 
     @Override
     public Optional<String> waitsFor() {
-        return obstacle();
+        return unavailableReason();
     }
 
     private TaskFiles files(String task) {
@@ -82,7 +82,7 @@ public record Programs(Path directory) implements TaskRunner {
             return adopt(task, files, before.get());
         }
         if (before.isPresent() && Files.exists(files.status())) { // the program exited while the node was not running
-            return new ExitedProgram(files.exitCode(EXIT_OF_KILLED), () -> clean(task.id()));
+            return new ExitedProgram(files.exitCode(KILLED_EXIT_CODE), () -> clean(task.id()));
         }
         clean(task.id());
         Path workingDirectory = Path.of(task.spec().directory().orElse("/")).toAbsolutePath();
@@ -143,7 +143,7 @@ public record Programs(Path directory) implements TaskRunner {
                 .orElseThrow(() -> new IOException("the program exited before it could be reattached"));
         Endpoint endpoint =
                 attach(task.network(), EndpointSpec.named(task.name()).pid(started.pid()));
-        return running(task, process, process.onExit().thenApply(_ -> EXIT_OF_KILLED), endpoint, files);
+        return running(task, process, process.onExit().thenApply(_ -> KILLED_EXIT_CODE), endpoint, files);
     }
 
     /** Attaches a task's endpoint, with a gateway for external traffic unless the network is internal. */
@@ -155,7 +155,7 @@ public record Programs(Path directory) implements TaskRunner {
     private Process launch(TaskOrder task, String namespace, Path workingDirectory, TaskFiles files)
             throws IOException {
         TaskSpec spec = task.spec();
-        List<Path> groups = new Limits(CONTROL_GROUPS).create(task.id(), spec);
+        List<Path> groups = new Limits(CGROUP_ROOT).create(task.id(), spec);
         var secrets = new SecretFiles(task.id());
         secrets.write(task);
         Optional<HostUser> user =
@@ -197,9 +197,9 @@ public record Programs(Path directory) implements TaskRunner {
         if (Files.exists(NAMESPACES.resolve(namespace))) {
             HostCommand.run("ip", "netns", "del", namespace);
         }
-        new Limits(CONTROL_GROUPS).remove(task);
+        new Limits(CGROUP_ROOT).remove(task);
         new SecretFiles(task).remove();
-        files(task).forgetProgram();
+        files(task).deleteProcessState();
     }
 
     /**

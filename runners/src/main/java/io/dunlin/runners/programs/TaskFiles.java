@@ -96,15 +96,15 @@ record TaskFiles(Path directory) {
     }
 
     /** Returns the recorded exit code, or {@code otherwise} if none was recorded because the task was killed. */
-    int exitCode(int otherwise) {
+    int exitCode(int defaultCode) {
         try {
             return Integer.parseInt(Files.readString(status()).strip());
         } catch (IOException | NumberFormatException e) {
-            return otherwise;
+            return defaultCode;
         }
     }
 
-    void forgetProgram() throws IOException {
+    void deleteProcessState() throws IOException {
         Files.deleteIfExists(status());
         Files.deleteIfExists(directory.resolve("started"));
         Files.deleteIfExists(directory.resolve("logger"));

@@ -32,11 +32,11 @@ record TaskProcesses(String task, String namespace) {
     void kill() {
         ProcessHandle.allProcesses().filter(this::belongsToTask).forEach(ProcessHandle::destroyForcibly);
         for (int i = 0; i < MAX_PASSES; i++) {
-            List<ProcessHandle> left = inNamespace();
-            if (left.isEmpty()) {
+            List<ProcessHandle> remaining = inNamespace();
+            if (remaining.isEmpty()) {
                 return;
             }
-            left.forEach(ProcessHandle::destroyForcibly);
+            remaining.forEach(ProcessHandle::destroyForcibly);
         }
     }
 

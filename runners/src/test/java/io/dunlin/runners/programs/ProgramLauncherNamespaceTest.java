@@ -37,7 +37,9 @@ class ProgramLauncherNamespaceTest {
 
     @BeforeEach
     void createNamespace() throws IOException {
-        assumeTrue(Programs.obstacle().isEmpty(), () -> "programs cannot run here: " + Programs.obstacle());
+        assumeTrue(
+                Programs.unavailableReason().isEmpty(),
+                () -> "programs cannot run here: " + Programs.unavailableReason());
         Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
         files = new TaskFiles(directory.resolve("tasks").resolve(id));
         files.create();

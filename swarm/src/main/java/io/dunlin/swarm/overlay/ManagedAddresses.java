@@ -239,7 +239,7 @@ final class ManagedAddresses implements AddressAuthority {
     /** Returns the virtual IPs unchanged, because the managers allocated them when the service was created. */
     private static List<IpAddress> virtualIps(String holder, List<IpAddress> wanted) {
         if (wanted.isEmpty()) {
-            throw new IllegalStateException(HolderNames.text(holder)
+            throw new IllegalStateException(HolderNames.describe(holder)
                     + " must get its virtual IP from the swarm: run \"overlay-node service create\" on a manager");
         }
         return wanted;

@@ -126,7 +126,7 @@ public final class OverlayDatagramSocket implements AutoCloseable {
             }
             host.awaitQueueSpace();
             requireOpen();
-            requireNoRefusal();
+            requirePortReachable();
             if (!port.send(to, remote.getPort(), data)) {
                 throw new NoRouteToHostException("No local address from which to reach " + remote);
             }
@@ -144,7 +144,7 @@ public final class OverlayDatagramSocket implements AutoCloseable {
         host.requireOpen();
     }
 
-    private void requireNoRefusal() throws PortUnreachableException {
+    private void requirePortReachable() throws PortUnreachableException {
         if (port.takeRefusal()) {
             throw new PortUnreachableException("UDP port unreachable: " + peer);
         }
@@ -172,7 +172,7 @@ public final class OverlayDatagramSocket implements AutoCloseable {
                     return new Datagram(
                             new InetSocketAddress(next.address().toInetAddress(), next.port()), next.data());
                 }
-                requireNoRefusal();
+                requirePortReachable();
                 if (deadline.isExpired()) {
                     throw new SocketTimeoutException("Receive timed out");
                 }

@@ -47,7 +47,7 @@ final class PortBindings {
             return port;
         }
 
-        private boolean excludes(@Nullable IpAddress other, boolean isOtherReusable) {
+        private boolean conflictsWith(@Nullable IpAddress other, boolean isOtherReusable) {
             boolean overlaps = address == null || other == null || address.equals(other);
             return overlaps && (listener != null || !isReusable || !isOtherReusable);
         }
@@ -83,7 +83,7 @@ final class PortBindings {
     Binding bind(@Nullable IpAddress address, int port, boolean isReusable) throws BindException {
         var binding = new Binding(address, port, isReusable);
         List<Binding> others = byPort.computeIfAbsent(binding.port, _ -> new ArrayList<>());
-        if (others.stream().anyMatch(other -> other.excludes(address, isReusable))) {
+        if (others.stream().anyMatch(other -> other.conflictsWith(address, isReusable))) {
             throw inUse();
         }
         others.add(binding);

@@ -63,7 +63,7 @@ final class Reassembly {
         /**
          * Returns whether a fragment is consistent with the others: it must not overlap them or extend past the end.
          */
-        boolean isLegal(int offset, int size, boolean isLast) {
+        boolean isConsistent(int offset, int size, boolean isLast) {
             Map.Entry<Integer, byte[]> before = parts.lowerEntry(offset);
             Integer after = parts.ceilingKey(offset);
             int end = offset + size;
@@ -73,8 +73,8 @@ final class Reassembly {
         }
 
         boolean has(int offset, int size) {
-            byte[] there = parts.get(offset);
-            return there != null && there.length == size;
+            byte[] existing = parts.get(offset);
+            return existing != null && existing.length == size;
         }
     }
 
@@ -130,7 +130,7 @@ final class Reassembly {
         if (parts.has(offset, data.length)) {
             return null; // Ignore a duplicate.
         }
-        if (!parts.isLegal(offset, data.length, isLast)) {
+        if (!parts.isConsistent(offset, data.length, isLast)) {
             remove(id);
             return null;
         }
@@ -156,8 +156,8 @@ final class Reassembly {
     }
 
     private void remove(Id id) {
-        Parts gone = packets.remove(id);
-        bufferedBytes -= gone == null ? 0 : gone.cost();
+        Parts removed = packets.remove(id);
+        bufferedBytes -= removed == null ? 0 : removed.cost();
     }
 
     private void expire(long nowNanos) {

@@ -158,7 +158,7 @@ final class SocketDevice implements PacketDevice, Outlet {
         try {
             for (int i = from; i < to; i++) {
                 if (!arrived.isDropped(i) && !arrived.isPart(i)) {
-                    take(arrived, i);
+                    deliver(arrived, i);
                 }
             }
         } finally {
@@ -166,7 +166,7 @@ final class SocketDevice implements PacketDevice, Outlet {
         }
     }
 
-    private void take(PacketBatch arrived, int i) {
+    private void deliver(PacketBatch arrived, int i) {
         Memory memory = arrived.memory();
         if (arrived.isCut(i)) {
             for (int k = 0; k < arrived.segments(i); k++) {

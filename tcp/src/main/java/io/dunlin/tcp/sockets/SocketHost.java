@@ -66,7 +66,7 @@ public final class SocketHost implements AutoCloseable {
      */
     private final Object fragmentScope = new Object();
 
-    /** Signaled whenever the lock is released while {@link #observers} is positive. */
+    /** Signaled whenever the lock is released while {@link #activityWaiters} is positive. */
     private final Condition activity = lock.newCondition();
 
     // Guarded by the lock.
@@ -75,7 +75,7 @@ public final class SocketHost implements AutoCloseable {
     private ByteBuffer udpPacket = ByteBuffer.allocate(0);
 
     /** The time at which the timer thread is scheduled to wake up. */
-    private long asleepUntil;
+    private long wakeupTime;
 
     /** The time at which the lock was acquired. */
     private long lockedAt;
@@ -83,7 +83,7 @@ public final class SocketHost implements AutoCloseable {
     /** The number of times that the data path worker has polled for outgoing packets. */
     private long polls;
 
-    private int observers;
+    private int activityWaiters;
 
     /**
      * Whether the socket stack is closed, so that socket operations fail. Packets are still processed until the stack
@@ -166,7 +166,7 @@ public final class SocketHost implements AutoCloseable {
         while (!isDetached) {
             LockSupport.parkNanos(scheduleSleep());
             lock();
-            asleepUntil = 0;
+            wakeupTime = 0;
             unlock();
         }
     }
@@ -175,8 +175,8 @@ public final class SocketHost implements AutoCloseable {
         lock.lock();
         try {
             long now = now();
-            asleepUntil = Math.clamp(tcp.due(), now + MIN_SLEEP, now + MAX_SLEEP);
-            return asleepUntil - now;
+            wakeupTime = Math.clamp(tcp.due(), now + MIN_SLEEP, now + MAX_SLEEP);
+            return wakeupTime - now;
         } finally {
             lock.unlock();
         }
@@ -242,10 +242,10 @@ public final class SocketHost implements AutoCloseable {
             if (lock.getHoldCount() == 1) {
                 device.loopback().deliverTo(this);
             }
-            if (observers > 0) {
+            if (activityWaiters > 0) {
                 activity.signalAll();
             }
-            isTimerEarlier = advanceAlarm();
+            isTimerEarlier = advanceWakeup();
             hasOutput = hasOutput();
         } finally {
             lock.unlock();
@@ -257,11 +257,11 @@ public final class SocketHost implements AutoCloseable {
      * Moves the timer thread's wakeup time forward if a TCP timer is due before it. Returns whether the timer thread
      * must be woken.
      */
-    private boolean advanceAlarm() {
+    private boolean advanceWakeup() {
         long due = Math.max(tcp.due(), lockedAt + MIN_SLEEP);
-        boolean isEarlier = due < asleepUntil;
+        boolean isEarlier = due < wakeupTime;
         if (isEarlier) {
-            asleepUntil = due;
+            wakeupTime = due;
         }
         return isEarlier;
     }
@@ -294,7 +294,7 @@ public final class SocketHost implements AutoCloseable {
             activity.signalAll();
             return nanos; // The delivery may have satisfied the caller's condition.
         }
-        wake(advanceAlarm(), hasOutput());
+        wake(advanceWakeup(), hasOutput());
         try {
             if (nanos != Deadline.UNLIMITED) {
                 return condition.awaitNanos(nanos);
@@ -319,11 +319,11 @@ public final class SocketHost implements AutoCloseable {
      * stack's lock.
      */
     void awaitActivity(Deadline deadline) {
-        observers++;
+        activityWaiters++;
         try {
             deadline.awaitUninterruptibly(this, activity);
         } finally {
-            observers--;
+            activityWaiters--;
         }
     }
 
@@ -338,11 +338,11 @@ public final class SocketHost implements AutoCloseable {
     void awaitQueueSpace() throws InterruptedIOException {
         while (device.isCongested() && !isClosed) {
             device.signalWorker();
-            observers++;
+            activityWaiters++;
             try {
                 noDeadline().await(this, activity);
             } finally {
-                observers--;
+                activityWaiters--;
             }
         }
     }
@@ -459,7 +459,7 @@ public final class SocketHost implements AutoCloseable {
     }
 
     /** Makes all further socket calls fail. */
-    void refuseCalls() {
+    void markClosed() {
         isClosed = true;
     }
 
@@ -476,7 +476,7 @@ public final class SocketHost implements AutoCloseable {
      */
     @Override
     public void close() {
-        refuseCalls();
+        markClosed();
         lock.lock();
         try {
             closeAll();

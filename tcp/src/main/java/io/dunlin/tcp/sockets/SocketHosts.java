@@ -134,7 +134,7 @@ public final class SocketHosts {
      */
     public int shutDown(List<SocketHost> hosts, Duration drainTimeout) {
         drain(hosts, drainTimeout);
-        hosts.forEach(SocketHost::refuseCalls);
+        hosts.forEach(SocketHost::markClosed);
         var flush = new Deadline(nanoClock, FLUSH_TIMEOUT);
         var resets = new Resets();
         hosts.forEach(host -> resets.send(host, flush));

@@ -238,10 +238,10 @@ final class SocketOverTcp extends SocketImpl {
      * Creates the exception for a connection that failed after its handshake. The result is a plain
      * {@link SocketException}, because only {@code connect} throws its subclasses.
      */
-    private static SocketException broken(TcpConnection connection, String otherwise) {
+    private static SocketException failureException(TcpConnection connection, String defaultMessage) {
         TcpFailure failure = connection.failure();
         return new SocketException(
-                failure == null ? otherwise : failure.toException().getMessage());
+                failure == null ? defaultMessage : failure.toException().getMessage());
     }
 
     int read(byte[] into, int at, int bytes) throws IOException {
@@ -257,13 +257,13 @@ final class SocketOverTcp extends SocketImpl {
             TcpConnection current = connection();
             Deadline deadline = deadline(settings.timeoutMillis());
             while (true) {
-                int taken = isInputShutdown ? -1 : current.read(into, at, bytes);
-                if (taken != 0) {
-                    hasReadEof = taken < 0;
-                    return taken;
+                int count = isInputShutdown ? -1 : current.read(into, at, bytes);
+                if (count != 0) {
+                    hasReadEof = count < 0;
+                    return count;
                 }
                 if (current.state() == TcpState.CLOSED) {
-                    throw broken(current, "Connection reset");
+                    throw failureException(current, "Connection reset");
                 }
                 await(deadline, "Read timed out");
             }
@@ -279,27 +279,27 @@ final class SocketOverTcp extends SocketImpl {
         }
         host.lock();
         try {
-            Deadline never = host.noDeadline();
+            Deadline noDeadline = host.noDeadline();
             while (isWriting) {
-                never.await(host, changed);
+                noDeadline.await(host, changed);
             }
             int written = writeSome(from, at, bytes);
             if (written < bytes) {
-                writeRest(from, at + written, bytes - written, never);
+                writeRest(from, at + written, bytes - written, noDeadline);
             }
         } finally {
             host.unlock();
         }
     }
 
-    private void writeRest(byte[] from, int at, int bytes, Deadline never) throws IOException {
+    private void writeRest(byte[] from, int at, int bytes, Deadline noDeadline) throws IOException {
         isWriting = true;
         try {
             for (int written = 0; written < bytes; ) {
-                int taken = writeSome(from, at + written, bytes - written);
-                written += taken;
-                if (taken == 0) {
-                    never.await(host, changed);
+                int count = writeSome(from, at + written, bytes - written);
+                written += count;
+                if (count == 0) {
+                    noDeadline.await(host, changed);
                 }
             }
         } finally {
@@ -311,7 +311,7 @@ final class SocketOverTcp extends SocketImpl {
     private int writeSome(byte[] from, int at, int bytes) throws SocketException {
         TcpConnection current = connection();
         if (isOutputShutdown || current.state() == TcpState.CLOSED) {
-            throw broken(current, "Broken pipe");
+            throw failureException(current, "Broken pipe");
         }
         return current.write(from, at, bytes);
     }

@@ -38,8 +38,8 @@ public final class SocketRelay {
      */
     private static final int OBJECT_OVERHEAD = 1100;
 
-    private static final int MIN_OFFER = 1 << 14;
-    private static final int MAX_OFFER = 1 << 20;
+    private static final int MIN_WRITE_LIMIT = 1 << 14;
+    private static final int MAX_WRITE_LIMIT = 1 << 20;
 
     private static final int NOT_PEEKED = -1;
 
@@ -52,10 +52,10 @@ public final class SocketRelay {
      * the handshake. A copy is kept so that it can be replayed if the connection attempt is retried. Null once the
      * connection is established.
      */
-    private byte @Nullable [] early;
+    private byte @Nullable [] earlyData;
 
-    /** The number of bytes of {@link #early} that the connection has accepted. */
-    private int earlyTaken;
+    /** The number of bytes of {@link #earlyData} that the connection has accepted. */
+    private int earlyWritten;
 
     /**
      * Whether the kernel socket reached end of stream before the overlay connection was established. Guarded by the
@@ -73,7 +73,7 @@ public final class SocketRelay {
      * The maximum number of bytes per write to the kernel socket. The limit adapts to how much the socket accepts, to
      * avoid copying data that cannot be written.
      */
-    private int offer = MAX_OFFER;
+    private int writeLimit = MAX_WRITE_LIMIT;
 
     /**
      * Whether the last write to the kernel socket was partial, and the selector has not reported the socket as ready
@@ -119,14 +119,14 @@ public final class SocketRelay {
         this.host = host;
         this.socket = socket;
         this.sendBuffer = new KernelSendBuffer(host.tcp().budget());
-        this.early = first;
+        this.earlyData = first;
     }
 
     /**
      * Resets the relay for a new connection attempt, after the previous overlay connection failed to be established.
      */
     public void begin() {
-        earlyTaken = 0;
+        earlyWritten = 0;
     }
 
     /** Notifies the relay that the selector has reported the kernel socket as ready. */
@@ -207,7 +207,9 @@ public final class SocketRelay {
             }
             delivered = send(ByteBuffer.wrap(buffer, 0, bytes));
             isSocketFull = delivered < bytes;
-            offer = isSocketFull ? Math.max(MIN_OFFER, delivered) : Math.min(MAX_OFFER, offer + delivered / 2);
+            writeLimit = isSocketFull
+                    ? Math.max(MIN_WRITE_LIMIT, delivered)
+                    : Math.min(MAX_WRITE_LIMIT, writeLimit + delivered / 2);
             if (isSocketFull || isConnectionDrained) {
                 return false;
             }
@@ -232,13 +234,13 @@ public final class SocketRelay {
         host.lock();
         try {
             skipDelivered(connection);
-            int desired = isSocketFull ? 0 : Math.min(offer, buffer.length);
+            int desired = isSocketFull ? 0 : Math.min(writeLimit, buffer.length);
             int bytes = connection.peek(buffer, 0, desired);
             boolean isClosed = connection.state() == TcpState.CLOSED;
             // Check for data and for closure under a single lock acquisition; otherwise a FIN that arrives between the
             // checks would be mistaken for an abort.
             if (bytes == 0 && isClosed && connection.available() == 0) {
-                throw broken();
+                throw abortedException();
             }
             isConnectionDrained = bytes < desired && !connection.isEnded() && !isClosed;
             return bytes;
@@ -258,7 +260,7 @@ public final class SocketRelay {
         }
     }
 
-    private static IOException broken() {
+    private static IOException abortedException() {
         return new IOException("the connection was aborted");
     }
 
@@ -267,7 +269,7 @@ public final class SocketRelay {
      * for more data, or 0 otherwise.
      */
     private int toConnection(TcpConnection connection, byte[] buffer) throws IOException {
-        int space = isSocketEof && early == null && delivered == NOT_PEEKED ? 0 : space(connection);
+        int space = isSocketEof && earlyData == null && delivered == NOT_PEEKED ? 0 : space(connection);
         for (int round = 0; round < MAX_ROUNDS && !isSocketEof && !isSocketDrained; round++) {
             if (space == 0) {
                 return 0; // Stop reading until the peer acknowledges some data.
@@ -292,29 +294,29 @@ public final class SocketRelay {
                 // The FIN was received before the connection closed, so close the kernel socket gracefully and let it
                 // send its buffered data.
                 socket.close();
-                throw broken();
+                throw abortedException();
             }
-            if (early != null) {
-                begin(connection, early);
+            if (earlyData != null) {
+                begin(connection, earlyData);
             }
-            return isSocketEof && early == null ? 0 : writableBytes(connection);
+            return isSocketEof && earlyData == null ? 0 : writableBytes(connection);
         } finally {
             host.unlock();
         }
     }
 
     private void begin(TcpConnection connection, byte[] bytes) {
-        if (earlyTaken < bytes.length) {
-            earlyTaken += connection.write(bytes, earlyTaken, bytes.length - earlyTaken);
+        if (earlyWritten < bytes.length) {
+            earlyWritten += connection.write(bytes, earlyWritten, bytes.length - earlyWritten);
         }
-        if (connection.isConnected() && earlyTaken == bytes.length) {
-            early = null;
+        if (connection.isConnected() && earlyWritten == bytes.length) {
+            earlyData = null;
             if (isFinPending) {
                 isFinPending = false;
                 connection.end();
             }
         }
-        connection.chargeOverhead(OBJECT_OVERHEAD + (early == null ? 0 : bytes.length));
+        connection.chargeOverhead(OBJECT_OVERHEAD + (earlyData == null ? 0 : bytes.length));
     }
 
     /**
@@ -323,8 +325,10 @@ public final class SocketRelay {
      */
     private int writableBytes(TcpConnection connection) {
         int space = connection.room();
-        if (early != null) {
-            space = earlyTaken < early.length ? 0 : Math.min(space, Math.max(0, MAX_EARLY_BYTES - early.length));
+        if (earlyData != null) {
+            space = earlyWritten < earlyData.length
+                    ? 0
+                    : Math.min(space, Math.max(0, MAX_EARLY_BYTES - earlyData.length));
         }
         isConnectionFull = space == 0;
         return space;
@@ -340,7 +344,7 @@ public final class SocketRelay {
         host.lock();
         try {
             if (bytes < 0) {
-                if (early == null) {
+                if (earlyData == null) {
                     connection.end();
                 } else {
                     isFinPending = true;
@@ -348,18 +352,18 @@ public final class SocketRelay {
                             connection,
                             // Check now whether the handshake has completed since room() was called, because no further
                             // event would report it.
-                            early);
+                            earlyData);
                 }
                 return 0;
             }
-            int taken = connection.addGranted(buffer, 0, bytes);
+            int written = connection.addGranted(buffer, 0, bytes);
             connection.transmit();
-            if (early != null) {
-                int before = early.length;
-                early = Arrays.copyOf(early, before + bytes);
-                System.arraycopy(buffer, 0, early, before, bytes);
-                earlyTaken = before + taken;
-                connection.chargeOverhead(OBJECT_OVERHEAD + early.length);
+            if (earlyData != null) {
+                int before = earlyData.length;
+                earlyData = Arrays.copyOf(earlyData, before + bytes);
+                System.arraycopy(buffer, 0, earlyData, before, bytes);
+                earlyWritten = before + written;
+                connection.chargeOverhead(OBJECT_OVERHEAD + earlyData.length);
             }
             return writableBytes(connection);
         } finally {

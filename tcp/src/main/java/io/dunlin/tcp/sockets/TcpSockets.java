@@ -68,7 +68,7 @@ public final class TcpSockets {
 
     /** Binds a local address and port. The caller must hold the socket stack's lock. */
     Binding bind(InetAddress address, int port, boolean isReusable) throws BindException {
-        return bindings.bind(ownAddress(address), port == 0 ? unusedPort() : port, isReusable);
+        return bindings.bind(localAddress(address), port == 0 ? unusedPort() : port, isReusable);
     }
 
     /**
@@ -86,15 +86,15 @@ public final class TcpSockets {
     }
 
     /** Validates a local address and returns it, or returns null for the wildcard address. */
-    private @Nullable IpAddress ownAddress(InetAddress address) throws BindException {
+    private @Nullable IpAddress localAddress(InetAddress address) throws BindException {
         if (address.isAnyLocalAddress()) {
             return null;
         }
-        IpAddress own = IpAddress.of(address);
-        if (!addresses.contains(own) && !Loopback.is(own)) {
+        IpAddress localIp = IpAddress.of(address);
+        if (!addresses.contains(localIp) && !Loopback.is(localIp)) {
             throw new BindException("Cannot assign requested address");
         }
-        return own;
+        return localIp;
     }
 
     /**
@@ -146,7 +146,7 @@ public final class TcpSockets {
     public TcpConnection connect(InetSocketAddress remote, @Nullable InetSocketAddress local, Runnable changed)
             throws IOException {
         IpAddress target = destination(remote.getAddress());
-        IpAddress source = source(local == null ? null : ownAddress(local.getAddress()), target);
+        IpAddress source = source(local == null ? null : localAddress(local.getAddress()), target);
         host.lock();
         try {
             host.requireOpen();
@@ -181,9 +181,9 @@ public final class TcpSockets {
     private IpAddress source(@Nullable IpAddress bound, IpAddress target) throws NoRouteToHostException {
         List<IpAddress> candidates =
                 Loopback.is(target) ? List.of(target) : routes.hasRoute(target) ? addresses : List.of();
-        for (IpAddress own : candidates) {
-            if (own.isIpv4() == target.isIpv4() && (bound == null || bound.equals(own))) {
-                return own;
+        for (IpAddress localIp : candidates) {
+            if (localIp.isIpv4() == target.isIpv4() && (bound == null || bound.equals(localIp))) {
+                return localIp;
             }
         }
         throw new NoRouteToHostException("Network is unreachable");

@@ -28,15 +28,15 @@ public final class MemoryDevice implements PacketDevice {
     private final PacketRing outbound;
     private final PacketRing inbound;
     private final TrafficCount traffic = new TrafficCount();
-    private final Object writing = new Object();
+    private final Object writeLock = new Object();
     /** The lock that serializes {@link #send} calls from worker threads that share this device. */
-    private final Object sending = new Object();
+    private final Object sendLock = new Object();
 
-    private final Object reading = new Object();
+    private final Object readLock = new Object();
     private volatile Signal worker = () -> {};
-    private final ReentrantLock waiting = new ReentrantLock();
-    private final Condition arrived = waiting.newCondition();
-    /** The number of readers that are waiting or about to wait. Written while holding {@link #waiting}. */
+    private final ReentrantLock waitLock = new ReentrantLock();
+    private final Condition arrived = waitLock.newCondition();
+    /** The number of readers that are waiting or about to wait. Written while holding {@link #waitLock}. */
     private volatile int waitingReaders;
 
     /** The device that handles packets in place of the application, or null. */
@@ -67,16 +67,16 @@ public final class MemoryDevice implements PacketDevice {
      */
     public boolean write(ByteBuffer packet) {
         int bytes = packet.remaining();
-        boolean taken;
-        synchronized (writing) {
+        boolean isQueued;
+        synchronized (writeLock) {
             requireOpen();
-            taken = outbound.offer(MemorySegment.ofBuffer(packet), 0, bytes);
+            isQueued = outbound.offer(MemorySegment.ofBuffer(packet), 0, bytes);
         }
-        if (taken) {
+        if (isQueued) {
             packet.position(packet.limit());
             worker.raise();
         }
-        return taken;
+        return isQueued;
     }
 
     /**
@@ -88,7 +88,7 @@ public final class MemoryDevice implements PacketDevice {
      * @throws IllegalStateException if the endpoint is closed
      */
     public int read(ByteBuffer into) {
-        synchronized (reading) {
+        synchronized (readLock) {
             requireOpen();
             int bytes = inbound.nextLength();
             if (bytes < 0) {
@@ -112,22 +112,22 @@ public final class MemoryDevice implements PacketDevice {
      * @return the packet length in bytes, or 0 if the timeout elapsed
      */
     public int read(ByteBuffer into, Duration timeout) throws InterruptedException {
-        waiting.lock();
+        waitLock.lock();
         try {
-            long left = timeout.toNanos();
+            long remainingNanos = timeout.toNanos();
             // To avoid a lost wakeup, register as a waiter (a volatile write) before checking the queue. send() does
             // the opposite: it enqueues before reading the waiter count. So either this thread sees the packet, or
             // send() sees the waiter.
             addWaitingReaders(1);
             int bytes = read(into);
-            while (bytes == 0 && left > 0) {
-                left = arrived.awaitNanos(left);
+            while (bytes == 0 && remainingNanos > 0) {
+                remainingNanos = arrived.awaitNanos(remainingNanos);
                 bytes = read(into);
             }
             return bytes;
         } finally {
             addWaitingReaders(-1);
-            waiting.unlock();
+            waitLock.unlock();
         }
     }
 
@@ -242,7 +242,7 @@ public final class MemoryDevice implements PacketDevice {
             traffic.received(batch, from, to);
             return;
         }
-        synchronized (sending) {
+        synchronized (sendLock) {
             for (int i = from; i < to; i++) {
                 if (!batch.isDropped(i) && !offer(batch, i)) {
                     batch.drop(i, DropReason.DEVICE_FULL);
@@ -275,11 +275,11 @@ public final class MemoryDevice implements PacketDevice {
 
     private void wakeReader() {
         if (waitingReaders > 0) {
-            waiting.lock();
+            waitLock.lock();
             try {
                 arrived.signalAll();
             } finally {
-                waiting.unlock();
+                waitLock.unlock();
             }
         }
     }
@@ -296,8 +296,8 @@ public final class MemoryDevice implements PacketDevice {
         if (other != null && !closed) {
             other.close();
         }
-        synchronized (writing) {
-            synchronized (reading) {
+        synchronized (writeLock) {
+            synchronized (readLock) {
                 if (closed) {
                     return;
                 }

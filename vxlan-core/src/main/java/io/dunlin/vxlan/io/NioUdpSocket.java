@@ -25,7 +25,7 @@ import java.util.Map;
 public final class NioUdpSocket implements UdpBatchSocket {
     private static final int BUFFER_BYTES = 4 << 20;
     private static final int MAX_DATAGRAM = 65_535;
-    private static final int KNOWN_PEERS = 1024;
+    private static final int MAX_CACHED_PEERS = 1024;
 
     private final DatagramChannel channel;
     private final InetSocketAddress local;
@@ -40,7 +40,7 @@ public final class NioUdpSocket implements UdpBatchSocket {
     private final Map<IpAddress, InetSocketAddress> peers = new LinkedHashMap<>(64, 0.75f, true) {
         @Override
         protected boolean removeEldestEntry(Map.Entry<IpAddress, InetSocketAddress> eldest) {
-            return size() > KNOWN_PEERS;
+            return size() > MAX_CACHED_PEERS;
         }
     };
 
@@ -134,14 +134,14 @@ public final class NioUdpSocket implements UdpBatchSocket {
                 mayHaveMore = false;
                 return count;
             }
-            take(batch, sender);
+            appendReceived(batch, sender);
             count++;
         }
         mayHaveMore = true;
         return count;
     }
 
-    private void take(PacketBatch batch, InetSocketAddress sender) {
+    private void appendReceived(PacketBatch batch, InetSocketAddress sender) {
         received.flip();
         int bytes = Math.min(received.remaining(), batch.room());
         batch.memory().put(batch.nextStart(), received, bytes);

@@ -76,7 +76,7 @@ public final class PacketBatch implements AutoCloseable {
     private static final int NONE = -1;
 
     private static final byte ECN = 3;
-    private static final byte OPENED = 4;
+    private static final byte DECRYPTED = 4;
 
     /** An empty buffer that replaces the packet memory when the batch is closed. */
     private static final Memory NO_MEMORY = Memory.of(new byte[0]);
@@ -106,7 +106,7 @@ public final class PacketBatch implements AutoCloseable {
     private final long[] peerLow;
     private final int[] peerPort;
     /**
-     * Each packet's ECN bits and its "was decrypted" flag ({@link #OPENED}). They are packed into one byte so that the
+     * Each packet's ECN bits and its "was decrypted" flag ({@link #DECRYPTED}). They are packed into one byte so that the
      * fast path can compare both at once.
      */
     private final byte[] arrival;
@@ -120,7 +120,7 @@ public final class PacketBatch implements AutoCloseable {
     private final int[] segmentCount;
     private final int[] headLength;
     private final int[] body;
-    private final int[] cutPayload;
+    private final int[] segmentedPayloadLength;
     /**
      * For each encrypted GSO packet, the offset of its first datagram in the encryption output area; otherwise
      * {@link #NONE}.
@@ -198,7 +198,7 @@ public final class PacketBatch implements AutoCloseable {
         this.segmentCount = new int[capacity];
         this.headLength = new int[capacity];
         this.body = new int[capacity];
-        this.cutPayload = new int[capacity];
+        this.segmentedPayloadLength = new int[capacity];
         this.contiguousStart = new int[capacity];
         this.fullDatagram = new int[capacity];
         this.lastDatagram = new int[capacity];
@@ -305,7 +305,7 @@ public final class PacketBatch implements AutoCloseable {
      * @return the packet's index
      */
     public int append(int bytes) {
-        int slot = takeSlot(bytes);
+        int slot = allocateSlot(bytes);
         return add(slot + HEADROOM, bytes, slot, slot + slotSize);
     }
 
@@ -319,7 +319,7 @@ public final class PacketBatch implements AutoCloseable {
         if (size <= 0 || size >= bytes) {
             return append(bytes);
         }
-        int slot = takeSlot(bytes);
+        int slot = allocateSlot(bytes);
         int index = count;
         int at = slot + HEADROOM;
         int end = at + bytes;
@@ -336,7 +336,7 @@ public final class PacketBatch implements AutoCloseable {
         return index;
     }
 
-    private int takeSlot(int taken) {
+    private int allocateSlot(int taken) {
         if (slotsUsed == slots || segments > capacity - MAX_SEGMENTS) {
             throw new IllegalStateException("batch of " + slots + " slots is full");
         }
@@ -518,12 +518,12 @@ public final class PacketBatch implements AutoCloseable {
      * Returns whether the packet arrived encrypted and has been decrypted, which authenticates its peer as the sender.
      */
     public boolean isOpened(int index) {
-        return (arrival[index] & OPENED) != 0;
+        return (arrival[index] & DECRYPTED) != 0;
     }
 
     /** Marks the packet as authenticated and decrypted. */
     public void setOpened(int index) {
-        arrival[index] |= OPENED;
+        arrival[index] |= DECRYPTED;
     }
 
     /**
@@ -611,7 +611,7 @@ public final class PacketBatch implements AutoCloseable {
         segmentCount[index] = count;
         headLength[index] = headBytes;
         body[index] = start[index] + headers;
-        cutPayload[index] = length[index] - headers;
+        segmentedPayloadLength[index] = length[index] - headers;
     }
 
     /**
@@ -686,7 +686,7 @@ public final class PacketBatch implements AutoCloseable {
 
     /** Returns the length of segment {@code k}'s payload, in bytes. */
     public int bodyLength(int index, int k) {
-        return Math.min(segmentSize[index], cutPayload[index] - k * segmentSize[index]);
+        return Math.min(segmentSize[index], segmentedPayloadLength[index] - k * segmentSize[index]);
     }
 
     /** Returns whether the packet is segmented and its datagrams are stored contiguously. */
@@ -713,7 +713,7 @@ public final class PacketBatch implements AutoCloseable {
             return (segmentCount[index] - 1) * fullDatagram[index] + lastDatagram[index];
         }
         if (isCut(index)) {
-            return segmentCount[index] * headLength[index] + cutPayload[index];
+            return segmentCount[index] * headLength[index] + segmentedPayloadLength[index];
         }
         int total = 0;
         for (int part = index; part != NO_PACKET; part = next[part]) {

@@ -124,12 +124,12 @@ public record IpPacket(IpAddress source, IpAddress destination, int protocol, By
         int at = IpHeader.write(packet, 0, length, HOP_LIMIT, protocol, source, destination);
         packet.put(at, payload(), length);
         if (length >= UdpHeader.LENGTH) { // the ICMP header has the same length
-            sum(packet, at, length);
+            writeChecksum(packet, at, length);
         }
         return ByteBuffer.wrap(packet.toArray());
     }
 
-    private void sum(Memory packet, int at, int length) {
+    private void writeChecksum(Memory packet, int at, int length) {
         switch (protocol) {
             case IpProtocol.UDP -> {
                 packet.u16(

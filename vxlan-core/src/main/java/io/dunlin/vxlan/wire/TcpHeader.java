@@ -48,7 +48,7 @@ public final class TcpHeader {
      * A mask for the FIN and PSH flags, which only the last segment of a GSO packet may carry. It applies to the 64-bit
      * word that starts at the {@link #ACKNOWLEDGMENT} field.
      */
-    private static final long LAST_ONLY = (FLAG_FIN | FLAG_PSH) << 16;
+    private static final long LAST_SEGMENT_FLAGS = (FLAG_FIN | FLAG_PSH) << 16;
 
     /** The "end of option list" option kind. */
     public static final int OPTION_END = 0;
@@ -146,7 +146,7 @@ public final class TcpHeader {
     public static boolean areAlike(Memory memory, int one, int other, int headerLength) {
         long differences = memory.i64(one + ACKNOWLEDGMENT) ^ memory.i64(other + ACKNOWLEDGMENT);
         return memory.i32(one) == memory.i32(other)
-                && (differences & ~LAST_ONLY) == 0
+                && (differences & ~LAST_SEGMENT_FLAGS) == 0
                 && memory.u16(one + URGENT_POINTER) == memory.u16(other + URGENT_POINTER)
                 && memory.areEqual(one + LENGTH, other + LENGTH, headerLength - LENGTH);
     }

@@ -10,7 +10,7 @@ import java.util.List;
  * @param pools the subnet and VNI pools, as this node sees them
  * @param networks the networks that the node knows
  */
-public record PoolsReply(List<Figures> pools, List<Network> networks) {
+public record PoolsReply(List<PoolUsage> pools, List<Network> networks) {
     public PoolsReply {
         pools = List.copyOf(pools);
         networks = List.copyOf(networks);
@@ -20,9 +20,9 @@ public record PoolsReply(List<Figures> pools, List<Network> networks) {
      * The usage of one address or VNI pool. The counts are encoded as strings, because the counts of an IPv6 pool
      * exceed the range that JSON parsers can represent exactly.
      */
-    public record Figures(String pool, String size, String granted, String quarantined, String longestFreeRun) {
-        static Figures of(Usage usage) {
-            return new Figures(
+    public record PoolUsage(String pool, String size, String granted, String quarantined, String longestFreeRun) {
+        static PoolUsage of(Usage usage) {
+            return new PoolUsage(
                     usage.pool(),
                     Long.toUnsignedString(usage.size()),
                     Long.toUnsignedString(usage.granted()),
@@ -43,7 +43,7 @@ public record PoolsReply(List<Figures> pools, List<Network> networks) {
             boolean encrypted,
             boolean internal,
             String owner,
-            List<Figures> usage) {
+            List<PoolUsage> usage) {
         public Network {
             subnets = List.copyOf(subnets);
             usage = List.copyOf(usage);
@@ -52,7 +52,7 @@ public record PoolsReply(List<Figures> pools, List<Network> networks) {
 
     public static PoolsReply of(PoolsStatus status) {
         return new PoolsReply(
-                status.pools().stream().map(Figures::of).toList(),
+                status.pools().stream().map(PoolUsage::of).toList(),
                 status.networks().stream()
                         .map(network -> new Network(
                                 network.name(),
@@ -61,7 +61,7 @@ public record PoolsReply(List<Figures> pools, List<Network> networks) {
                                 network.isEncrypted(),
                                 network.isInternal(),
                                 network.owner(),
-                                network.usage().stream().map(Figures::of).toList()))
+                                network.usage().stream().map(PoolUsage::of).toList()))
                         .toList());
     }
 

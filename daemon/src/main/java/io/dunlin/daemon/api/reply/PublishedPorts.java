@@ -69,7 +69,7 @@ public record PublishedPorts(@JsonProperty("Ports") List<Port> ports) {
                     options.balancers().stream().map(Cidr::toString).toList());
         }
 
-        String text() {
+        String format() {
             String at = address == null ? "*" : address.contains(":") ? "[" + address + "]" : address;
             return at + ":" + published + "->" + target + "/" + protocol.toLowerCase(Locale.ROOT)
                     + (proxy == null ? "" : " proxy=" + proxy)
@@ -82,7 +82,7 @@ public record PublishedPorts(@JsonProperty("Ports") List<Port> ports) {
         return new PublishedPorts(ports.stream().map(Port::of).toList());
     }
 
-    public String text() {
-        return ports.stream().map(Port::text).collect(Collectors.joining(", "));
+    public String format() {
+        return ports.stream().map(Port::format).collect(Collectors.joining(", "));
     }
 }

@@ -43,11 +43,11 @@ public record ReloadReply(
 
             @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
             String why) {
-        static Item of(StateDiff.Item item, @Nullable String why) {
+        static Item of(StateDiff.ResourceId item, @Nullable String why) {
             return new Item(item.kind().name().toLowerCase(Locale.ROOT), item.network(), item.name(), why);
         }
 
-        String text() {
+        String format() {
             return kind + " " + (kind.equals("network") ? name : network + "/" + name)
                     + (why == null ? "" : ": " + why);
         }
@@ -64,7 +64,7 @@ public record ReloadReply(
                         .toList());
     }
 
-    private static List<Item> items(List<StateDiff.Item> items) {
+    private static List<Item> items(List<StateDiff.ResourceId> items) {
         return items.stream().map(item -> Item.of(item, null)).toList();
     }
 
@@ -87,7 +87,7 @@ public record ReloadReply(
     }
 
     private static void add(List<String> lines, String what, List<Item> items) {
-        items.stream().limit(MAX_LISTED).forEach(item -> lines.add(what + item.text()));
+        items.stream().limit(MAX_LISTED).forEach(item -> lines.add(what + item.format()));
         if (items.size() > MAX_LISTED) {
             lines.add(what + (items.size() - MAX_LISTED) + " more");
         }

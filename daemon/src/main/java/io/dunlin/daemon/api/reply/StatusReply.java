@@ -89,7 +89,7 @@ public record StatusReply(
             int mtu,
             boolean encrypted,
             boolean internal,
-            List<Place> endpoints) {
+            List<EndpointLocation> endpoints) {
         public Network {
             subnets = List.copyOf(subnets);
             endpoints = List.copyOf(endpoints);
@@ -97,14 +97,14 @@ public record StatusReply(
 
         static Network of(String node, OverlayNetwork network) {
             var spec = network.spec();
-            Stream<Place> local = network.endpoints().stream().map(each -> Place.of(node, each));
-            Stream<Place> gossiped = network.peers().all().stream()
-                    .map(each -> new Place(each.name(), each.node(), texts(each.addresses()), ""));
-            Stream<Place> configured = network.remotes().stream()
-                    .map(each -> new Place(
+            Stream<EndpointLocation> local = network.endpoints().stream().map(each -> EndpointLocation.of(node, each));
+            Stream<EndpointLocation> gossiped = network.peers().all().stream()
+                    .map(each -> new EndpointLocation(each.name(), each.node(), toStrings(each.addresses()), ""));
+            Stream<EndpointLocation> configured = network.remotes().stream()
+                    .map(each -> new EndpointLocation(
                             each.spec().name(),
                             "",
-                            texts(each.spec().addresses()),
+                            toStrings(each.spec().addresses()),
                             "behind " + each.spec().vtep()));
             return new Network(
                     spec.name(),
@@ -123,12 +123,12 @@ public record StatusReply(
      * @param node the node that hosts the endpoint, or empty for a statically configured remote endpoint
      * @param where the device of a local endpoint, or the VTEP of a statically configured one; otherwise empty
      */
-    public record Place(String name, String node, List<String> addresses, String where) {
-        public Place {
+    public record EndpointLocation(String name, String node, List<String> addresses, String where) {
+        public EndpointLocation {
             addresses = List.copyOf(addresses);
         }
 
-        static Place of(String node, Endpoint endpoint) {
+        static EndpointLocation of(String node, Endpoint endpoint) {
             var spec = endpoint.spec();
             String where = switch (spec.place()) {
                 case EndpointSpec.Place.NamespacePath(var path) -> spec.device() + " in " + path;
@@ -136,7 +136,7 @@ public record StatusReply(
                 case EndpointSpec.Place.OwnNamespace() -> spec.device();
                 case EndpointSpec.Place.InMemory() -> "in memory";
             };
-            return new Place(spec.name(), node, texts(spec.addresses()), where);
+            return new EndpointLocation(spec.name(), node, toStrings(spec.addresses()), where);
         }
     }
 
@@ -147,7 +147,7 @@ public record StatusReply(
         }
     }
 
-    private static List<String> texts(List<IpAddress> addresses) {
+    private static List<String> toStrings(List<IpAddress> addresses) {
         return addresses.stream().map(IpAddress::toString).toList();
     }
 

@@ -51,7 +51,7 @@ public final class RequestSchema {
     }
 
     private static void checkField(JsonNode value, RecordComponent field) {
-        Shape shape = Shape.of(field.getType());
+        JsonType shape = JsonType.of(field.getType());
         if (value.isMissingNode() || value.isNull()) {
             JsonProperty property = field.getAccessor().getAnnotation(JsonProperty.class);
             if (property != null && property.required()) {
@@ -61,7 +61,7 @@ public final class RequestSchema {
             String quoted = field.isAnnotationPresent(Confidential.class) ? "" : abbreviate(value) + " ";
             throw new BadInput(
                     "invalid value " + quoted + "for \"" + field.getName() + "\": expected " + shape.description);
-        } else if (shape == Shape.RECORD) {
+        } else if (shape == JsonType.RECORD) {
             check(value, field.getType());
         }
     }
@@ -78,7 +78,7 @@ public final class RequestSchema {
     }
 
     /** The JSON type required for a record component. */
-    private enum Shape {
+    private enum JsonType {
         STRING("a string"),
         BOOLEAN("true or false"),
         INT("a 32-bit integer"),
@@ -89,11 +89,11 @@ public final class RequestSchema {
 
         private final String description;
 
-        Shape(String description) {
+        JsonType(String description) {
             this.description = description;
         }
 
-        static Shape of(Class<?> type) {
+        static JsonType of(Class<?> type) {
             if (type.isRecord()) {
                 return RECORD;
             }

@@ -48,13 +48,13 @@ public record PublishedChange(List<PublishedPort> added, List<PublishedPort> rem
      */
     public List<PublishedPort> applyTo(String service, List<PublishedPort> before) {
         var after = new ArrayList<>(before);
-        for (PublishedPort gone : removed) {
-            boolean wasPublished = after.removeIf(port -> port.protocol() == gone.protocol()
-                    && port.target() == gone.target()
-                    && (gone.published() == 0 || port.published() == gone.published()));
+        for (PublishedPort removal : removed) {
+            boolean wasPublished = after.removeIf(port -> port.protocol() == removal.protocol()
+                    && port.target() == removal.target()
+                    && (removal.published() == 0 || port.published() == removal.published()));
             if (!wasPublished) {
-                throw new BadInput("service \"" + service + "\" does not publish " + gone + " (published: "
-                        + (before.isEmpty() ? "none" : PublishedPorts.of(before).text()) + ")");
+                throw new BadInput("service \"" + service + "\" does not publish " + removal + " (published: "
+                        + (before.isEmpty() ? "none" : PublishedPorts.of(before).format()) + ")");
             }
         }
         for (PublishedPort port : added) {

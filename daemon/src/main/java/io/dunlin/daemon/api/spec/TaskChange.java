@@ -20,17 +20,17 @@ public record TaskChange(
         @JsonUnwrapped TaskPlacement placement,
         @JsonUnwrapped TaskRollout rollout) {
     /** The empty change, which leaves all task settings unchanged. */
-    public static final TaskChange NONE = placing(TaskPlacement.NONE);
+    public static final TaskChange NONE = ofPlacement(TaskPlacement.NONE);
 
     /** The task specification and the scheduling settings of a service. */
     public record Tasks(TaskSpec spec, Replicas replicas) {}
 
     /** Returns a change that sets only the replica count. */
     public static TaskChange scale(int replicas) {
-        return placing(TaskPlacement.of(replicas));
+        return ofPlacement(TaskPlacement.of(replicas));
     }
 
-    private static TaskChange placing(TaskPlacement placement) {
+    private static TaskChange ofPlacement(TaskPlacement placement) {
         return new TaskChange(TaskWorkload.NONE, TaskInputs.NONE, TaskProcess.NONE, placement, TaskRollout.NONE);
     }
 

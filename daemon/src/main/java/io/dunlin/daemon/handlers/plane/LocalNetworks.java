@@ -91,7 +91,7 @@ public record LocalNetworks(NetworkReconciler reconciler, JoinPolicy participati
     }
 
     private EndpointsReply.Endpoint describeEndpoint(String network, DesiredNetwork.Endpoint desired) {
-        var item = new StateDiff.Item(StateDiff.Kind.ENDPOINT, network, desired.name());
+        var item = new StateDiff.ResourceId(StateDiff.Kind.ENDPOINT, network, desired.name());
         EndpointSpec spec =
                 findAttached(network, desired.name()).map(Endpoint::spec).orElse(desired.spec());
         return EndpointsReply.Endpoint.of(

@@ -60,7 +60,7 @@ final class CachingResolver {
 
     private volatile Upstream last = new Upstream(List.of(), List.of());
     private volatile long checkedNanos;
-    private volatile long silentUntilNanos;
+    private volatile long unresponsiveUntilNanos;
 
     CachingResolver(Upstreams upstreams, SearchDomains search, Background background) {
         this.upstreams = upstreams;
@@ -69,7 +69,7 @@ final class CachingResolver {
         this.nanoClock = upstreams.nanoClock();
         this.cache = new AnswerCache(nanoClock);
         this.checkedNanos = nanoClock.getAsLong() - CONFIG_CHECK_INTERVAL_NANOS;
-        this.silentUntilNanos = nanoClock.getAsLong();
+        this.unresponsiveUntilNanos = nanoClock.getAsLong();
     }
 
     /** Returns a cached response without blocking, or null if the caller must use {@link #resolve}. */
@@ -85,8 +85,8 @@ final class CachingResolver {
             return null;
         }
         boolean isFresh = answer.isFresh(now);
-        boolean areServersSilent = now - silentUntilNanos < 0;
-        if (!isFresh && !areServersSilent) {
+        boolean areServersUnresponsive = now - unresponsiveUntilNanos < 0;
+        if (!isFresh && !areServersUnresponsive) {
             return null;
         }
         if ((!isFresh || answer.isWorthRefreshing(PREFETCH_MIN_HITS, now)) && answer.beginRefresh(RECHECK_NANOS, now)) {
@@ -150,7 +150,7 @@ final class CachingResolver {
 
     private void updateCache(CacheKey question, byte @Nullable [] answer) {
         long now = nanoClock.getAsLong();
-        silentUntilNanos = answer == null ? now + RECHECK_NANOS : now;
+        unresponsiveUntilNanos = answer == null ? now + RECHECK_NANOS : now;
         if (answer == null || isFailure(answer)) {
             return;
         }

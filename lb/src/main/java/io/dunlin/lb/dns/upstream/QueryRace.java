@@ -59,8 +59,8 @@ final class QueryRace implements AutoCloseable {
     private final boolean isStream;
     private final Deque<Attempt> attempts = new ArrayDeque<>();
     private final Set<InetSocketAddress> responded = new HashSet<>();
-    private final Set<InetSocketAddress> silent = new HashSet<>();
-    private byte @Nullable [] refusal;
+    private final Set<InetSocketAddress> unresponsive = new HashSet<>();
+    private byte @Nullable [] errorResponse;
 
     QueryRace(Exchange exchange, RandomGenerator random, LongSupplier nanoClock, byte[] query, boolean isStream) {
         this.exchange = exchange;
@@ -76,13 +76,13 @@ final class QueryRace implements AutoCloseable {
     }
 
     /** Returns the servers that timed out or were unreachable. */
-    Set<InetSocketAddress> silent() {
-        return silent;
+    Set<InetSocketAddress> unresponsive() {
+        return unresponsive;
     }
 
     /** Returns the last SERVFAIL, NOTIMP or REFUSED response, or null if there was none. */
-    byte @Nullable [] refusal() {
-        return refusal;
+    byte @Nullable [] errorResponse() {
+        return errorResponse;
     }
 
     /**
@@ -92,7 +92,7 @@ final class QueryRace implements AutoCloseable {
      * @return false if the server is unreachable
      */
     boolean start(InetSocketAddress server, long timeoutNanos) {
-        silent.add(server);
+        unresponsive.add(server);
         long end = nanoClock.getAsLong() + timeoutNanos;
         Conversation conversation;
         try {
@@ -150,10 +150,10 @@ final class QueryRace implements AutoCloseable {
             }
             end(attempt);
             byte[] answer = attempt.answer;
-            if (answer != null && !isRefusal(answer)) {
+            if (answer != null && !isErrorResponse(answer)) {
                 return answer;
             }
-            refusal = answer == null ? refusal : answer;
+            errorResponse = answer == null ? errorResponse : answer;
             if (attempt.server.equals(latest)) {
                 return null;
             }
@@ -176,7 +176,7 @@ final class QueryRace implements AutoCloseable {
                     continue;
                 }
                 responded.add(attempt.server);
-                silent.remove(attempt.server);
+                unresponsive.remove(attempt.server);
                 byte[] plain = mayBeEdnsError(received) ? Edns.without(attempt.sent) : attempt.sent;
                 if (plain.length == attempt.sent.length) {
                     attempt.answer = isAnswer ? received : null;
@@ -191,7 +191,7 @@ final class QueryRace implements AutoCloseable {
         }
     }
 
-    private static boolean isRefusal(byte[] answer) {
+    private static boolean isErrorResponse(byte[] answer) {
         return switch (DnsHeader.rcode(Memory.of(answer), 0)) {
             case Rcode.SERVFAIL, Rcode.NOTIMP, Rcode.REFUSED -> true;
             default -> false;

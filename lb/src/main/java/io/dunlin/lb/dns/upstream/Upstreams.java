@@ -36,7 +36,7 @@ public final class Upstreams {
     private final Exchange exchange;
     private final RandomGenerator random;
     private final LongSupplier nanoClock;
-    private final Map<InetSocketAddress, Long> silentUntil = new ConcurrentHashMap<>();
+    private final Map<InetSocketAddress, Long> unresponsiveUntil = new ConcurrentHashMap<>();
 
     /**
      * Creates a client for the upstream servers.
@@ -79,10 +79,10 @@ public final class Upstreams {
     byte @Nullable [] ask(byte[] query, boolean isStream, long maxNanos) {
         try (var race = new QueryRace(exchange, random, nanoClock, query, isStream)) {
             byte[] answer = run(race, configs.get(), isStream, maxNanos);
-            race.responded().forEach(silentUntil::remove);
-            race.silent().forEach(server -> silentUntil.put(server, nanoClock.getAsLong() + PENALTY_NANOS));
+            race.responded().forEach(unresponsiveUntil::remove);
+            race.unresponsive().forEach(server -> unresponsiveUntil.put(server, nanoClock.getAsLong() + PENALTY_NANOS));
             if (answer == null) {
-                answer = race.refusal();
+                answer = race.errorResponse();
             }
             if (answer != null) {
                 Question.restore(query, answer);
@@ -93,10 +93,10 @@ public final class Upstreams {
 
     private byte @Nullable [] run(QueryRace race, UpstreamConfig config, boolean isStream, long maxNanos) {
         long begin = nanoClock.getAsLong();
-        long limit = areAllSilent(config) ? Math.min(maxNanos, FAILOVER_DELAY_NANOS) : maxNanos;
+        long limit = areAllUnresponsive(config) ? Math.min(maxNanos, FAILOVER_DELAY_NANOS) : maxNanos;
         long timeout = Math.min(config.timeout().toNanos(), limit);
         long failoverDelay = isStream ? timeout : Math.min(timeout, FAILOVER_DELAY_NANOS);
-        for (int round = 0; round < config.rounds() && race.refusal() == null; round++) {
+        for (int round = 0; round < config.rounds() && race.errorResponse() == null; round++) {
             for (InetSocketAddress server : inOrder(config)) {
                 long left = maxNanos - (nanoClock.getAsLong() - begin);
                 if (left > 0 && race.start(server, Math.min(timeout, left))) {
@@ -123,13 +123,13 @@ public final class Upstreams {
      * Returns whether all servers have recently failed to respond. Queries then fail early, before the client's own
      * timeout.
      */
-    private boolean areAllSilent(UpstreamConfig config) {
+    private boolean areAllUnresponsive(UpstreamConfig config) {
         long now = nanoClock.getAsLong();
-        return config.servers().stream().allMatch(server -> isSilent(server, now));
+        return config.servers().stream().allMatch(server -> isUnresponsive(server, now));
     }
 
-    private boolean isSilent(InetSocketAddress server, long now) {
-        Long until = silentUntil.get(server);
+    private boolean isUnresponsive(InetSocketAddress server, long now) {
+        Long until = unresponsiveUntil.get(server);
         return until != null && now - until < 0;
     }
 
@@ -141,7 +141,7 @@ public final class Upstreams {
             if (server.isUnresolved() || isOwnGateway.test(IpAddress.of(server.getAddress()))) {
                 continue;
             }
-            if (isSilent(server, now)) {
+            if (isUnresponsive(server, now)) {
                 order.add(server);
             } else {
                 order.add(responsive++, server);

@@ -33,7 +33,7 @@ final class BigTcp {
     private final Memory head = Memory.allocate(PacketBatch.HEAD_ROOM);
 
     /** The indexes of the GRO packets selected by the last {@link #gather}. */
-    private final int[] chosen = new int[MAX_IOVECS / 2];
+    private final int[] selected = new int[MAX_IOVECS / 2];
 
     private int count;
 
@@ -45,24 +45,24 @@ final class BigTcp {
      * This may reorder packets across flows, but never within a flow.
      *
      * @param to the index after the last packet for this device
-     * @param pieces receives the iovecs to write, starting with the virtio-net header
+     * @param iovecs receives the iovecs to write, starting with the virtio-net header
      * @return false if there is nothing to merge
      */
-    boolean gather(PacketBatch batch, int first, int to, IovecArray pieces) {
-        if (!isJoinable(batch, first)) {
+    boolean gather(PacketBatch batch, int first, int to, IovecArray iovecs) {
+        if (!isMergeable(batch, first)) {
             return false;
         }
         int headers = Ipv4Header.LENGTH + TcpHeader.headerLength(batch.memory(), batch.transport(first));
-        int payload = choose(batch, first, to, headers);
+        int payload = select(batch, first, to, headers);
         if (headers + payload <= MAX_REGULAR_PACKET) {
             return false;
         }
-        writeHead(batch, first, headers, payload);
-        pieces.clear();
-        pieces.add(head.address(), IP + headers);
+        writeHeaders(batch, first, headers, payload);
+        iovecs.clear();
+        iovecs.add(head.address(), IP + headers);
         for (int k = 0; k < count; k++) {
-            TcpHeader.setFlags(head, TCP, TcpHeader.flags(head, TCP) | flags(batch, chosen[k]));
-            addPayload(batch, chosen[k], headers, pieces);
+            TcpHeader.setFlags(head, TCP, TcpHeader.flags(head, TCP) | flags(batch, selected[k]));
+            addPayload(batch, selected[k], headers, iovecs);
         }
         return true;
     }
@@ -70,7 +70,7 @@ final class BigTcp {
     /** Records that the device accepted the gathered packets. */
     void sent() {
         for (int k = 1; k < count; k++) {
-            sent[chosen[k] / Long.SIZE] |= 1L << chosen[k];
+            sent[selected[k] / Long.SIZE] |= 1L << selected[k];
         }
     }
 
@@ -85,19 +85,19 @@ final class BigTcp {
     }
 
     /** Selects the packets to merge and returns their total payload size in bytes. */
-    private int choose(PacketBatch batch, int first, int to, int headers) {
+    private int select(PacketBatch batch, int first, int to, int headers) {
         int maxPayload = Math.min(MAX_BYTES, (MAX_IOVECS - 1) * batch.segmentSize(first));
         int payload = payload(batch, first, headers);
-        chosen[0] = first;
+        selected[0] = first;
         count = 1;
         for (int i = following(batch, first, to); i < to; i = following(batch, i, to)) {
-            if ((flags(batch, chosen[count - 1]) & TcpHeader.FLAG_FIN) != 0
+            if ((flags(batch, selected[count - 1]) & TcpHeader.FLAG_FIN) != 0
                     || !follows(batch, first, i, headers, payload)
                     || payload + payload(batch, i, headers) > maxPayload) {
                 break;
             }
             payload += payload(batch, i, headers);
-            chosen[count++] = i;
+            selected[count++] = i;
         }
         return payload;
     }
@@ -110,7 +110,7 @@ final class BigTcp {
      * Returns whether the packet is a coalesced TCP/IPv4 packet with DF set. Coalescing guarantees no IP options, valid
      * checksums, and equal-sized segments except for the last.
      */
-    private static boolean isJoinable(PacketBatch batch, int i) {
+    private static boolean isMergeable(PacketBatch batch, int i) {
         return batch.next(i) != PacketBatch.NO_PACKET
                 && batch.protocol(i) == IpProtocol.TCP
                 && IpHeader.version(batch.memory(), batch.start(i)) == 4
@@ -137,7 +137,7 @@ final class BigTcp {
     private static boolean follows(PacketBatch batch, int first, int i, int headers, int before) {
         Memory memory = batch.memory();
         return !batch.isDropped(i)
-                && isJoinable(batch, i)
+                && isMergeable(batch, i)
                 && batch.segmentSize(i) == batch.segmentSize(first)
                 && before % batch.segmentSize(first) == 0
                 && TcpHeader.sequence(memory, batch.transport(i))
@@ -146,7 +146,7 @@ final class BigTcp {
                 && TcpHeader.areAlike(memory, batch.transport(first), batch.transport(i), headers - Ipv4Header.LENGTH);
     }
 
-    private void writeHead(PacketBatch batch, int first, int headers, int payload) {
+    private void writeHeaders(PacketBatch batch, int first, int headers, int payload) {
         batch.memory().copyTo(head, batch.start(first), IP, headers);
         VirtioNetHeader.writeChecksum(head, 0, Ipv4Header.LENGTH, TcpHeader.CHECKSUM);
         VirtioNetHeader.writeGso(head, 0, VirtioNetHeader.GSO_TCPV4, headers, batch.segmentSize(first));
@@ -159,10 +159,10 @@ final class BigTcp {
         TcpHeader.setChecksum(head, TCP, InternetChecksum.partial(sum));
     }
 
-    private static void addPayload(PacketBatch batch, int i, int headers, IovecArray pieces) {
-        pieces.add(batch.address(i) + headers, batch.length(i) - headers);
+    private static void addPayload(PacketBatch batch, int i, int headers, IovecArray iovecs) {
+        iovecs.add(batch.address(i) + headers, batch.length(i) - headers);
         for (int part = batch.next(i); part != PacketBatch.NO_PACKET; part = batch.next(part)) {
-            pieces.add(batch.address(part), batch.length(part));
+            iovecs.add(batch.address(part), batch.length(part));
         }
     }
 }

@@ -16,9 +16,9 @@ final class DatagramSender {
     private static final int MAX_BYTES = 65_507;
 
     /** A segment needs one iovec for its headers and one for its payload. */
-    private static final int PIECES_PER_DATAGRAM = 2;
+    private static final int IOVECS_PER_DATAGRAM = 2;
 
-    private static final int PIECES = 2048;
+    private static final int MAX_IOVECS = 2048;
 
     /** The sendmmsg system call, which tests can replace. */
     interface Call {
@@ -37,10 +37,10 @@ final class DatagramSender {
 
     // The messages queued for the next sendmmsg call. More datagrams may still be appended to the last message.
     private int count;
-    private final int[] firstPiece = new int[MessageArray.CAPACITY + 1];
+    private final int[] firstIovec = new int[MessageArray.CAPACITY + 1];
     private final int[] datagrams = new int[MessageArray.CAPACITY];
     /** The index of the packet to which each iovec belongs. */
-    private final int[] packetOf = new int[PIECES];
+    private final int[] packetOf = new int[MAX_IOVECS];
 
     // The state of the sendmmsg message that is currently being filled.
     private boolean mayGrow;
@@ -62,7 +62,7 @@ final class DatagramSender {
     DatagramSender(int family, int port, boolean segmenting, KernelRelease kernel, Call call) {
         this.maxDatagrams = kernel.mostDatagrams();
         this.call = call;
-        this.messages = new MessageArray(family, port, PIECES);
+        this.messages = new MessageArray(family, port, MAX_IOVECS);
         this.segmenting = segmenting;
     }
 
@@ -79,7 +79,7 @@ final class DatagramSender {
     private void reset() {
         count = 0;
         mayGrow = false;
-        messages.pieces.clear();
+        messages.iovecs.clear();
     }
 
     /**
@@ -89,7 +89,7 @@ final class DatagramSender {
     void add(PacketBatch batch, int index) {
         if (!batch.isCut(index)) {
             addDatagram(batch, index, batch.length(index));
-            addPiece(index, batch.address(index), batch.length(index));
+            addIovec(index, batch.address(index), batch.length(index));
             return;
         }
         long memory = batch.memory().address();
@@ -109,8 +109,8 @@ final class DatagramSender {
         while (k < segments) {
             int end = k + addDatagrams(batch, index, k, headBytes + batch.bodyLength(index, k));
             for (; k < end; k++) {
-                addPiece(index, memory + batch.head(index, k), headBytes);
-                addPiece(index, memory + batch.body(index, k), batch.bodyLength(index, k));
+                addIovec(index, memory + batch.head(index, k), headBytes);
+                addIovec(index, memory + batch.body(index, k), batch.bodyLength(index, k));
             }
         }
     }
@@ -120,7 +120,7 @@ final class DatagramSender {
         while (k < batch.segments(index)) {
             int length = batch.datagramLength(index, k);
             int added = addDatagrams(batch, index, k, length);
-            extendPiece(index, batch.memory().address() + batch.datagram(index, k), added * length);
+            extendIovec(index, batch.memory().address() + batch.datagram(index, k), added * length);
             k += added;
         }
     }
@@ -138,24 +138,24 @@ final class DatagramSender {
             return 1;
         }
         int fitting = Math.min(maxDatagrams - datagrams[count - 1], (MAX_BYTES - bytes) / length);
-        fitting = Math.min(fitting, messages.pieces.remaining() / PIECES_PER_DATAGRAM - 1);
+        fitting = Math.min(fitting, messages.iovecs.remaining() / IOVECS_PER_DATAGRAM - 1);
         int more = Math.max(0, Math.min(fitting, batch.segments(index) - k - 2));
         datagrams[count - 1] += more;
         bytes += more * length;
         return 1 + more;
     }
 
-    private void addPiece(int index, long address, int length) {
-        packetOf[messages.pieces.count()] = index;
-        messages.pieces.add(address, length);
+    private void addIovec(int index, long address, int length) {
+        packetOf[messages.iovecs.count()] = index;
+        messages.iovecs.add(address, length);
     }
 
     /** Extends the last iovec if possible, because the kernel copies one long iovec faster than many short ones. */
-    private void extendPiece(int index, long address, int length) {
-        int last = messages.pieces.count() - 1;
-        boolean isOwn = last >= firstPiece[count - 1] && packetOf[last] == index;
-        if (!isOwn || !messages.pieces.extendLast(address, length)) {
-            addPiece(index, address, length);
+    private void extendIovec(int index, long address, int length) {
+        int last = messages.iovecs.count() - 1;
+        boolean isOwn = last >= firstIovec[count - 1] && packetOf[last] == index;
+        if (!isOwn || !messages.iovecs.extendLast(address, length)) {
+            addIovec(index, address, length);
         }
     }
 
@@ -165,12 +165,12 @@ final class DatagramSender {
      */
     private void addDatagram(PacketBatch batch, int index, int length) {
         if (!mayGrow || !fitsLast(batch, index, length)) {
-            endLast();
-            if (count == MessageArray.CAPACITY || messages.pieces.remaining() < PIECES_PER_DATAGRAM) {
+            finishMessage();
+            if (count == MessageArray.CAPACITY || messages.iovecs.remaining() < IOVECS_PER_DATAGRAM) {
                 flush(batch);
             }
             messages.setPeer(count, batch.peerHigh(index), batch.peerLow(index), batch.peerPort(index));
-            firstPiece[count] = messages.pieces.count();
+            firstIovec[count] = messages.iovecs.count();
             datagrams[count] = 0;
             count++;
             size = length;
@@ -186,12 +186,12 @@ final class DatagramSender {
     }
 
     private boolean fitsLast(PacketBatch batch, int index, int length) {
-        int peerOf = packetOf[firstPiece[count - 1]];
+        int peerOf = packetOf[firstIovec[count - 1]];
         return length <= size
                 && length > 0 // UDP_SEGMENT cannot produce an empty datagram
                 && datagrams[count - 1] < maxDatagrams
                 && bytes + length <= MAX_BYTES
-                && messages.pieces.remaining() >= PIECES_PER_DATAGRAM
+                && messages.iovecs.remaining() >= IOVECS_PER_DATAGRAM
                 && batch.peerLow(index) == batch.peerLow(peerOf)
                 && batch.peerHigh(index) == batch.peerHigh(peerOf)
                 && batch.peerPort(index) == batch.peerPort(peerOf)
@@ -199,12 +199,12 @@ final class DatagramSender {
     }
 
     /** Finalizes the last message once all its iovecs have been added. */
-    private void endLast() {
+    private void finishMessage() {
         if (count > 0) {
             int last = count - 1;
-            messages.setPieces(last, firstPiece[last], messages.pieces.count() - firstPiece[last]);
+            messages.setIovecs(last, firstIovec[last], messages.iovecs.count() - firstIovec[last]);
             messages.setControl(last, datagrams[last] > 1 ? size : 0, ecn);
-            firstPiece[count] = messages.pieces.count();
+            firstIovec[count] = messages.iovecs.count();
         }
     }
 
@@ -214,17 +214,17 @@ final class DatagramSender {
      * the device may have drained the buffer in the meantime. Packets that still do not fit are dropped.
      */
     void flush(PacketBatch batch) {
-        endLast();
-        boolean triedAgain = false;
+        finishMessage();
+        boolean retried = false;
         int at = 0;
         while (at < count) {
             int sent = send(at, count - at);
             if (sent > 0) {
                 at += sent;
-            } else if (isFull(-sent) && !triedAgain) {
-                triedAgain = true;
+            } else if (isFull(-sent) && !retried) {
+                retried = true;
             } else {
-                refused(batch, at, -sent);
+                handleSendError(batch, at, -sent);
                 at++;
             }
         }
@@ -240,55 +240,55 @@ final class DatagramSender {
         return sent;
     }
 
-    private void refused(PacketBatch batch, int message, int errno) {
+    private void handleSendError(PacketBatch batch, int message, int errno) {
         boolean mayBeGsoError = errno == Errno.EIO || errno == Errno.EINVAL || errno == Errno.EMSGSIZE;
         if (datagrams[message] > 1 && mayBeGsoError) {
             if (errno == Errno.EIO) {
-                int index = packetOf[firstPiece[message]];
+                int index = packetOf[firstIovec[message]];
                 nonGsoPeers.add(batch.peerHigh(index), batch.peerLow(index));
             }
-            sendOneByOne(batch, message);
+            sendIndividually(batch, message);
             return;
         }
-        for (int piece = firstPiece[message]; piece < firstPiece[message + 1]; piece++) {
-            batch.drop(packetOf[piece], dropReason(errno));
+        for (int iovec = firstIovec[message]; iovec < firstIovec[message + 1]; iovec++) {
+            batch.drop(packetOf[iovec], dropReason(errno));
         }
     }
 
     /** Sends a message's datagrams individually, to find out which of them the kernel rejects. */
-    private void sendOneByOne(PacketBatch batch, int message) {
-        messages.setControl(message, 0, batch.ecn(packetOf[firstPiece[message]]));
-        int end = firstPiece[message + 1];
-        int piece = firstPiece[message];
-        while (piece < end) {
-            int index = packetOf[piece];
+    private void sendIndividually(PacketBatch batch, int message) {
+        messages.setControl(message, 0, batch.ecn(packetOf[firstIovec[message]]));
+        int end = firstIovec[message + 1];
+        int iovec = firstIovec[message];
+        while (iovec < end) {
+            int index = packetOf[iovec];
             if (batch.isSideBySide(index)) {
-                sendPieceOneByOne(batch, message, piece);
-                piece++;
+                sendIovecIndividually(batch, message, iovec);
+                iovec++;
                 continue;
             }
-            int count = batch.isCut(index) ? PIECES_PER_DATAGRAM : 1;
-            messages.setPieces(message, piece, count);
-            dropIfRefused(batch, index, send(message, 1));
-            piece += count;
+            int count = batch.isCut(index) ? IOVECS_PER_DATAGRAM : 1;
+            messages.setIovecs(message, iovec, count);
+            dropIfRejected(batch, index, send(message, 1));
+            iovec += count;
         }
     }
 
     /** Sends the datagrams of one contiguous iovec individually. */
-    private void sendPieceOneByOne(PacketBatch batch, int message, int piece) {
-        long at = messages.pieces.base(piece);
-        long end = at + messages.pieces.length(piece);
-        int stride = batch.datagramLength(packetOf[piece], 0);
-        messages.setPieces(message, piece, 1);
+    private void sendIovecIndividually(PacketBatch batch, int message, int iovec) {
+        long at = messages.iovecs.base(iovec);
+        long end = at + messages.iovecs.length(iovec);
+        int stride = batch.datagramLength(packetOf[iovec], 0);
+        messages.setIovecs(message, iovec, 1);
         while (at < end) {
             int length = (int) Math.min(stride, end - at);
-            messages.pieces.set(piece, at, length);
-            dropIfRefused(batch, packetOf[piece], send(message, 1));
+            messages.iovecs.set(iovec, at, length);
+            dropIfRejected(batch, packetOf[iovec], send(message, 1));
             at += length;
         }
     }
 
-    private static void dropIfRefused(PacketBatch batch, int index, int sent) {
+    private static void dropIfRejected(PacketBatch batch, int index, int sent) {
         if (sent < 0) {
             batch.drop(index, dropReason(-sent));
         }

@@ -177,12 +177,12 @@ public final class EpollPoller implements Poller {
     @Override
     public int poll(long timeoutNanos) throws IOException {
         readyCount = 0;
-        boolean raised = phase == RAISED && takeRaise();
+        boolean raised = phase == RAISED && consumeWakeup();
         pollMemorySources();
         int milliseconds = raised || readyCount > 0 ? 0 : milliseconds(timeoutNanos);
         boolean waiting = milliseconds != 0 && PHASE.compareAndSet(this, RUNNING, WAITING);
         int count = EpollCalls.await(state, epoll, events.address(), MAX_EVENTS, waiting ? milliseconds : 0);
-        if (milliseconds != 0 && takeRaise()) {
+        if (milliseconds != 0 && consumeWakeup()) {
             // this cannot report a source twice, because the poll only blocks if the first check found no ready source
             pollMemorySources();
         }
@@ -204,7 +204,7 @@ public final class EpollPoller implements Poller {
      * Resets the poller to RUNNING and returns whether a wakeup was pending. Data published before the corresponding
      * {@link #raise} call is visible afterwards.
      */
-    private boolean takeRaise() {
+    private boolean consumeWakeup() {
         return (int) PHASE.getAndSet(this, RUNNING) == RAISED;
     }
 

@@ -58,10 +58,10 @@ final class FileCalls {
     /**
      * Calls writev(2).
      *
-     * @param pieces the address of {@code count} iovec structures, as stored by {@link IovecArray}
+     * @param iovecs the address of {@code count} iovec structures, as stored by {@link IovecArray}
      */
-    static int writev(CallState state, int descriptor, long pieces, int count) {
-        return WRITEV.callOnHotPath(state, descriptor, pieces, count, 0, 0);
+    static int writev(CallState state, int descriptor, long iovecs, int count) {
+        return WRITEV.callOnHotPath(state, descriptor, iovecs, count, 0, 0);
     }
 
     static int ioctl(CallState state, int descriptor, long request, MemorySegment argument) {

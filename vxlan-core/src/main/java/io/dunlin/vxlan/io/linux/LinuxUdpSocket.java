@@ -251,13 +251,13 @@ public final class LinuxUdpSocket implements UdpBatchSocket {
         int largest = 1;
         for (int i = 0; i < count; i++) {
             largest = Math.max(largest, incoming.received(first + i));
-            take(first + i, batch);
+            appendReceived(first + i, batch);
         }
         lastLargest = largest;
         return count;
     }
 
-    private void take(int message, PacketBatch batch) {
+    private void appendReceived(int message, PacketBatch batch) {
         int bytes = incoming.received(message);
         int size = incoming.receivedSegmentSize(message);
         tally.received(bytes);
@@ -305,7 +305,7 @@ public final class LinuxUdpSocket implements UdpBatchSocket {
         int used = spread.used();
         long small = 0;
         int bytes = 0;
-        boolean isForOwnPorts = false;
+        boolean hasExplicitPeerPort = false;
         for (int i = from; i < to; i++) {
             if (batch.isDropped(i)) {
                 continue;
@@ -313,7 +313,7 @@ public final class LinuxUdpSocket implements UdpBatchSocket {
             if (IpAddress.isIpv4(batch.peerHigh(i), batch.peerLow(i)) != (family == SocketCalls.AF_INET)) {
                 batch.drop(i, DropReason.UNDERLAY_UNREACHABLE);
             } else if (batch.peerPort(i) != 0) {
-                isForOwnPorts = true;
+                hasExplicitPeerPort = true;
             } else {
                 int socket = PortSpread.socketOf(batch.flow(i), used);
                 pendingSockets[socket / Long.SIZE] |= 1L << socket;
@@ -321,8 +321,8 @@ public final class LinuxUdpSocket implements UdpBatchSocket {
                 bytes += batch.length(i);
             }
         }
-        if (isForOwnPorts) {
-            sendToOwnPorts(batch, from, to);
+        if (hasExplicitPeerPort) {
+            sendToExplicitPorts(batch, from, to);
         }
         for (int word = 0; word < pendingSockets.length; word++) {
             for (; pendingSockets[word] != 0; pendingSockets[word] &= pendingSockets[word] - 1) {
@@ -342,7 +342,7 @@ public final class LinuxUdpSocket implements UdpBatchSocket {
         sender.flush(batch);
     }
 
-    private void sendToOwnPorts(PacketBatch batch, int from, int to) {
+    private void sendToExplicitPorts(PacketBatch batch, int from, int to) {
         sender.begin(receiving);
         for (int i = from; i < to; i++) {
             if (!batch.isDropped(i) && batch.peerPort(i) != 0) {

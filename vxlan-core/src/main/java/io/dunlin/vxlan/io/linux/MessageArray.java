@@ -55,19 +55,19 @@ final class MessageArray {
     private int readyBufferSize;
 
     /** The iovecs that the messages refer to. */
-    final IovecArray pieces;
+    final IovecArray iovecs;
 
     /**
      * Allocates and initializes the mmsghdr array.
      *
      * @param family the address family of all socket addresses
      * @param port the default port, which {@link #setPeer} can override
-     * @param pieces the number of iovecs to allocate
+     * @param iovecs the number of iovecs to allocate
      */
-    MessageArray(int family, int port, int pieces) {
+    MessageArray(int family, int port, int iovecs) {
         this.family = family;
         this.port = port;
-        this.pieces = new IovecArray(pieces);
+        this.iovecs = new IovecArray(iovecs);
         for (int i = 0; i < CAPACITY; i++) {
             int header = i * HEADER_SIZE;
             memory.hostI64(header + NAME, memory.address() + name(i));
@@ -83,8 +83,8 @@ final class MessageArray {
     }
 
     /** Assigns {@code count} iovecs, starting at index {@code from}, to message {@code index}. */
-    void setPieces(int index, int from, int count) {
-        memory.hostI64(index * HEADER_SIZE + IOVEC, pieces.address(from));
+    void setIovecs(int index, int from, int count) {
+        memory.hostI64(index * HEADER_SIZE + IOVEC, iovecs.address(from));
         memory.hostI64(index * HEADER_SIZE + IOVEC_COUNT, count);
     }
 
@@ -141,8 +141,8 @@ final class MessageArray {
             ready = 0;
         }
         while (ready < messages) {
-            pieces.set(ready, batch.memory().address() + batch.slotStart(slot + ready), batch.room());
-            setPieces(ready, ready, 1);
+            iovecs.set(ready, batch.memory().address() + batch.slotStart(slot + ready), batch.room());
+            setIovecs(ready, ready, 1);
             resetLengths(ready++);
         }
     }

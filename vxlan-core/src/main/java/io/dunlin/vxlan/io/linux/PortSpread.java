@@ -20,7 +20,7 @@ final class PortSpread {
      * The net number of worker votes needed to switch between using all source ports and sharing a few. Collecting them
      * takes about 0.1 seconds at full load.
      */
-    private static final int MAJORITY = 16;
+    private static final int VOTE_THRESHOLD = 16;
 
     /** The number of bytes of bulk traffic that cost about as much as one system call. */
     private static final int BYTES_PER_CALL = 4096;
@@ -87,9 +87,9 @@ final class PortSpread {
         boolean isShared = used == sharedPorts;
         int vote = savedCalls * (isShared ? KEEP_SHARING_RATIO : START_SHARING_RATIO) >= cost ? 1 : -1;
         int before = votes.get();
-        int after = Math.clamp((long) before + vote, 0, MAJORITY);
+        int after = Math.clamp((long) before + vote, 0, VOTE_THRESHOLD);
         // If another worker voted concurrently, this vote is simply discarded.
-        if (votes.compareAndSet(before, after) && after % MAJORITY == 0) {
+        if (votes.compareAndSet(before, after) && after % VOTE_THRESHOLD == 0) {
             used = after == 0 ? ports : sharedPorts;
         }
     }

@@ -54,8 +54,8 @@ public final class SctpSocket implements Pollable, AutoCloseable {
         /** Prepares a single message of the given length. */
         MessageArray messages(boolean isIpv4, int length) {
             MessageArray messages = isIpv4 ? ipv4 : ipv6;
-            messages.pieces.set(0, memory.address(), length);
-            messages.setPieces(0, 0, 1);
+            messages.iovecs.set(0, memory.address(), length);
+            messages.setIovecs(0, 0, 1);
             return messages;
         }
     }

@@ -58,12 +58,12 @@ public final class TunBuilder {
     private boolean isDown;
 
     TunBuilder(String name) {
-        boolean legal = !name.isEmpty() && name.length() <= MAX_NAME && !name.equals(".") && !name.equals("..");
+        boolean isValid = !name.isEmpty() && name.length() <= MAX_NAME && !name.equals(".") && !name.equals("..");
         for (int i = 0; i < name.length(); i++) {
             char c = name.charAt(i);
-            legal &= c > ' ' && c < 127 && c != '/' && c != ':' && c != '%';
+            isValid &= c > ' ' && c < 127 && c != '/' && c != ':' && c != '%';
         }
-        if (!legal) {
+        if (!isValid) {
             throw new IllegalArgumentException("invalid device name \"" + name + "\": expected 1 to " + MAX_NAME
                     + " printable ASCII characters other than space, '/', ':' and '%'");
         }

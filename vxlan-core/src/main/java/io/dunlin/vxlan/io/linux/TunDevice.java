@@ -119,14 +119,14 @@ public final class TunDevice implements PacketDevice {
             NetworkNamespace namespace,
             boolean headers,
             Offloads offloads,
-            boolean takesBig) {
+            boolean supportsBigTcp) {
         this.descriptor = descriptor;
         this.createdAs = createdAs;
         this.name = name;
         this.namespace = namespace;
         this.headers = headers;
         this.offloads = offloads;
-        this.writer = new TunWriter(headers, takesBig);
+        this.writer = new TunWriter(headers, supportsBigTcp);
     }
 
     /**
@@ -177,9 +177,10 @@ public final class TunDevice implements PacketDevice {
             request.setString(0, createAs);
             request.set(JAVA_SHORT, IFREQ_FLAGS, (short) (kind | (headers ? IFF_VNET_HDR : 0)));
             LinuxException.check(FileCalls.ioctl(state, descriptor, TUNSETIFF, request), "TUNSETIFF", createAs);
-            Offloads got = headers ? enableOffloads(state, descriptor, requested) : Offloads.NONE;
-            boolean takesBig = got != Offloads.NONE && KernelRelease.here().isAtLeast(6, 3);
-            return new TunDevice(descriptor, request.getString(0), name, namespace, headers, got, takesBig);
+            Offloads enabled = headers ? enableOffloads(state, descriptor, requested) : Offloads.NONE;
+            boolean supportsBigTcp =
+                    enabled != Offloads.NONE && KernelRelease.here().isAtLeast(6, 3);
+            return new TunDevice(descriptor, request.getString(0), name, namespace, headers, enabled, supportsBigTcp);
         } catch (Throwable t) {
             FileCalls.close(descriptor);
             throw t;
@@ -198,10 +199,10 @@ public final class TunDevice implements PacketDevice {
      * Returns two back-to-back devices like {@link #cable()}, optionally with BIG TCP so that JIT warm-up covers that
      * path.
      *
-     * @param takesBig whether coalesced packets are merged into packets larger than 64 KiB, as on Linux 6.3 and later;
+     * @param supportsBigTcp whether coalesced packets are merged into packets larger than 64 KiB, as on Linux 6.3 and later;
      *     the receiving batch truncates them
      */
-    public static List<TunDevice> cable(boolean takesBig) throws LinuxException {
+    public static List<TunDevice> cable(boolean supportsBigTcp) throws LinuxException {
         var sockets = new int[2];
         int type = SocketCalls.SOCK_DGRAM | SocketCalls.SOCK_NONBLOCK | SocketCalls.SOCK_CLOEXEC;
         LinuxException.check(
@@ -211,8 +212,8 @@ public final class TunDevice implements PacketDevice {
         }
         NetworkNamespace here = NetworkNamespace.current();
         return List.of(
-                new TunDevice(sockets[0], "cable0", "cable0", here, true, Offloads.TCP_AND_UDP, takesBig),
-                new TunDevice(sockets[1], "cable1", "cable1", here, true, Offloads.TCP_AND_UDP, takesBig));
+                new TunDevice(sockets[0], "cable0", "cable0", here, true, Offloads.TCP_AND_UDP, supportsBigTcp),
+                new TunDevice(sockets[1], "cable1", "cable1", here, true, Offloads.TCP_AND_UDP, supportsBigTcp));
     }
 
     private static boolean hasVnetHeaders(CallState state, int descriptor) {

@@ -21,9 +21,9 @@ final class TunWriter {
 
     private final CallState state = new CallState();
     private final boolean headers;
-    private final boolean takesBig;
-    private final BigTcp big = new BigTcp();
-    private final IovecArray pieces = new IovecArray(BigTcp.MAX_IOVECS);
+    private final boolean supportsBigTcp;
+    private final BigTcp bigTcp = new BigTcp();
+    private final IovecArray iovecs = new IovecArray(BigTcp.MAX_IOVECS);
 
     /** An all-zero virtio-net header, for segments that have no headroom for their own. */
     private final Memory plainHeader = Memory.allocate(VirtioNetHeader.LENGTH);
@@ -35,11 +35,11 @@ final class TunWriter {
      * Creates a writer for one TUN queue.
      *
      * @param headers whether each packet is preceded by a {@link VirtioNetHeader}
-     * @param takesBig whether the kernel accepts {@link BigTcp} packets
+     * @param supportsBigTcp whether the kernel accepts {@link BigTcp} packets
      */
-    TunWriter(boolean headers, boolean takesBig) {
+    TunWriter(boolean headers, boolean supportsBigTcp) {
         this.headers = headers;
-        this.takesBig = takesBig;
+        this.supportsBigTcp = supportsBigTcp;
     }
 
     /** Writes the packets, and marks those that the device rejects as dropped. */
@@ -49,7 +49,7 @@ final class TunWriter {
             if (!batch.isDropped(i) && !batch.isPart(i)) {
                 if (batch.isCut(i)) {
                     sendSegments(batch, i);
-                } else if (!sendBig(batch, i, to)) {
+                } else if (!sendBigTcp(batch, i, to)) {
                     send(batch, i);
                 }
             }
@@ -60,22 +60,22 @@ final class TunWriter {
      * Tries to send the packet as part of a BIG TCP packet, and returns whether it has been sent. The kernel rejects a
      * BIG TCP packet if it cannot allocate high-order pages.
      */
-    private boolean sendBig(PacketBatch batch, int i, int to) {
-        if (big.hasSent(i)) {
+    private boolean sendBigTcp(PacketBatch batch, int i, int to) {
+        if (bigTcp.hasSent(i)) {
             return true;
         }
-        if (!takesBig || !big.gather(batch, i, to, pieces)) {
+        if (!supportsBigTcp || !bigTcp.gather(batch, i, to, iovecs)) {
             return false;
         }
         if (backoff > 0) {
             backoff--;
             return false;
         }
-        if (writePieces() < 0) {
+        if (writeIovecs() < 0) {
             backoff = BIG_TCP_BACKOFF;
             return false;
         }
-        big.sent();
+        bigTcp.sent();
         return true;
     }
 
@@ -89,11 +89,11 @@ final class TunWriter {
                 result = FileCalls.write(state, descriptor, batch.address(i), batch.length(i));
             } while (result == -Errno.EINTR);
         } else {
-            pieces.clear();
+            iovecs.clear();
             for (int part = i; part != PacketBatch.NO_PACKET; part = batch.next(part)) {
-                pieces.add(batch.address(part), batch.length(part));
+                iovecs.add(batch.address(part), batch.length(part));
             }
-            result = writePieces();
+            result = writeIovecs();
         }
         if (headers) {
             batch.strip(i, VirtioNetHeader.LENGTH);
@@ -131,13 +131,13 @@ final class TunWriter {
     private void sendSegments(PacketBatch batch, int i) {
         long memory = batch.memory().address();
         for (int k = 0; k < batch.segments(i); k++) {
-            pieces.clear();
+            iovecs.clear();
             if (headers) {
-                pieces.add(plainHeader.address(), VirtioNetHeader.LENGTH);
+                iovecs.add(plainHeader.address(), VirtioNetHeader.LENGTH);
             }
-            pieces.add(memory + batch.head(i, k), batch.headLength(i));
-            pieces.add(memory + batch.body(i, k), batch.bodyLength(i, k));
-            int result = writePieces();
+            iovecs.add(memory + batch.head(i, k), batch.headLength(i));
+            iovecs.add(memory + batch.body(i, k), batch.bodyLength(i, k));
+            int result = writeIovecs();
             if (result < 0) {
                 batch.drop(i, dropReason(-result));
                 return;
@@ -145,10 +145,10 @@ final class TunWriter {
         }
     }
 
-    private int writePieces() {
+    private int writeIovecs() {
         int result;
         do {
-            result = FileCalls.writev(state, descriptor, pieces.address(0), pieces.count());
+            result = FileCalls.writev(state, descriptor, iovecs.address(0), iovecs.count());
         } while (result == -Errno.EINTR);
         return result;
     }

@@ -62,7 +62,7 @@ final class UdpDescriptors {
      * fail once; {@link LibcFunction#callOnHotPath} then retries.
      */
     static int openSending(CallState state, IpAddress address, SourcePorts ports) throws LinuxException {
-        int socket = openAtAny(state, address, ports);
+        int socket = openOnFreePort(state, address, ports);
         try {
             enlargeBuffer(state, socket, SO_SNDBUFFORCE, SO_SNDBUF);
             if (address.isIpv4()) {
@@ -130,7 +130,7 @@ final class UdpDescriptors {
         set(state, socket, SOL_SOCKET, SO_REUSEPORT, 1, text);
     }
 
-    private static int openAtAny(CallState state, IpAddress address, SourcePorts ports) throws LinuxException {
+    private static int openOnFreePort(CallState state, IpAddress address, SourcePorts ports) throws LinuxException {
         while (true) {
             int port = ports.next();
             try {

@@ -13,7 +13,7 @@ import io.dunlin.vxlan.wire.VxlanHeader;
  * SKB_GSO_UDP_L4).
  */
 final class UnsegmentedFrame {
-    private static final int BEFORE_IP = VxlanHeader.LENGTH + EthernetHeader.LENGTH;
+    private static final int IP_OFFSET = VxlanHeader.LENGTH + EthernetHeader.LENGTH;
 
     private UnsegmentedFrame() {}
 
@@ -22,8 +22,8 @@ final class UnsegmentedFrame {
      * field.
      */
     static boolean is(Memory memory, int at, int bytes) {
-        int ip = at + BEFORE_IP;
-        int packet = bytes - BEFORE_IP;
+        int ip = at + IP_OFFSET;
+        int packet = bytes - IP_OFFSET;
         return packet >= Ipv6Header.LENGTH
                 && (VxlanHeader.flags(memory, at) & VxlanHeader.FLAG_VNI) != 0
                 && switch (EthernetHeader.type(memory, at + VxlanHeader.LENGTH)) {

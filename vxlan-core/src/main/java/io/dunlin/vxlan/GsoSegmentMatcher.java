@@ -16,8 +16,8 @@ import io.dunlin.vxlan.wire.UdpHeader;
  *
  * <p>Not thread-safe. Does not allocate.
  */
-final class SegmentTrain {
-    private static final int BEFORE_IP = VxlanEncap.OVERHEAD;
+final class GsoSegmentMatcher {
+    private static final int IP_OFFSET = VxlanEncap.OVERHEAD;
     private static final int NO_CHECKSUM = 0;
 
     /**
@@ -44,11 +44,11 @@ final class SegmentTrain {
         int ip = batch.start(leader) - headers;
         int ipHeader = batch.transport(leader) - ip;
         boolean isTcp = batch.protocol(leader) == IpProtocol.TCP;
-        int end = endOfSameLengthAndOrigin(batch, leader, BEFORE_IP + headers + batch.length(leader), limit);
+        int end = endOfSameLengthAndOrigin(batch, leader, IP_OFFSET + headers + batch.length(leader), limit);
         if (end == leader + 1) {
             return end;
         }
-        loadPattern(batch.memory(), ip - BEFORE_IP, BEFORE_IP + headers);
+        loadPattern(batch.memory(), ip - IP_OFFSET, IP_OFFSET + headers);
         // The JIT compiles several short loops sooner and better than one long loop.
         if (ipHeader == Ipv4Header.LENGTH) {
             ignore(Ipv4Header.IDENTIFICATION);
@@ -59,10 +59,10 @@ final class SegmentTrain {
             ignore(ipHeader + TcpHeader.SEQUENCE);
             ignore(ipHeader + TcpHeader.SEQUENCE + Short.BYTES);
             ignore(ipHeader + TcpHeader.CHECKSUM);
-            end = endOfSequence(batch, leader, BEFORE_IP + ipHeader, end);
+            end = endOfSequence(batch, leader, IP_OFFSET + ipHeader, end);
         } else {
             ignore(ipHeader + UdpHeader.CHECKSUM);
-            end = endOfChecksummed(batch, leader, BEFORE_IP + ipHeader, end);
+            end = endOfChecksummed(batch, leader, IP_OFFSET + ipHeader, end);
         }
         end = endOfPattern(batch, leader, end);
         return batch.isOpened(leader) ? end : endOfValidChecksums(batch, leader, ip, end);
@@ -101,7 +101,7 @@ final class SegmentTrain {
 
     /** Excludes a 16-bit field from the header comparison. The offset is relative to the IP header and must be even. */
     private void ignore(int offset) {
-        int at = BEFORE_IP + offset;
+        int at = IP_OFFSET + offset;
         mask[at / Long.BYTES] &= ~(0xffff_0000_0000_0000L >>> at % Long.BYTES * Byte.SIZE);
     }
 
@@ -116,7 +116,7 @@ final class SegmentTrain {
         int sum = first + memory.u16(leaderIp + Ipv4Header.CHECKSUM);
         int counting = (Ipv4Header.fragment(memory, leaderIp) & Ipv4Header.DONT_FRAGMENT) == 0 ? 0xffff : 0;
         for (int i = leader + 1; i < limit; i++) {
-            int ip = batch.start(i) + BEFORE_IP;
+            int ip = batch.start(i) + IP_OFFSET;
             int identification = Ipv4Header.identification(memory, ip);
             if ((identification - first - (i - leader) & counting) != 0
                     || (identification + memory.u16(ip + Ipv4Header.CHECKSUM) - sum) % 0xffff != 0) {
@@ -147,13 +147,13 @@ final class SegmentTrain {
 
     private int endOfPattern(PacketBatch batch, int leader, int limit) {
         int i = leader + 1;
-        while (i < limit && repeats(batch.memory(), batch.start(i))) {
+        while (i < limit && matchesPattern(batch.memory(), batch.start(i))) {
             i++;
         }
         return i;
     }
 
-    private boolean repeats(Memory memory, int at) {
+    private boolean matchesPattern(Memory memory, int at) {
         long differences = 0;
         for (int w = 0; w < words; w++) {
             differences |= (memory.i64(at + w * Long.BYTES) ^ pattern[w]) & mask[w];
@@ -163,7 +163,7 @@ final class SegmentTrain {
 
     private static int endOfValidChecksums(PacketBatch batch, int leader, int leaderIp, int limit) {
         Memory memory = batch.memory();
-        int before = BEFORE_IP + batch.transport(leader) - leaderIp;
+        int before = IP_OFFSET + batch.transport(leader) - leaderIp;
         int bytes = batch.start(leader) + batch.length(leader) - batch.transport(leader);
         long pseudoHeader = InternetChecksum.pseudoHeader(memory, leaderIp, batch.protocol(leader), bytes);
         int i = leader + 1;

@@ -12,7 +12,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Parses {@linkplain PublishedPort published ports} in the short and long syntax of Docker's {@code --publish}. */
-final class PublishedPortReader {
+final class PublishedPortParser {
     private static final String RANGE = "\\d{1,5}(?:-\\d{1,5})?";
     private static final String ADDRESS = "(?:(?<address>\\d+(?:\\.\\d+){3}|\\[[\\da-fA-F:.]+]):)?";
 
@@ -26,7 +26,7 @@ final class PublishedPortReader {
     private final String text;
     private PortOptions options = PortOptions.DEFAULT;
 
-    PublishedPortReader(String text) {
+    PublishedPortParser(String text) {
         this.text = text;
     }
 
@@ -104,11 +104,12 @@ final class PublishedPortReader {
             throw invalid(from.length + " published ports for " + to.length
                     + " target ports: the ranges must have the same length");
         }
-        IpAddress at = address == null ? null : address(address);
+        IpAddress hostAddress = address == null ? null : address(address);
         int number = protocol(protocol);
         boolean isOnHost = isOnHost(mode);
         return IntStream.range(0, to.length)
-                .mapToObj(i -> new PublishedPort(number, at, from == null ? 0 : from[i], to[i], isOnHost, options))
+                .mapToObj(i ->
+                        new PublishedPort(number, hostAddress, from == null ? 0 : from[i], to[i], isOnHost, options))
                 .toList();
     }
 

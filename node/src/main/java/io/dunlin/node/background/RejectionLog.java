@@ -15,12 +15,12 @@ import org.jspecify.annotations.Nullable;
  * Counts the gossip announcements from other nodes that this node has rejected, and logs the first rejection for each
  * combination of node and reason. Guarded by the node's lock.
  */
-public final class Refusals {
+public final class RejectionLog {
     private final String self;
     private final Map<ClusterStats.Refusal, Long> counts = new EnumMap<>(ClusterStats.Refusal.class);
     private final LogOnce warned = new LogOnce();
 
-    public Refusals(String self) {
+    public RejectionLog(String self) {
         this.self = self;
     }
 
@@ -28,7 +28,7 @@ public final class Refusals {
      * Counts a rejected announcement. The human-readable {@code detail} is logged only for the first rejection with
      * this announcing node and reason.
      */
-    public void refuse(ClusterStats.Refusal reason, String owner, String detail) {
+    public void reject(ClusterStats.Refusal reason, String owner, String detail) {
         counts.merge(reason, 1L, Long::sum);
         if (warned.isNew(reason + " " + owner)) {
             LOG.warn(
@@ -43,10 +43,10 @@ public final class Refusals {
      * Decodes the record in a gossip table row from another node. If the record is malformed, counts a rejection and
      * returns null.
      */
-    public <T> @Nullable T read(Row row, String kind, Function<Bytes, Optional<T>> decoder) {
+    public <T> @Nullable T decode(Row row, String kind, Function<Bytes, Optional<T>> decoder) {
         T record = decoder.apply(row.value()).orElse(null);
         if (record == null) {
-            refuse(
+            reject(
                     ClusterStats.Refusal.MALFORMED,
                     row.owner(),
                     "its " + kind + " row \"" + row.key() + "\" is malformed");

@@ -18,7 +18,7 @@ import java.util.Optional;
  *
  * @param nowMillis the time of the snapshot, in milliseconds since the epoch
  */
-record Reading(
+record NodeSnapshot(
         OverlayNode node,
         NodeStats stats,
         Optional<ClusterStats> cluster,
@@ -52,8 +52,8 @@ record Reading(
         }
     }
 
-    static Reading of(OverlayNode node, long nowMillis) {
-        return new Reading(
+    static NodeSnapshot of(OverlayNode node, long nowMillis) {
+        return new NodeSnapshot(
                 node,
                 node.stats(),
                 node.cluster(),

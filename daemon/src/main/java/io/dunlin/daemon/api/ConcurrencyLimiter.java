@@ -17,7 +17,7 @@ import java.util.concurrent.locks.ReentrantLock;
  * requests wait in FIFO order. While a request is waiting, stalled clients that hold a permit but do not read their
  * reply are disconnected. Thread-safe.
  */
-final class Lane {
+final class ConcurrencyLimiter {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
     private final Semaphore permits;
@@ -27,15 +27,15 @@ final class Lane {
      * The fair lock held by the request at the head of the wait queue, so that this request keeps its position while it
      * polls for stalled clients.
      */
-    private final ReentrantLock head = new ReentrantLock(true);
+    private final ReentrantLock queueLock = new ReentrantLock(true);
 
-    Lane(int width) {
-        this.permits = new Semaphore(width);
+    ConcurrencyLimiter(int maxPermits) {
+        this.permits = new Semaphore(maxPermits);
     }
 
-    /** Waits for a permit, which the caller must release with {@link #leave}. */
-    void enter(LocalServer server, SocketChannel connection) throws IOException {
-        head.lock();
+    /** Waits for a permit, which the caller must release with {@link #release}. */
+    void acquire(LocalServer server, SocketChannel connection) throws IOException {
+        queueLock.lock();
         try {
             while (connection.isOpen()) {
                 if (permits.tryAcquire(POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)) {
@@ -51,16 +51,16 @@ final class Lane {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("the node is stopping");
         } finally {
-            head.unlock();
+            queueLock.unlock();
         }
     }
 
     /** Tries to acquire a permit without blocking, and returns whether it succeeded. */
-    boolean tryEnter(SocketChannel connection) {
+    boolean tryAcquire(SocketChannel connection) {
         return permits.tryAcquire() && holders.add(connection);
     }
 
-    void leave(SocketChannel connection) {
+    void release(SocketChannel connection) {
         holders.remove(connection);
         permits.release();
     }

@@ -8,11 +8,11 @@ import java.time.Duration;
  * service only if its own timeouts match, so the defaults of all releases must have the same wire encoding. When
  * encoding, the current defaults and the first release's defaults are therefore swapped, and decoding swaps them back.
  */
-final class ReleasedTimeouts {
+final class LegacyTimeouts {
     private static final Duration HALF_CLOSED = Duration.ofMinutes(2);
     private static final Duration ECHO = Duration.ofSeconds(30);
 
-    private ReleasedTimeouts() {}
+    private LegacyTimeouts() {}
 
     /** Replaces each timeout that equals the current default with the first release's default, and vice versa. */
     static FlowTimeouts swap(FlowTimeouts timeouts) {
