@@ -189,7 +189,7 @@ final class RunCommand implements Callable<Integer> {
         Consumer<String> progress =
                 log.progressPrinter(out, InstantSource.system()).andThen(notifier::status);
         Optional<NodePlan> plan = file(progress).map(Supplier::get);
-        plan.ifPresent(each -> each.notes().forEach(this::printNotice));
+        plan.ifPresent(each -> each.warnings().forEach(this::printNotice));
         plan.ifPresent(each -> UnsatisfiableSettings.ofFile(each).forEach(line -> printNotice("warning: " + line)));
         checkOptions(plan);
         NodeHost host = host(plan, progress);
@@ -265,7 +265,7 @@ final class RunCommand implements Callable<Integer> {
             UnsatisfiableSettings.ofFile(each).stream().findFirst().ifPresent(line -> {
                 throw new BadInput(line);
             });
-            each.notes().forEach(this::printNotice);
+            each.warnings().forEach(this::printNotice);
         });
         return plan.map(each -> "the configuration of node " + each.node().name() + " is valid")
                 .orElse("the file has only comments, so the node waits for a swarm");

@@ -96,7 +96,7 @@ public final class Daemon implements AutoCloseable {
                 () -> NodeFile.read(nodeYaml, device -> HostAddress.ofInterface(device, Thread::sleep, log));
         try {
             NodePlan plan = file.get();
-            plan.notes().forEach(log);
+            plan.warnings().forEach(log);
             UnsatisfiableSettings.ofFile(plan).forEach(line -> log.accept("warning: " + line));
             ListenerCheck.check(plan.metrics(), plan.ui(), Optional.of(plan));
             String name = plan.node().name();

@@ -7,6 +7,7 @@ import io.dunlin.gossip.PauseExperiment.Illness;
 import io.dunlin.gossip.TurmoilExperiment.Kind;
 import java.io.IOException;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
@@ -25,6 +26,7 @@ class SimulationTest {
     private final StringBuilder table = new StringBuilder();
 
     @Test
+    @Tag("slow")
     void shortTableIsAsReviewed() throws IOException {
         section("Crashes", CrashExperiment.HEADER);
         crashes(8, Conditions.GOOD, 40, 1);

@@ -115,9 +115,9 @@ class AddressRewritePropertyTest {
             @ForAll @IntRange(min = 1, max = 255) int flip,
             @ForAll @IntRange(max = 99) int where) {
         var source = new AddressPort(address(ipv4, 1), 9);
-        byte[] damaged = packet(tcp, source, new AddressPort(address(ipv4, 2), 80), 100);
-        damaged[damaged.length - 1 - where] ^= (byte) flip;
-        int index = receive(damaged);
+        byte[] corrupt = packet(tcp, source, new AddressPort(address(ipv4, 2), 80), 100);
+        corrupt[corrupt.length - 1 - where] ^= (byte) flip;
+        int index = receive(corrupt);
         rewrite(index, source, new AddressPort(address(ipv4, newTo), 8080));
         int transport = batch.transport(index);
         int bytes = batch.start(index) + batch.length(index) - transport;

@@ -65,7 +65,7 @@ public final class MemorySwarm implements AutoCloseable {
     private int addresses;
 
     /** A swarm node, with the cluster membership and the IP address that are needed to partition it. */
-    private record Member(SwarmNode node, MemoryClusterMember part, InetAddress address) {}
+    private record Member(SwarmNode node, MemoryClusterMember membership, InetAddress address) {}
 
     private MemorySwarm(IpamConfig pools) {
         this.managers = new MemoryManagers(host, pools, NodeConfig.VXLAN_PORT);
@@ -126,7 +126,7 @@ public final class MemorySwarm implements AutoCloseable {
         OverlayNode node = OverlayNode.start(config, NodeOptions.DEFAULT, new SwarmManagers(part, host), platform);
         Closeable membership = () -> {
             gossip.close();
-            part.end();
+            part.crash();
         };
         var embedded = new EmbeddedNode(
                 membership,
@@ -150,14 +150,14 @@ public final class MemorySwarm implements AutoCloseable {
     public void cutOff(String name) {
         Member member = require(name);
         cutOff.add(member.address());
-        member.part().cutOff(true);
+        member.membership().cutOff(true);
     }
 
     /** Reconnects a node that {@link #cutOff} has partitioned. */
     public void reconnect(String name) {
         Member member = require(name);
         cutOff.remove(member.address());
-        member.part().cutOff(false);
+        member.membership().cutOff(false);
     }
 
     /** Stops all nodes. */

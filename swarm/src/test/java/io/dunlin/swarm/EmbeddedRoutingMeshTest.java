@@ -119,7 +119,10 @@ class EmbeddedRoutingMeshTest {
             }
             try (ServerSocket _ = serve(manager)) {
                 awaitGreeting();
-                assertThat(portProblems(manager)).isEmpty();
+                // The port accepts connections just before the reconciler records its success.
+                await(
+                        () -> portProblems(manager).toString(),
+                        () -> portProblems(manager).isEmpty());
             }
         }
         assertThatThrownBy(EmbeddedRoutingMeshTest::connect).isInstanceOf(ConnectException.class);

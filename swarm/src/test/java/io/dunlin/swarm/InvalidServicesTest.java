@@ -132,7 +132,7 @@ class InvalidServicesTest {
         upkeep.close();
         node.close();
         gossip.close();
-        part.end();
+        part.crash();
     }
 
     private SwarmService create(String name, TaskSpec spec, Replicas replicas) throws IOException {

@@ -181,7 +181,7 @@ final class Traffic {
             if (chance(3)) {
                 continue;
             }
-            arrived.add(chance(3) ? damaged(each) : each);
+            arrived.add(chance(3) ? corrupt(each) : each);
             if (chance(3)) {
                 arrived.add(each);
             }
@@ -193,7 +193,7 @@ final class Traffic {
         return arrived;
     }
 
-    private Arrival damaged(Arrival whole) {
+    private Arrival corrupt(Arrival whole) {
         byte[] packet = whole.packet.clone();
         packet[random.nextInt(packet.length)] ^= (byte) (1 << random.nextInt(8));
         return new Arrival(packet, whole.vni);

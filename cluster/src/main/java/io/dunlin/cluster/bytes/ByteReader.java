@@ -14,7 +14,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Strictly decodes the output of {@link ByteWriter}. Every method throws {@link MalformedBytes} for input that a writer
+ * Strictly decodes the output of {@link ByteWriter}. Every method throws {@link MalformedBytesException} for input that a writer
  * cannot have produced.
  */
 public final class ByteReader {
@@ -26,7 +26,7 @@ public final class ByteReader {
 
     private void require(int more) {
         if (more < 0 || bytes.remaining() < more) {
-            throw new MalformedBytes("truncated input: it ends at byte " + bytes.limit() + ", but "
+            throw new MalformedBytesException("truncated input: it ends at byte " + bytes.limit() + ", but "
                     + Integer.toUnsignedString(more) + " bytes are needed at byte " + bytes.position());
         }
     }
@@ -49,7 +49,7 @@ public final class ByteReader {
     public boolean bool() {
         int value = octet();
         if (value > 1) {
-            throw new MalformedBytes("invalid boolean value " + value);
+            throw new MalformedBytesException("invalid boolean value " + value);
         }
         return value == 1;
     }
@@ -58,7 +58,7 @@ public final class ByteReader {
         int ordinal = octet();
         E[] constants = type.getEnumConstants();
         if (ordinal >= constants.length) {
-            throw new MalformedBytes("unknown " + type.getSimpleName() + " ordinal " + ordinal);
+            throw new MalformedBytesException("unknown " + type.getSimpleName() + " ordinal " + ordinal);
         }
         return constants[ordinal];
     }
@@ -78,7 +78,7 @@ public final class ByteReader {
                     .decode(ByteBuffer.wrap(byteArray()))
                     .toString();
         } catch (CharacterCodingException e) {
-            throw new MalformedBytes("a string is not valid UTF-8");
+            throw new MalformedBytesException("a string is not valid UTF-8");
         }
     }
 
@@ -94,32 +94,32 @@ public final class ByteReader {
 
     /**
      * Constructs a value, and converts an {@link IllegalArgumentException} from its constructor to
-     * {@link MalformedBytes}.
+     * {@link MalformedBytesException}.
      */
     public static <T> T valid(Supplier<T> value) {
         try {
             return value.get();
         } catch (IllegalArgumentException e) {
-            throw new MalformedBytes(String.valueOf(e.getMessage()));
+            throw new MalformedBytesException(String.valueOf(e.getMessage()));
         }
     }
 
-    public <T> List<T> all(Function<ByteReader, T> read) {
+    public <T> List<T> list(Function<ByteReader, T> read) {
         int count = int32();
         // Each element takes at least one byte, so the element count cannot exceed the number of remaining bytes.
         require(count);
-        var all = new ArrayList<T>();
+        var list = new ArrayList<T>();
         for (int i = 0; i < count; i++) {
-            all.add(read.apply(this));
+            list.add(read.apply(this));
         }
-        return List.copyOf(all);
+        return List.copyOf(list);
     }
 
     public SortedMap<String, String> stringMap() {
         var stringMap = new TreeMap<String, String>();
-        all(ByteReader::entry).forEach(entry -> {
+        list(ByteReader::entry).forEach(entry -> {
             if (!stringMap.isEmpty() && stringMap.lastKey().compareTo(entry.key()) >= 0) {
-                throw new MalformedBytes("\"" + entry.key() + "\" is out of order");
+                throw new MalformedBytesException("\"" + entry.key() + "\" is out of order");
             }
             stringMap.put(entry.key(), entry.value());
         });
@@ -139,7 +139,7 @@ public final class ByteReader {
 
     public void requireEnd() {
         if (bytes.hasRemaining()) {
-            throw new MalformedBytes(bytes.remaining() + " unexpected trailing bytes");
+            throw new MalformedBytesException(bytes.remaining() + " unexpected trailing bytes");
         }
     }
 }

@@ -64,15 +64,15 @@ public final class ByteWriter {
         return this;
     }
 
-    public <T> ByteWriter all(Collection<T> all, BiConsumer<ByteWriter, T> write) {
-        int32(all.size());
-        all.forEach(each -> write.accept(this, each));
+    public <T> ByteWriter list(Collection<T> list, BiConsumer<ByteWriter, T> write) {
+        int32(list.size());
+        list.forEach(each -> write.accept(this, each));
         return this;
     }
 
     /** Writes a map in iteration order. The map must be sorted by key, so that equal states have equal encodings. */
     public ByteWriter stringMap(Map<String, String> stringMap) {
-        return all(
+        return list(
                 stringMap.entrySet(), (out, each) -> out.string(each.getKey()).string(each.getValue()));
     }
 

@@ -17,24 +17,24 @@ public final class Certificates {
      *
      * @param mayBeExpired whether to accept an expired certificate, as for a node that was offline and requests a
      *     renewal
-     * @throws Untrusted if no trusted root CA signed the certificate, or it is outside its validity period
+     * @throws UntrustedPeerException if no trusted root CA signed the certificate, or it is outside its validity period
      */
     public static Subject check(
             X509Certificate presented, Collection<X509Certificate> roots, boolean mayBeExpired, Instant now)
             throws IOException {
         if (roots.stream().noneMatch(root -> isSignedBy(presented, root)) || presented.getBasicConstraints() >= 0) {
-            throw new Untrusted("the certificate of " + name(presented) + " was not issued by this swarm");
+            throw new UntrustedPeerException("the certificate of " + name(presented) + " was not issued by this swarm");
         }
         Instant from = presented.getNotBefore().toInstant();
         Instant until = presented.getNotAfter().toInstant();
         if (now.isBefore(from)) {
-            throw new Untrusted("the certificate of " + name(presented) + " is not valid before " + from
+            throw new UntrustedPeerException("the certificate of " + name(presented) + " is not valid before " + from
                     + ", and the local time is " + now
                     + ": the clocks differ by at least " + hours(Duration.between(now, from))
                     + ". Synchronize them");
         }
         if (now.isAfter(until) && !mayBeExpired) {
-            throw new Untrusted("the certificate of " + name(presented) + " expired at " + until
+            throw new UntrustedPeerException("the certificate of " + name(presented) + " expired at " + until
                     + ", and the local time is " + now);
         }
         return Subject.of(presented);

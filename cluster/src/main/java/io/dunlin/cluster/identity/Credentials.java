@@ -35,7 +35,7 @@ public final class Credentials {
             throws IOException, GeneralSecurityException {
         X509Certificate own = Pem.certificate(certificate);
         if (!own.getPublicKey().equals(keys.getPublic())) {
-            throw new Untrusted("the certificate was issued for a different key");
+            throw new UntrustedPeerException("the certificate was issued for a different key");
         }
         return new Credentials(keys.getPrivate(), own, rootsOf(roots));
     }

@@ -29,8 +29,8 @@ public final class JoinToken {
      *
      * @throws IllegalArgumentException if the string is not a join token. The message does not include the input
      */
-    public static JoinToken parse(String text) {
-        Matcher matcher = PATTERN.matcher(text.strip());
+    public static JoinToken parse(String format) {
+        Matcher matcher = PATTERN.matcher(format.strip());
         if (!matcher.matches()) {
             throw new IllegalArgumentException(
                     "invalid join token: expected 85 characters starting with SWMTKN-1-; run \"swarm join-token worker\" on a manager to print it");
@@ -39,7 +39,7 @@ public final class JoinToken {
     }
 
     /** Returns the complete token including its secret, which must never be logged. */
-    public String text() {
+    public String format() {
         return "SWMTKN-1-" + rootDigest + "-" + secret;
     }
 
@@ -50,7 +50,7 @@ public final class JoinToken {
     /** Compares two tokens in constant time. */
     private boolean isSame(JoinToken other) {
         return MessageDigest.isEqual(
-                text().getBytes(StandardCharsets.US_ASCII), other.text().getBytes(StandardCharsets.US_ASCII));
+                format().getBytes(StandardCharsets.US_ASCII), other.format().getBytes(StandardCharsets.US_ASCII));
     }
 
     @Override

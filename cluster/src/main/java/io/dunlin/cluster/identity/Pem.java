@@ -33,24 +33,24 @@ final class Pem {
 
     static String of(X509Certificate certificate) {
         try {
-            return text(new PemObject(CERTIFICATE, certificate.getEncoded()));
+            return encode(new PemObject(CERTIFICATE, certificate.getEncoded()));
         } catch (CertificateEncodingException e) {
             throw new IllegalStateException("cannot encode a certificate that was parsed from its encoding", e);
         }
     }
 
     static String of(PrivateKey key) {
-        return text(new PemObject(KEY, key.getEncoded()));
+        return encode(new PemObject(KEY, key.getEncoded()));
     }
 
-    private static String text(PemObject object) {
-        var text = new StringWriter();
-        try (var writer = new PemWriter(text)) {
+    private static String encode(PemObject object) {
+        var encode = new StringWriter();
+        try (var writer = new PemWriter(encode)) {
             writer.writeObject(object);
         } catch (IOException e) {
             throw new IllegalStateException("writing to a string cannot fail", e);
         }
-        return text.toString();
+        return encode.toString();
     }
 
     /**
@@ -58,10 +58,10 @@ final class Pem {
      *
      * @throws IOException if a PEM block is neither a key nor a certificate. The message does not include the input
      */
-    static Content read(String text) throws IOException {
+    static Content read(String encode) throws IOException {
         var keys = new ArrayList<PrivateKey>();
         var certificates = new ArrayList<X509Certificate>();
-        try (var reader = new PemReader(new StringReader(text))) {
+        try (var reader = new PemReader(new StringReader(encode))) {
             for (PemObject object = reader.readPemObject(); object != null; object = reader.readPemObject()) {
                 if (object.getType().equals(KEY)) {
                     keys.add(

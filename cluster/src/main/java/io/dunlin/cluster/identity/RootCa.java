@@ -144,20 +144,20 @@ public final class RootCa {
      * Encrypts the next root CA's private key in the legacy format used before state format level 6. Anyone who has
      * this root CA's private key can decrypt the result.
      */
-    public String seal(RootCa next, SecureRandom random) throws GeneralSecurityException {
-        return new Seal(deriveKey(NEXT_KEY_LABEL)).encrypt("", next.key.getEncoded(), random);
+    public String encryptNextKey(RootCa next, SecureRandom random) throws GeneralSecurityException {
+        return new AesGcmCipher(deriveKey(NEXT_KEY_LABEL)).encrypt("", next.key.getEncoded(), random);
     }
 
     /**
-     * Decrypts the output of {@link #seal}.
+     * Decrypts the output of {@link #encryptNextKey}.
      *
      * @param pem the certificate of the next root CA
      * @throws GeneralSecurityException if a different root CA encrypted the key
      */
-    public RootCa open(String pem, String sealedKey) throws IOException, GeneralSecurityException {
-        var encoded = new PKCS8EncodedKeySpec(new Seal(deriveKey(NEXT_KEY_LABEL)).decrypt("", sealedKey));
-        PrivateKey opened = KeyFactory.getInstance("EC").generatePrivate(encoded);
-        return new RootCa(opened, Pem.read(pem).certificates().getFirst());
+    public RootCa decryptNextKey(String pem, String encryptedKey) throws IOException, GeneralSecurityException {
+        var encoded = new PKCS8EncodedKeySpec(new AesGcmCipher(deriveKey(NEXT_KEY_LABEL)).decrypt("", encryptedKey));
+        PrivateKey decrypted = KeyFactory.getInstance("EC").generatePrivate(encoded);
+        return new RootCa(decrypted, Pem.read(pem).certificates().getFirst());
     }
 
     // ------------------------------------------------------------------ certificates
@@ -285,8 +285,8 @@ public final class RootCa {
     }
 
     /** Returns the cipher that wraps the data encryption key for the swarm's secrets. */
-    public Seal secretsSeal() throws GeneralSecurityException {
-        return new Seal(deriveKey("key of secrets"));
+    public AesGcmCipher secretsKeyCipher() throws GeneralSecurityException {
+        return new AesGcmCipher(deriveKey("key of secrets"));
     }
 
     private byte[] deriveKey(String what) throws GeneralSecurityException {

@@ -45,7 +45,8 @@ public final class Tls {
         X509Certificate root = own.roots().stream()
                 .filter(each -> Certificates.isSignedBy(own.certificate(), each))
                 .findFirst()
-                .orElseThrow(() -> new Untrusted("this node's certificate was not issued by a trusted root CA"));
+                .orElseThrow(() ->
+                        new UntrustedPeerException("this node's certificate was not issued by a trusted root CA"));
         // The chain includes the root CA certificate, because a joining node knows only its digest.
         store.setKeyEntry("node", own.key(), IN_MEMORY, new Certificate[] {own.certificate(), root});
         var keys = KeyManagerFactory.getInstance("PKIX");
@@ -73,7 +74,8 @@ public final class Tls {
             throws IOException {
         Subject subject = Certificates.check(presented, roots, false, clock.instant());
         if (subject.role() != Role.MANAGER) {
-            throw new Untrusted("the peer is node " + subject.node() + ", which is not a manager of this swarm");
+            throw new UntrustedPeerException(
+                    "the peer is node " + subject.node() + ", which is not a manager of this swarm");
         }
     }
 

@@ -56,7 +56,7 @@ public final class AddressBook {
 
     /** Merges the newer entries of another node's address book, encoded by {@link #toBytes}. */
     synchronized void merge(ByteReader received) {
-        received.all(in -> {
+        received.list(in -> {
             String node = in.string();
             var entry = new Entry(in.string(), in.int32(), in.int64());
             Entry before = entries.get(node);
@@ -66,7 +66,7 @@ public final class AddressBook {
     }
 
     /** Removes the addresses of nodes that are no longer managers. */
-    synchronized void forget(Collection<String> nodes) {
+    synchronized void removeAll(Collection<String> nodes) {
         entries.keySet().removeAll(nodes);
     }
 
@@ -95,7 +95,7 @@ public final class AddressBook {
 
     synchronized byte[] toBytes() {
         return new ByteWriter()
-                .all(
+                .list(
                         entries.entrySet(),
                         (out, each) -> out.string(each.getKey())
                                 .string(each.getValue().host)

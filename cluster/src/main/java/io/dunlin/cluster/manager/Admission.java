@@ -39,7 +39,7 @@ final class Admission {
     byte[] toBytes() {
         var out = new ByteWriter()
                 .byteArray(certificate)
-                .all(roots, ByteWriter::string)
+                .list(roots, ByteWriter::string)
                 .byteArray(managers)
                 .bool(managerData.isPresent());
         managerData.ifPresent(each -> each.identity.write(out.string(each.root)));
@@ -49,7 +49,7 @@ final class Admission {
     static Admission read(ByteReader in) {
         var admission = new Admission(
                 in.byteArray(),
-                in.all(ByteReader::string),
+                in.list(ByteReader::string),
                 in.byteArray(),
                 in.bool() ? Optional.of(new ManagerData(in.string(), RaftIdentity.read(in))) : Optional.empty());
         in.requireEnd();

@@ -39,7 +39,7 @@ record AgentQueries(
     private static final Duration RESEND_INTERVAL = Duration.ofMillis(500);
 
     /** A query that is waiting for a node's reply. */
-    record PendingQuery(String node, CompletableFuture<byte[]> answer) {}
+    record PendingQuery(String node, CompletableFuture<byte[]> reply) {}
 
     AgentQueries(Consensus consensus, Watches watches, AddressBook book, RpcClient rpc, Host host) {
         this(consensus, watches, book, rpc, host, new ConcurrentHashMap<>());
@@ -52,15 +52,15 @@ record AgentQueries(
      */
     byte[] query(String self, String node, byte[] request, Duration timeout) throws IOException {
         long number = host.random().nextLong();
-        var answer = new CompletableFuture<byte[]>();
-        pending.put(number, new PendingQuery(node, answer));
+        var reply = new CompletableFuture<byte[]>();
+        pending.put(number, new PendingQuery(node, reply));
         byte[] query = new ByteWriter().int64(number).byteArray(request).toBytes();
         try {
             long deadline = host.deadline(timeout);
             while (!host.isExpired(deadline)) {
                 send(self, node, query);
                 try {
-                    return answer.get(RESEND_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+                    return reply.get(RESEND_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
                 } catch (TimeoutException e) {
                     // Resend the query: the node may have been switching from one manager to another.
                 }
@@ -105,6 +105,6 @@ record AgentQueries(
     /** Completes a pending query with a node's reply. Returns false if this manager has no such query for that node. */
     boolean complete(String node, ByteReader in) {
         PendingQuery open = pending.get(in.int64());
-        return open != null && open.node().equals(node) && open.answer().complete(in.byteArray());
+        return open != null && open.node().equals(node) && open.reply().complete(in.byteArray());
     }
 }

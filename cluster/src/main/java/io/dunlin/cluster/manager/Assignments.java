@@ -2,7 +2,7 @@ package io.dunlin.cluster.manager;
 
 import io.dunlin.cluster.bytes.ByteReader;
 import io.dunlin.cluster.bytes.ByteWriter;
-import io.dunlin.cluster.bytes.MalformedBytes;
+import io.dunlin.cluster.bytes.MalformedBytesException;
 import io.dunlin.cluster.manager.NetworkAllocations.Digest;
 import io.dunlin.cluster.manager.NetworkAllocations.Shard;
 import io.dunlin.cluster.state.NodeView;
@@ -85,7 +85,7 @@ public final class Assignments {
     static byte[] digest(NodeView view, Optional<List<NetworkAllocations>> allocations) {
         var out = new ByteWriter().bytes(view.digest());
         allocations.ifPresent(
-                all -> out.all(shards(all).stream().map(Shard::digest).toList(), Digest::write));
+                all -> out.list(shards(all).stream().map(Shard::digest).toList(), Digest::write));
         return out.toBytes();
     }
 
@@ -102,27 +102,27 @@ public final class Assignments {
      * Encodes a delta update for a node.
      *
      * @param known the {@link #digest()} of the node's current assignments; empty if it has none
-     * @throws MalformedBytes if {@code known} is not a digest
+     * @throws MalformedBytesException if {@code known} is not a digest
      */
     byte[] toBytes(byte[] known) {
         boolean isDelta = allocations.isPresent() && known.length > VIEW_DIGEST_BYTES;
         boolean hasView = isDelta && Arrays.equals(view.digest(), Arrays.copyOf(known, VIEW_DIGEST_BYTES));
         Set<Digest> hasShards = isDelta
                 ? Set.copyOf(
-                        new ByteReader(Arrays.copyOfRange(known, VIEW_DIGEST_BYTES, known.length)).all(Digest::read))
+                        new ByteReader(Arrays.copyOfRange(known, VIEW_DIGEST_BYTES, known.length)).list(Digest::read))
                 : Set.of();
         var out = new ByteWriter()
                 .int64(index)
                 .byteArray(hasView ? new byte[0] : view.toBytes())
-                .all(gossipKeys, ByteWriter::byteArray);
-        allocations.ifPresent(all -> out.all(all, (each, network) -> network.write(each, hasShards)));
+                .list(gossipKeys, ByteWriter::byteArray);
+        allocations.ifPresent(all -> out.list(all, (each, network) -> network.write(each, hasShards)));
         return out.toBytes();
     }
 
     /**
      * Parses the output of {@link #toBytes()}.
      *
-     * @throws MalformedBytes if the bytes are malformed, or were written by a later version
+     * @throws MalformedBytesException if the bytes are malformed, or were written by a later version
      */
     static Assignments read(byte[] bytes) {
         return read(bytes, Optional.empty());
@@ -132,21 +132,21 @@ public final class Assignments {
      * Decodes a delta update and returns the resulting assignments.
      *
      * @param before the previous assignments, against which the delta was computed
-     * @throws MalformedBytes if the delta does not apply to {@code before}, or was written by a later version
+     * @throws MalformedBytesException if the delta does not apply to {@code before}, or was written by a later version
      */
     static Assignments read(byte[] update, Optional<Assignments> before) {
         var in = new ByteReader(update);
         long index = in.int64();
         byte[] viewBytes = in.byteArray();
         NodeView view = viewBytes.length == 0 && before.isPresent() ? before.get().view : NodeView.read(viewBytes);
-        List<byte[]> keys = in.all(ByteReader::byteArray);
+        List<byte[]> keys = in.list(ByteReader::byteArray);
         if (in.isAtEnd()) {
             return new Assignments(index, view, keys);
         }
         Map<Digest, Shard> known = new HashMap<>();
         before.flatMap(Assignments::allocations)
                 .ifPresent(all -> shards(all).forEach(one -> known.put(one.digest(), one)));
-        List<NetworkAllocations> allocations = in.all(each -> NetworkAllocations.read(each, known));
+        List<NetworkAllocations> allocations = in.list(each -> NetworkAllocations.read(each, known));
         in.requireEnd();
         return new Assignments(index, view, keys, Optional.of(allocations));
     }

@@ -4,10 +4,10 @@ import io.dunlin.cluster.bytes.ByteReader;
 import io.dunlin.cluster.identity.Certificates;
 import io.dunlin.cluster.identity.RootCa;
 import io.dunlin.cluster.identity.Subject;
-import io.dunlin.cluster.identity.Untrusted;
+import io.dunlin.cluster.identity.UntrustedPeerException;
 import io.dunlin.cluster.raft.Consensus;
 import io.dunlin.cluster.raft.Peer;
-import io.dunlin.cluster.rpc.Refused;
+import io.dunlin.cluster.rpc.RejectedException;
 import io.dunlin.cluster.rpc.RpcMethod;
 import io.dunlin.cluster.state.NodeKeys;
 import io.dunlin.cluster.state.Role;
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * Authorizes each RPC on one connection by checking that the caller has the role that the RPC requires. A connection
  * can outlive demotions, removals and root CA rotations, so only the certificate's signature check is cached.
  *
- * <p>A {@link Refused} exception is a permanent error for the caller. Any other {@link IOException} closes the
+ * <p>A {@link RejectedException} exception is a permanent error for the caller. Any other {@link IOException} closes the
  * connection, so that the caller retries or fails over to another manager; it is thrown whenever this manager's state
  * may be stale. Not thread-safe.
  */
@@ -77,7 +77,7 @@ final class Authorizer {
             Verified now = verify(presented, false);
             verified = now;
             return now;
-        } catch (Refused e) {
+        } catch (RejectedException e) {
             if (before != null) { // The caller reconnects with its current certificate.
                 throw new IOException("the certificate of this connection is no longer trusted", e);
             }
@@ -87,14 +87,15 @@ final class Authorizer {
 
     private Verified verify(Optional<X509Certificate> presented, boolean mayBeExpired) throws IOException {
         if (presented.isEmpty()) {
-            throw new Refused("this request requires a certificate of this swarm, and the caller presented none");
+            throw new RejectedException(
+                    "this request requires a certificate of this swarm, and the caller presented none");
         }
         List<X509Certificate> trusted = identity.roots();
         try {
             Subject subject = Certificates.check(presented.get(), trusted, mayBeExpired, clock.instant());
             return new Verified(subject, Certificates.keyDigest(presented.get()), trusted);
-        } catch (Untrusted e) {
-            throw new Refused(String.valueOf(e.getMessage()));
+        } catch (UntrustedPeerException e) {
+            throw new RejectedException(String.valueOf(e.getMessage()));
         }
     }
 
@@ -120,7 +121,7 @@ final class Authorizer {
                 .filter(entry -> state.nodeKeys().accepts(entry, caller.key()))
                 .isPresent())) {
             requireNotRemoved(node);
-            throw new Refused("the certificate of node " + node
+            throw new RejectedException("the certificate of node " + node
                     + " does not match the key that the swarm has recorded for that node:"
                     + " run \"swarm leave --force\" there, and join again");
         }
@@ -128,7 +129,7 @@ final class Authorizer {
 
     private void requireNotRemoved(String node) throws IOException {
         if (store.read(state -> state.wasRemoved(node))) {
-            throw Refused.removed(node);
+            throw RejectedException.removed(node);
         }
     }
 
@@ -213,7 +214,7 @@ final class Authorizer {
         }
         var in = new ByteReader(request);
         var _ = in.constant(RpcMethod.class);
-        var _ = in.all(ByteReader::byteArray);
+        var _ = in.list(ByteReader::byteArray);
         return !in.isAtEnd() && Certificates.endorses(in.byteArray(), presented, newest);
     }
 }

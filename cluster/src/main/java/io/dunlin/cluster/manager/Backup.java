@@ -1,7 +1,7 @@
 package io.dunlin.cluster.manager;
 
 import io.dunlin.cluster.bytes.ByteWriter;
-import io.dunlin.cluster.bytes.MalformedBytes;
+import io.dunlin.cluster.bytes.MalformedBytesException;
 import io.dunlin.cluster.identity.RootCa;
 import io.dunlin.cluster.state.ClusterState;
 import java.io.ByteArrayInputStream;
@@ -58,7 +58,7 @@ public final class Backup {
     ClusterState state() throws IOException {
         try {
             return ClusterState.read(state);
-        } catch (MalformedBytes e) {
+        } catch (MalformedBytesException e) {
             throw new IOException(
                     "the state in the backup is corrupt, or was written by a later version: " + e.getMessage(), e);
         }
@@ -95,7 +95,7 @@ public final class Backup {
     public static Backup read(Path file) throws IOException {
         BasicFileAttributes attributes = Files.readAttributes(file, BasicFileAttributes.class);
         if (!attributes.isRegularFile()) {
-            throw damaged("it is not a regular file");
+            throw corrupt("it is not a regular file");
         }
         try (InputStream in = Files.newInputStream(file)) {
             return read(in, attributes.size());
@@ -107,7 +107,7 @@ public final class Backup {
         var in = new DataInputStream(new DigestInputStream(source, digest));
         try {
             if (!Arrays.equals(in.readNBytes(MAGIC.length), MAGIC)) {
-                throw damaged("the backup header is missing");
+                throw corrupt("the backup header is missing");
             }
             int version = in.readInt();
             if (version != VERSION && version != VERSION_WITHOUT_CHECKSUM) {
@@ -117,23 +117,23 @@ public final class Backup {
             int checksumBytes = version == VERSION ? digest.getDigestLength() : 0;
             int rootBytes = in.readInt();
             if (rootBytes < 0 || rootBytes > MAX_ROOT_BYTES) {
-                throw damaged("its root CA claims to have " + rootBytes + " bytes");
+                throw corrupt("its root CA claims to have " + rootBytes + " bytes");
             }
             String root = new String(readFully(in, rootBytes), StandardCharsets.UTF_8);
             long index = in.readLong();
             int stateBytes = in.readInt();
             long header = MAGIC.length + 3L * Integer.BYTES + rootBytes + Long.BYTES;
             if (stateBytes < 0 || header + stateBytes + checksumBytes != size) {
-                throw damaged("it has " + size + " bytes, and should have " + (header + stateBytes + checksumBytes));
+                throw corrupt("it has " + size + " bytes, and should have " + (header + stateBytes + checksumBytes));
             }
             requireHeapFor(stateBytes);
             byte[] state = readFully(in, stateBytes);
             if (checksumBytes > 0 && !Arrays.equals(digest.digest(), source.readNBytes(checksumBytes))) {
-                throw damaged("its checksum does not match its content; use another copy or an earlier backup");
+                throw corrupt("its checksum does not match its content; use another copy or an earlier backup");
             }
             return new Backup(root, index, state);
         } catch (EOFException e) {
-            throw damaged("it ends after " + size + " bytes");
+            throw corrupt("it ends after " + size + " bytes");
         }
     }
 
@@ -152,7 +152,7 @@ public final class Backup {
         return bytes;
     }
 
-    private static IOException damaged(String finding) {
+    private static IOException corrupt(String finding) {
         return new IOException("not a swarm backup, or a corrupt one: " + finding);
     }
 

@@ -1,6 +1,6 @@
 package io.dunlin.cluster.manager;
 
-import io.dunlin.cluster.rpc.Refused;
+import io.dunlin.cluster.rpc.RejectedException;
 import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.NetworkEntry;
 import io.dunlin.cluster.state.Outcome;
@@ -88,12 +88,12 @@ public interface ClusterMember {
     /**
      * Returns this node's manager, after waiting for it to apply its stored Raft log.
      *
-     * @throws Refused if this node is not a manager
+     * @throws RejectedException if this node is not a manager
      */
     default ClusterStore requireManager() throws IOException {
         Optional<? extends ClusterStore> local = manager();
         if (local.isEmpty()) {
-            throw new Refused("this node is not a swarm manager: workers can neither view nor change"
+            throw new RejectedException("this node is not a swarm manager: workers can neither view nor change"
                     + " the swarm. Run the command on one of the managers, "
                     + managers().stream()
                             .map(each -> each.getHostString() + ":" + each.getPort())
@@ -107,7 +107,7 @@ public interface ClusterMember {
     /**
      * Commits a command and returns its outcome.
      *
-     * @throws Refused if the managers do not accept it from this node, or have no quorum
+     * @throws RejectedException if the managers do not accept it from this node, or have no quorum
      * @throws IOException if no manager is reachable; the command may or may not have taken effect
      */
     Outcome change(Command command) throws IOException;
@@ -115,14 +115,14 @@ public interface ClusterMember {
     /**
      * Looks up a network, whether or not this node has joined it.
      *
-     * @throws Refused if the network does not exist
+     * @throws RejectedException if the network does not exist
      */
     NetworkEntry network(String name) throws IOException;
 
     /**
      * Fetches the content of a secret from any manager. No quorum is required.
      *
-     * @throws Refused unless a task that uses the secret is assigned to this node
+     * @throws RejectedException unless a task that uses the secret is assigned to this node
      */
     byte[] secret(String name) throws IOException;
 }

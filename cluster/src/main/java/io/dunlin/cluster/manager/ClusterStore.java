@@ -63,5 +63,5 @@ public interface ClusterStore {
     Collection<String> unreachableManagers();
 
     /** Encrypts the content of a secret for a {@link io.dunlin.cluster.state.SecretEntry} of this name. */
-    String seal(String name, byte[] secret) throws IOException;
+    String encryptSecret(String name, byte[] secret) throws IOException;
 }

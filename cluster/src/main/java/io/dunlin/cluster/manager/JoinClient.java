@@ -38,7 +38,7 @@ public final class JoinClient {
         try (Link link = Link.connect(manager, Tls.of(token, clock), RPC_TIMEOUT)) {
             byte[] request = new ByteWriter()
                     .constant(RpcMethod.JOIN)
-                    .string(token.text())
+                    .string(token.format())
                     .byteArray(Keys.signingRequest(keys))
                     .string(name)
                     .int32(ClusterState.NEWEST_LEVEL)

@@ -2,7 +2,7 @@ package io.dunlin.cluster.manager;
 
 import io.dunlin.cluster.bytes.ByteReader;
 import io.dunlin.cluster.bytes.ByteWriter;
-import io.dunlin.cluster.bytes.MalformedBytes;
+import io.dunlin.cluster.bytes.MalformedBytesException;
 import io.dunlin.cluster.raft.Consensus;
 import io.dunlin.cluster.rpc.RpcClient;
 import io.dunlin.cluster.rpc.RpcMethod;
@@ -38,7 +38,7 @@ record LivenessCheck(
     private static final long RECENT_NANOS = Duration.ofSeconds(1).toNanos();
 
     /** The number of long-poll requests received from a node, and the time of the measurement in nanoseconds. */
-    record Count(long polls, long at) {}
+    record Count(long polls, long timeNanos) {}
 
     LivenessCheck(Consensus consensus, Watches watches, AddressBook book, RpcClient rpc, Host host) {
         this(consensus, watches, book, rpc, host, new ConcurrentHashMap<>());
@@ -48,7 +48,7 @@ record LivenessCheck(
     Set<String> probeLocally(Collection<String> nodes) throws IOException {
         Map<String, Long> before = consensus.readNow(_ -> {
             Map<String, Long> polls = watches.pollCounts(nodes);
-            watches.answer(nodes);
+            watches.completePolls(nodes);
             return polls;
         });
         host.pause(PROBE_WINDOW);
@@ -58,7 +58,7 @@ record LivenessCheck(
                 .filter(node -> {
                     long polls = after.getOrDefault(node.getKey(), 0L);
                     Count last = counts.put(node.getKey(), new Count(polls, now));
-                    boolean isRecent = last != null && now - last.at() < RECENT_NANOS;
+                    boolean isRecent = last != null && now - last.timeNanos() < RECENT_NANOS;
                     return polls != (isRecent ? last.polls() : node.getValue());
                 })
                 .map(Map.Entry::getKey)
@@ -83,11 +83,11 @@ record LivenessCheck(
     private Set<String> probeRemotely(InetSocketAddress manager, Set<String> nodes) {
         byte[] request = new ByteWriter()
                 .constant(RpcMethod.HEAR)
-                .all(nodes, ByteWriter::string)
+                .list(nodes, ByteWriter::string)
                 .toBytes();
         try {
-            return Set.copyOf(rpc.call(manager, request, RPC_TIMEOUT).all(ByteReader::string));
-        } catch (IOException | MalformedBytes e) {
+            return Set.copyOf(rpc.call(manager, request, RPC_TIMEOUT).list(ByteReader::string));
+        } catch (IOException | MalformedBytesException e) {
             return Set.of();
         }
     }

@@ -1,11 +1,11 @@
 package io.dunlin.cluster.manager;
 
+import io.dunlin.cluster.identity.AesGcmCipher;
 import io.dunlin.cluster.identity.Credentials;
 import io.dunlin.cluster.identity.Identifiers;
 import io.dunlin.cluster.identity.JoinToken;
 import io.dunlin.cluster.identity.Keys;
 import io.dunlin.cluster.identity.RootCa;
-import io.dunlin.cluster.identity.Seal;
 import io.dunlin.cluster.identity.Subject;
 import io.dunlin.cluster.raft.Consensus;
 import io.dunlin.cluster.raft.DiskFiles;
@@ -13,7 +13,7 @@ import io.dunlin.cluster.raft.ForceNewCluster;
 import io.dunlin.cluster.raft.Peer;
 import io.dunlin.cluster.raft.Quorum;
 import io.dunlin.cluster.raft.RaftIdentity;
-import io.dunlin.cluster.rpc.Refused;
+import io.dunlin.cluster.rpc.RejectedException;
 import io.dunlin.cluster.rpc.RpcClient;
 import io.dunlin.cluster.rpc.RpcServer;
 import io.dunlin.cluster.state.ClusterState;
@@ -120,7 +120,7 @@ public final class Manager implements ClusterStore, Closeable {
         this.proposer = new Proposer(consensus, setup.book(), rpc, host, setup.commitTimeout());
         this.liveness = new LivenessCheck(consensus, watches, setup.book(), rpc, host);
         this.queries = new AgentQueries(consensus, watches, setup.book(), rpc, host);
-        this.secrets = new SecretCipher(this, roots::secretsSeals, host.random());
+        this.secrets = new SecretCipher(this, roots::secretsKeyCiphers, host.random());
         var components = new RpcHandler.Components(
                 this,
                 consensus,
@@ -158,7 +158,7 @@ public final class Manager implements ClusterStore, Closeable {
      *
      * @param pools the address pools from which networks get their subnets
      * @param dataPathPort the default UDP port of the nodes' data path
-     * @throws Refused if the pools are invalid
+     * @throws Rejected if the pools are invalid
      */
     public static Manager init(Setup setup, IpamConfig pools, int dataPathPort) throws IOException {
         try {
@@ -177,9 +177,9 @@ public final class Manager implements ClusterStore, Closeable {
             var entry = NodeEntry.of(node, setup.name(), Role.MANAGER, ClusterState.NEWEST_LEVEL, now.toEpochMilli());
             Outcome outcome =
                     manager.change(new Command.InitSwarm(swarm, entry, root.certificatePem(), pools, dataPathPort));
-            if (outcome instanceof Outcome.Refused refused) {
+            if (outcome instanceof Outcome.Rejected refused) {
                 manager.close();
-                throw new Refused(refused.text());
+                throw new RejectedException(refused.message());
             }
             return manager;
         } catch (GeneralSecurityException e) {
@@ -295,8 +295,8 @@ public final class Manager implements ClusterStore, Closeable {
     }
 
     @Override
-    public String seal(String name, byte[] secret) throws IOException {
-        return secrets.seal(name, secret);
+    public String encryptSecret(String name, byte[] secret) throws IOException {
+        return secrets.encrypt(name, secret);
     }
 
     /** Returns the Raft voters, and which of them are unreachable. */
@@ -379,9 +379,9 @@ public final class Manager implements ClusterStore, Closeable {
         require(change(command));
     }
 
-    static void require(Outcome outcome) throws Refused {
-        if (outcome instanceof Outcome.Refused refused) {
-            throw new Refused(refused.text());
+    static void require(Outcome outcome) throws RejectedException {
+        if (outcome instanceof Outcome.Rejected refused) {
+            throw new RejectedException(refused.message());
         }
     }
 
@@ -399,7 +399,9 @@ public final class Manager implements ClusterStore, Closeable {
      * carries a random key instead of the real ones.
      */
     private List<byte[]> gossipKeys(NodeView view) throws GeneralSecurityException {
-        return view.name().isEmpty() ? List.of(Seal.newKey(setup.host().random())) : roots.gossipKeys(view.removals());
+        return view.name().isEmpty()
+                ? List.of(AesGcmCipher.newKey(setup.host().random()))
+                : roots.gossipKeys(view.removals());
     }
 
     @Override

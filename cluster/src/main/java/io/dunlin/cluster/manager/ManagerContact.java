@@ -1,6 +1,6 @@
 package io.dunlin.cluster.manager;
 
-import io.dunlin.cluster.rpc.Refused;
+import io.dunlin.cluster.rpc.RejectedException;
 import java.time.Duration;
 
 /**
@@ -38,18 +38,18 @@ final class ManagerContact {
         problem = "";
     }
 
-    void refused(Refused refusal) {
+    void onRejected(RejectedException rejection) {
         isEstablished = false;
-        isRemoved |= refusal.isRemoval();
-        problem = explain(refusal);
+        isRemoved |= rejection.isRemoval();
+        problem = explain(rejection);
     }
 
     /**
      * Returns the error message for a rejected request, with recovery instructions if the managers do not know this
      * node.
      */
-    static String explain(Refused refusal) {
-        String text = String.valueOf(refusal.getMessage());
+    static String explain(RejectedException rejection) {
+        String text = String.valueOf(rejection.getMessage());
         return text.endsWith(UNKNOWN)
                 ? "the managers do not know this node, which joined after the backup that they were restored from:"
                         + " run \"overlay-node swarm leave --force\" here, and join again"

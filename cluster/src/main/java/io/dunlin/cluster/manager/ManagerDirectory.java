@@ -5,11 +5,11 @@ import io.dunlin.cluster.identity.Keys;
 import io.dunlin.cluster.identity.RootCa;
 import io.dunlin.cluster.identity.Subject;
 import io.dunlin.cluster.raft.Consensus;
-import io.dunlin.cluster.raft.DamagedLog;
+import io.dunlin.cluster.raft.CorruptLogException;
 import io.dunlin.cluster.raft.DiskFiles;
 import io.dunlin.cluster.raft.ForceNewCluster;
 import io.dunlin.cluster.raft.RaftIdentity;
-import io.dunlin.cluster.rpc.Refused;
+import io.dunlin.cluster.rpc.RejectedException;
 import io.dunlin.cluster.state.NodeView;
 import io.dunlin.cluster.state.Role;
 import java.io.IOException;
@@ -44,9 +44,9 @@ final class ManagerDirectory {
      * Checks the files in the manager's data directory.
      *
      * @param assignments the node's most recent assignments
-     * @throws DamagedLog if the manager must not start, for example because a file cannot be read
+     * @throws CorruptLogException if the manager must not start, for example because a file cannot be read
      */
-    static Checked check(Manager.Setup setup, Optional<Assignments> assignments) throws DamagedLog {
+    static Checked check(Manager.Setup setup, Optional<Assignments> assignments) throws CorruptLogException {
         if (!Files.exists(setup.directory())) {
             return new Checked(false, "");
         }
@@ -62,10 +62,10 @@ final class ManagerDirectory {
                     .orElse(0L);
             Consensus.verify(files, committed);
             return new Checked(true, checkKeys(files, identity.get(), setup));
-        } catch (DamagedLog e) {
+        } catch (CorruptLogException e) {
             throw e;
         } catch (IOException e) {
-            var unreadable = new DamagedLog("", "cannot be read: " + e);
+            var unreadable = new CorruptLogException("", "cannot be read: " + e);
             unreadable.initCause(e);
             throw unreadable;
         }
@@ -74,7 +74,7 @@ final class ManagerDirectory {
     /**
      * Checks that all of a manager's files except the Raft vote file are intact.
      *
-     * @throws Refused if another file is corrupt
+     * @throws RejectedException if another file is corrupt
      */
     static void checkWithoutVote(Manager.Setup setup, Optional<Assignments> assignments) throws IOException {
         try (var files = new DiskFiles(setup.directory())) {
@@ -85,21 +85,22 @@ final class ManagerDirectory {
                             .map(Assignments::index)
                             .orElse(1L));
             var _ = readRoot(files);
-        } catch (DamagedLog e) {
-            throw new Refused("this node cannot recover the swarm, so use another manager or a backup: in "
+        } catch (CorruptLogException e) {
+            throw new RejectedException("this node cannot recover the swarm, so use another manager or a backup: in "
                     + setup.directory() + ", " + e.getMessage());
         }
     }
 
-    private static RootCa readRoot(DiskFiles files) throws DamagedLog {
+    private static RootCa readRoot(DiskFiles files) throws CorruptLogException {
         try {
             return RootCaStore.read(files).active();
         } catch (IOException e) {
-            throw new DamagedLog(ROOT, "is corrupt: " + e.getMessage());
+            throw new CorruptLogException(ROOT, "is corrupt: " + e.getMessage());
         }
     }
 
-    private static String checkKeys(DiskFiles files, RaftIdentity identity, Manager.Setup setup) throws DamagedLog {
+    private static String checkKeys(DiskFiles files, RaftIdentity identity, Manager.Setup setup)
+            throws CorruptLogException {
         RootCa root = readRoot(files);
         try {
             var _ = ManagerCredentials.read(files);
@@ -116,7 +117,7 @@ final class ManagerDirectory {
      * itself.
      */
     private static void reissue(DiskFiles files, RootCa root, RaftIdentity identity, Manager.Setup setup)
-            throws DamagedLog {
+            throws CorruptLogException {
         Host host = setup.host();
         try {
             // Reuse the key pair from the worker's credentials file, because the other managers identify this node by
@@ -133,18 +134,18 @@ final class ManagerDirectory {
             Credentials own = Credentials.of(keys, certificate.getEncoded(), List.of(root.certificatePem()));
             files.replace(CREDENTIALS, own.toPem().getBytes(StandardCharsets.US_ASCII));
         } catch (IOException | GeneralSecurityException e) {
-            throw new DamagedLog(CREDENTIALS, "is corrupt, and cannot be rewritten: " + e.getMessage());
+            throw new CorruptLogException(CREDENTIALS, "is corrupt, and cannot be rewritten: " + e.getMessage());
         }
     }
 
     /** Returns an error message with the path of the corrupt file, the problem and the recovery instructions. */
-    static String describe(Path directory, DamagedLog damage, NodeView view) {
-        String finding =
-                String.valueOf(damage.getMessage()).substring(damage.file().length());
-        return directory.resolve(damage.file()) + finding + ". " + remedy(damage, view);
+    static String describe(Path directory, CorruptLogException corruption, NodeView view) {
+        String finding = String.valueOf(corruption.getMessage())
+                .substring(corruption.file().length());
+        return directory.resolve(corruption.file()) + finding + ". " + remedy(corruption, view);
     }
 
-    private static String remedy(DamagedLog damage, NodeView view) {
+    private static String remedy(CorruptLogException corruption, NodeView view) {
         String name = view.name();
         int managers = view.managers().size();
         if (managers > 2) {
@@ -155,7 +156,7 @@ final class ManagerDirectory {
             return "The other manager has no quorum without this one: run \"overlay-node swarm init"
                     + " --force-new-cluster\" there, then \"overlay-node node promote " + name + "\"";
         }
-        if (damage.isVoteFile()) {
+        if (corruption.isVoteFile()) {
             return "It is the only manager, so \"overlay-node swarm init --force-new-cluster\" on this node continues"
                     + " with its log";
         }

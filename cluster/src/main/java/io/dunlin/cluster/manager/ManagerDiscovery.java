@@ -1,8 +1,8 @@
 package io.dunlin.cluster.manager;
 
 import io.dunlin.cluster.bytes.ByteWriter;
-import io.dunlin.cluster.bytes.MalformedBytes;
-import io.dunlin.cluster.rpc.Refused;
+import io.dunlin.cluster.bytes.MalformedBytesException;
+import io.dunlin.cluster.rpc.RejectedException;
 import io.dunlin.cluster.rpc.RpcClient;
 import io.dunlin.cluster.rpc.RpcMethod;
 import io.dunlin.cluster.state.Role;
@@ -63,7 +63,7 @@ final class ManagerDiscovery implements Closeable {
     private void run() {
         try {
             while (true) {
-                forgetFormerManagers();
+                removeFormerManagers();
                 exchangeWithAll();
                 host.pause(INTERVAL);
             }
@@ -72,10 +72,10 @@ final class ManagerDiscovery implements Closeable {
         }
     }
 
-    private void forgetFormerManagers() {
+    private void removeFormerManagers() {
         List<String> known = book.nodes();
         try {
-            book.forget(store.read(state -> known.stream()
+            book.removeAll(store.read(state -> known.stream()
                     .filter(id -> state.wasRemoved(id)
                             || state.node(id)
                                     .filter(node -> node.role() == Role.WORKER)
@@ -103,7 +103,7 @@ final class ManagerDiscovery implements Closeable {
         try {
             book.merge(rpc.call(address, request, RPC_TIMEOUT));
             failures.remove(other);
-        } catch (Refused | MalformedBytes e) {
+        } catch (RejectedException | MalformedBytesException e) {
             failures.remove(other); // The manager is reachable, but its state is stale or its version differs.
         } catch (IOException e) {
             failures.merge(other, 1, (before, one) -> Math.min(before + one, FAILED_ROUNDS));

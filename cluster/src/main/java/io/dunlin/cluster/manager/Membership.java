@@ -1,7 +1,7 @@
 package io.dunlin.cluster.manager;
 
-import io.dunlin.cluster.raft.DamagedLog;
-import io.dunlin.cluster.rpc.Refused;
+import io.dunlin.cluster.raft.CorruptLogException;
+import io.dunlin.cluster.rpc.RejectedException;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.NetworkEntry;
@@ -140,7 +140,7 @@ public final class Membership implements ClusterMember, Closeable {
 
     @Override
     public String problem() {
-        String managerSetup = managerTrouble();
+        String managerSetup = managerProblem();
         return managerSetup.isEmpty() ? worker.problem() : managerSetup;
     }
 
@@ -148,7 +148,7 @@ public final class Membership implements ClusterMember, Closeable {
      * Returns why this node's manager is stopped or cannot start, or its most recent internal error; empty if it is
      * healthy. Does not block.
      */
-    public String managerTrouble() {
+    public String managerProblem() {
         return Stream.of(manager().map(Manager::problem).orElse(""), roles.problem(), problem)
                 .filter(each -> !each.isEmpty())
                 .findFirst()
@@ -162,8 +162,8 @@ public final class Membership implements ClusterMember, Closeable {
 
     @Override
     public Manager requireManager() throws IOException {
-        if (roles.damage().isPresent()) {
-            throw new Refused(managerTrouble());
+        if (roles.corruption().isPresent()) {
+            throw new RejectedException(managerProblem());
         }
         return (Manager) ClusterMember.super.requireManager();
     }
@@ -171,10 +171,10 @@ public final class Membership implements ClusterMember, Closeable {
     /**
      * Checks that this node could {@linkplain Memberships#forceNewCluster force a new cluster}.
      *
-     * @throws Refused if the node is not a manager, or if a file other than the Raft vote file is corrupt
+     * @throws RejectedException if the node is not a manager, or if a file other than the Raft vote file is corrupt
      */
     public void requireManagerLog() throws IOException {
-        if (roles.damage().filter(DamagedLog::isVoteFile).isEmpty()) {
+        if (roles.corruption().filter(CorruptLogException::isVoteFile).isEmpty()) {
             var _ = requireManager();
         } else {
             ManagerDirectory.checkWithoutVote(managerSetup(setup, book, advertise), assignments());
@@ -198,7 +198,7 @@ public final class Membership implements ClusterMember, Closeable {
     }
 
     /**
-     * Looks for the managers at new addresses. Throws {@link io.dunlin.cluster.identity.Untrusted} if only managers of
+     * Looks for the managers at new addresses. Throws {@link io.dunlin.cluster.identity.UntrustedPeerException} if only managers of
      * another swarm respond.
      */
     public void findManagers(Collection<InetSocketAddress> addresses) throws IOException {
@@ -255,19 +255,19 @@ public final class Membership implements ClusterMember, Closeable {
      * last manager leaves, the swarm ceases to exist.
      *
      * @param isForced whether to leave even if no manager can be notified, or if this node is a manager
-     * @throws Refused if this node is a manager and {@code isForced} is false
+     * @throws RejectedException if this node is a manager and {@code isForced} is false
      */
     public void leave(boolean isForced) throws IOException {
         Optional<Manager> local = manager();
         if (local.isPresent() && !isForced && !isRemoved()) {
-            throw new Refused("this node is a manager: demote it first, or leave with --force"
+            throw new RejectedException("this node is a manager: demote it first, or leave with --force"
                     + (local.get().read(Membership::countManagers) == 1
                             ? ", which destroys the swarm: this is its last manager"
                             : ""));
         }
         try {
             if (!isRemoved()
-                    && !(isForced && isOnlyManagerDamaged())
+                    && !(isForced && isOnlyManagerCorrupt())
                     && (local.isEmpty() || local.get().read(Membership::countManagers) > 1)) {
                 deregister(local);
             }
@@ -288,8 +288,8 @@ public final class Membership implements ClusterMember, Closeable {
      * Returns whether this node is the only manager and its files are corrupt, in which case no manager can be
      * notified.
      */
-    private boolean isOnlyManagerDamaged() {
-        return roles.damage().isPresent()
+    private boolean isOnlyManagerCorrupt() {
+        return roles.corruption().isPresent()
                 && worker.view().filter(view -> view.managers().size() == 1).isPresent();
     }
 
@@ -308,7 +308,7 @@ public final class Membership implements ClusterMember, Closeable {
             }
             roles.stopManager();
             // Remove this node's own address, so that the worker contacts the other managers.
-            book.forget(List.of(node()));
+            book.removeAll(List.of(node()));
         }
         Manager.require(worker.change(new Command.RemoveNode(node(), false)));
     }

@@ -5,7 +5,7 @@ import io.dunlin.cluster.identity.Keys;
 import io.dunlin.cluster.manager.JoinClient.Member;
 import io.dunlin.cluster.raft.DiskFiles;
 import io.dunlin.cluster.raft.ForceNewCluster;
-import io.dunlin.cluster.rpc.Refused;
+import io.dunlin.cluster.rpc.RejectedException;
 import io.dunlin.ipam.IpamConfig;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -25,7 +25,7 @@ public final class Memberships {
      * @param advertise the host at which other nodes reach this one
      * @param pools the address pools from which networks get their subnets
      * @param dataPathPort the default UDP port of the nodes' data path
-     * @throws Refused if the pools are invalid
+     * @throws RejectedException if the pools are invalid
      */
     public static Membership init(Membership.Setup setup, String advertise, IpamConfig pools, int dataPathPort)
             throws IOException {
@@ -76,7 +76,7 @@ public final class Memberships {
      * Joins a swarm.
      *
      * @param managers the addresses of managers, of which one must respond
-     * @throws Refused if the token is invalid
+     * @throws RejectedException if the token is invalid
      * @throws io.dunlin.cluster.identity.Untrusted if the peer does not belong to the token's swarm
      */
     public static Membership join(
@@ -109,7 +109,7 @@ public final class Memberships {
             try {
                 return JoinClient.join(
                         token, each, setup.name(), keys, setup.host().clock());
-            } catch (Refused e) {
+            } catch (RejectedException e) {
                 throw e;
             } catch (IOException e) {
                 // Retrying with the next manager is safe: the key pair is the same, so the node gets the same ID even
@@ -138,7 +138,7 @@ public final class Memberships {
     public static Membership forceNewCluster(Membership.Setup setup, String advertise) throws IOException {
         Path directory = setup.directory().resolve(Membership.MANAGER);
         if (!Files.exists(directory)) {
-            throw new Refused(
+            throw new RejectedException(
                     "this node is not a manager: only a manager has the state that is needed to force a new cluster");
         }
         return resume(setup, advertise, node -> {

@@ -1,6 +1,6 @@
 package io.dunlin.cluster.manager;
 
-import io.dunlin.cluster.rpc.Refused;
+import io.dunlin.cluster.rpc.RejectedException;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.NetworkEntry;
@@ -142,18 +142,18 @@ public final class MemoryClusterMember implements ClusterMember {
     public NetworkEntry network(String name) throws IOException {
         requireConnected();
         return managers.read(state -> state.network(name))
-                .orElseThrow(() -> new Refused("network " + name + " not found in the swarm"));
+                .orElseThrow(() -> new RejectedException("network " + name + " not found in the swarm"));
     }
 
     @Override
     public byte[] secret(String name) throws IOException {
         requireConnected();
-        return managers.vault(new LocalStore()).open(node, name);
+        return managers.secretCipher(new LocalStore()).decryptForNode(node, name);
     }
 
     /** Removes the member without notifying the swarm, as if its host had crashed. */
-    public void end() {
-        managers.forget(this);
+    public void crash() {
+        managers.remove(this);
     }
 
     /** This node's access to the cluster state while it is a manager. */
@@ -199,8 +199,8 @@ public final class MemoryClusterMember implements ClusterMember {
         }
 
         @Override
-        public String seal(String name, byte[] secret) throws IOException {
-            return managers.vault(this).seal(name, secret);
+        public String encryptSecret(String name, byte[] secret) throws IOException {
+            return managers.secretCipher(this).encrypt(name, secret);
         }
     }
 }

@@ -1,8 +1,8 @@
 package io.dunlin.cluster.manager;
 
+import io.dunlin.cluster.identity.AesGcmCipher;
 import io.dunlin.cluster.identity.Identifiers;
-import io.dunlin.cluster.identity.Seal;
-import io.dunlin.cluster.rpc.Refused;
+import io.dunlin.cluster.rpc.RejectedException;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.NodeEntry;
@@ -40,7 +40,7 @@ public final class MemoryManagers {
     private static final String ROOT = "none";
 
     private final Host host;
-    private final Seal root;
+    private final AesGcmCipher root;
     private final IpamConfig pools;
     private final int dataPathPort;
     private final ClusterState state = ClusterState.empty(); // This and the following fields are guarded by this.
@@ -57,7 +57,7 @@ public final class MemoryManagers {
      */
     public MemoryManagers(Host host, IpamConfig pools, int dataPathPort) {
         this.host = host;
-        this.root = new Seal(Seal.newKey(host.random()));
+        this.root = new AesGcmCipher(AesGcmCipher.newKey(host.random()));
         this.pools = pools;
         this.dataPathPort = dataPathPort;
     }
@@ -67,7 +67,7 @@ public final class MemoryManagers {
      *
      * @param name the node's name; the swarm appends a suffix if another node has it
      * @param address the address at which other nodes reach it
-     * @throws Refused if the pools are invalid
+     * @throws Rejected if the pools are invalid
      */
     public synchronized MemoryClusterMember join(String name, InetSocketAddress address, Role role) throws IOException {
         String id = Identifiers.next(host.random());
@@ -89,14 +89,14 @@ public final class MemoryManagers {
                 ? member.request(command)
                 : members.values().iterator().next().request(command);
         members.put(id, member);
-        if (apply(request) instanceof Outcome.Refused refused) {
+        if (apply(request) instanceof Outcome.Rejected refused) {
             members.remove(id);
-            throw new Refused(refused.text());
+            throw new RejectedException(refused.message());
         }
         return member;
     }
 
-    SecretCipher vault(ClusterStore swarm) {
+    SecretCipher secretCipher(ClusterStore swarm) {
         return new SecretCipher(swarm, () -> Map.of(ROOT, root), host.random());
     }
 
@@ -137,8 +137,8 @@ public final class MemoryManagers {
         member.receive(new Assignments(index, view, gossipKeys).with(allocations.of(state, view)));
     }
 
-    synchronized <T> T read(Function<ClusterState, T> question) {
-        return question.apply(state);
+    synchronized <T> T read(Function<ClusterState, T> query) {
+        return query.apply(state);
     }
 
     /** Returns the addresses of the reachable managers, keyed by node ID. */
@@ -175,7 +175,7 @@ public final class MemoryManagers {
                 .collect(Collectors.toSet());
     }
 
-    synchronized void forget(MemoryClusterMember member) {
+    synchronized void remove(MemoryClusterMember member) {
         members.remove(member.node());
     }
 }

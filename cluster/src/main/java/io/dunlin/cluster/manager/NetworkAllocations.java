@@ -2,7 +2,7 @@ package io.dunlin.cluster.manager;
 
 import io.dunlin.cluster.bytes.ByteReader;
 import io.dunlin.cluster.bytes.ByteWriter;
-import io.dunlin.cluster.bytes.MalformedBytes;
+import io.dunlin.cluster.bytes.MalformedBytesException;
 import io.dunlin.ipam.Address;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -40,11 +40,11 @@ public record NetworkAllocations(String network, List<Shard> shards) {
         }
 
         private static void write(ByteWriter out, Entry entry) {
-            out.string(entry.node).all(entry.addresses, ByteWriter::address).all(entry.services, ByteWriter::string);
+            out.string(entry.node).list(entry.addresses, ByteWriter::address).list(entry.services, ByteWriter::string);
         }
 
         private static Entry read(ByteReader in) {
-            return new Entry(in.string(), in.all(ByteReader::address), in.all(ByteReader::string));
+            return new Entry(in.string(), in.list(ByteReader::address), in.list(ByteReader::string));
         }
     }
 
@@ -69,7 +69,7 @@ public record NetworkAllocations(String network, List<Shard> shards) {
         private Shard(List<Entry> entries) {
             this.entries = List.copyOf(entries);
             try {
-                byte[] content = new ByteWriter().all(entries, Entry::write).toBytes();
+                byte[] content = new ByteWriter().list(entries, Entry::write).toBytes();
                 this.digest = Digest.read(
                         new ByteReader(MessageDigest.getInstance("SHA-256").digest(content)));
             } catch (NoSuchAlgorithmException e) {
@@ -118,11 +118,11 @@ public record NetworkAllocations(String network, List<Shard> shards) {
      * full.
      */
     void write(ByteWriter out, Set<Digest> known) {
-        out.string(network).all(shards, (each, shard) -> {
+        out.string(network).list(shards, (each, shard) -> {
             if (known.contains(shard.digest)) {
                 Digest.write(each.bool(false), shard.digest);
             } else {
-                each.bool(true).all(shard.entries, Entry::write);
+                each.bool(true).list(shard.entries, Entry::write);
             }
         });
     }
@@ -130,13 +130,13 @@ public record NetworkAllocations(String network, List<Shard> shards) {
     /**
      * Parses the output of {@link #write}.
      *
-     * @throws MalformedBytes if it refers to a shard that is not in {@code known}
+     * @throws MalformedBytesException if it refers to a shard that is not in {@code known}
      */
     static NetworkAllocations read(ByteReader in, Map<Digest, Shard> known) {
-        return new NetworkAllocations(in.string(), in.all(each -> {
-            Shard shard = each.bool() ? new Shard(each.all(Entry::read)) : known.get(Digest.read(each));
+        return new NetworkAllocations(in.string(), in.list(each -> {
+            Shard shard = each.bool() ? new Shard(each.list(Entry::read)) : known.get(Digest.read(each));
             if (shard == null) {
-                throw new MalformedBytes("the update refers to allocations that this node does not have");
+                throw new MalformedBytesException("the update refers to allocations that this node does not have");
             }
             return shard;
         }));

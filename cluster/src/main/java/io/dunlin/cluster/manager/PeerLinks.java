@@ -103,7 +103,7 @@ final class PeerLinks implements Consensus.Sender, Closeable {
             if (address.isEmpty()) {
                 return false;
             }
-            var request = new ByteWriter().constant(RpcMethod.AGREE).all(messages, ByteWriter::byteArray);
+            var request = new ByteWriter().constant(RpcMethod.AGREE).list(messages, ByteWriter::byteArray);
             endorsement.get().ifPresent(request::byteArray);
             try {
                 rpc.call(address.get(), request.toBytes(), RPC_TIMEOUT).requireEnd();

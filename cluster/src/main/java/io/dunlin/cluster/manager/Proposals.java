@@ -18,7 +18,7 @@ final class Proposals {
      *
      * @param admitted the request to append to the Raft log if it was not rejected
      */
-    private record Verdict(Optional<Outcome> refusal, Request admitted) {}
+    private record Verdict(Optional<Outcome> rejection, Request admitted) {}
 
     /**
      * Proposes a request to Raft, or returns a rejection if validation fails. The future fails if this manager is not
@@ -30,7 +30,7 @@ final class Proposals {
             return consensus.propose(request);
         }
         return consensus.read(state -> validate(state, request)).thenCompose(verdict -> {
-            if (verdict.refusal().isEmpty() && verdict.admitted().equals(request)) {
+            if (verdict.rejection().isEmpty() && verdict.admitted().equals(request)) {
                 return consensus.propose(request);
             }
             // A newly elected leader may not yet have applied the log entries that created the network or task in the
@@ -40,7 +40,7 @@ final class Proposals {
             return consensus
                     .propose(noOp)
                     .thenCompose(_ -> consensus.read(state -> validate(state, request)))
-                    .thenCompose(current -> current.refusal()
+                    .thenCompose(current -> current.rejection()
                             .map(CompletableFuture::completedFuture)
                             .orElseGet(() -> consensus.propose(current.admitted())));
         });

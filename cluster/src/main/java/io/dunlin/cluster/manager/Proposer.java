@@ -4,7 +4,7 @@ import io.dunlin.cluster.bytes.ByteWriter;
 import io.dunlin.cluster.raft.Consensus;
 import io.dunlin.cluster.raft.Peer;
 import io.dunlin.cluster.raft.Quorum;
-import io.dunlin.cluster.rpc.Refused;
+import io.dunlin.cluster.rpc.RejectedException;
 import io.dunlin.cluster.rpc.RpcClient;
 import io.dunlin.cluster.rpc.RpcMethod;
 import io.dunlin.cluster.state.Outcome;
@@ -56,7 +56,7 @@ final class Proposer {
     /**
      * Commits a request, retrying until it has an outcome.
      *
-     * @throws Refused if there is no quorum; the message names the unreachable managers
+     * @throws RejectedException if there is no quorum; the message names the unreachable managers
      */
     Outcome commit(Request request) throws IOException {
         long deadline = host.deadline(commitTimeout);
@@ -71,7 +71,7 @@ final class Proposer {
                             ? commitLocally(request)
                             : forward(leader.get(), request);
                 }
-            } catch (Refused e) {
+            } catch (RejectedException e) {
                 throw e;
             } catch (IOException e) {
                 // The leader has changed or is about to change. Retrying is safe: the request keeps its sequence
@@ -83,17 +83,17 @@ final class Proposer {
                 // A worker treats a rejection as permanent, but fails over to the next manager after any other error.
                 throw consensus.quorum().voting().size() > 1
                         ? new IOException(text + "; meanwhile use another manager")
-                        : new Refused(text);
+                        : new RejectedException(text);
             }
             if (host.isExpired(deadline)) {
-                throw new Refused(describeNoQuorum());
+                throw new RejectedException(describeNoQuorum());
             }
             host.pause(RETRY_INTERVAL);
         }
     }
 
     /**
-     * Commits a request on this manager, which must be the leader. Never throws {@link Refused}, so the caller may
+     * Commits a request on this manager, which must be the leader. Never throws {@link RejectedException}, so the caller may
      * retry after any failure.
      */
     Outcome commitLocally(Request request) throws IOException {

@@ -8,7 +8,7 @@ import io.dunlin.cluster.identity.Subject;
 import io.dunlin.cluster.raft.Consensus;
 import io.dunlin.cluster.raft.Peer;
 import io.dunlin.cluster.raft.RaftIdentity;
-import io.dunlin.cluster.rpc.Refused;
+import io.dunlin.cluster.rpc.RejectedException;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.NodeEntry;
@@ -65,7 +65,7 @@ final class Registrar {
         int level = in.int32();
         in.requireEnd();
         if (name.isBlank() || name.length() > MAX_NAME_LENGTH || name.chars().anyMatch(Character::isISOControl)) {
-            throw new Refused(
+            throw new RejectedException(
                     "invalid node name: expected 1 to " + MAX_NAME_LENGTH + " characters, and no control characters");
         }
         try {
@@ -77,14 +77,15 @@ final class Registrar {
             Role role = role(token);
             NodeEntry entry = NodeEntry.of(node, name, role, level, host.clock().millis());
             Outcome outcome = store.change(new Command.AddNode(entry, ""));
-            if (outcome instanceof Outcome.Refused(var reason, var text) && reason != Outcome.Reason.EXISTS) {
-                throw new Refused(text);
+            if (outcome instanceof Outcome.Rejected(var reason, var text) && reason != Outcome.Reason.EXISTS) {
+                throw new RejectedException(text);
             }
             waitFor(node);
             NodeEntry joined = require(node);
             // A manager's certificate signing request could be replayed by someone who has only a worker token.
             if (joined.role() == Role.MANAGER && role != Role.MANAGER) {
-                throw new Refused("node " + node + " is a manager of this swarm: it cannot join with a worker token");
+                throw new RejectedException(
+                        "node " + node + " is a manager of this swarm: it cannot join with a worker token");
             }
             return admit(joined, request);
         } catch (GeneralSecurityException e) {
@@ -112,14 +113,14 @@ final class Registrar {
         try {
             token = JoinToken.parse(text);
         } catch (IllegalArgumentException e) {
-            throw new Refused(String.valueOf(e.getMessage()));
+            throw new RejectedException(String.valueOf(e.getMessage()));
         }
         for (Map.Entry<Role, Integer> role : rotations.entrySet()) {
             if (roots.token(role.getKey(), role.getValue()).equals(token)) {
                 return role.getKey();
             }
         }
-        throw new Refused(
+        throw new RejectedException(
                 "a valid join token is necessary to join this swarm: this token belongs to another swarm, or has been rotated");
     }
 
@@ -147,7 +148,7 @@ final class Registrar {
     /** Returns the next root CA with its private key. The caller must be authorized again before the result is sent. */
     String nextRoot(String certificate) throws IOException {
         RootCa next = roots.successor(certificate)
-                .orElseThrow(() -> new Refused("this manager does not have the key of that root CA"));
+                .orElseThrow(() -> new RejectedException("this manager does not have the key of that root CA"));
         catchUp();
         try {
             return next.toPem();
@@ -172,7 +173,7 @@ final class Registrar {
     }
 
     private NodeEntry require(String id) throws IOException {
-        return find(id).orElseThrow(() -> new Refused("node " + id + " is no part of this swarm"));
+        return find(id).orElseThrow(() -> new RejectedException("node " + id + " is no part of this swarm"));
     }
 
     private Admission admit(NodeEntry node, byte[] request) throws IOException, GeneralSecurityException {

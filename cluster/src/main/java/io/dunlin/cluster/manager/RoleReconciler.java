@@ -1,7 +1,7 @@
 package io.dunlin.cluster.manager;
 
 import io.dunlin.cluster.manager.JoinClient.Member;
-import io.dunlin.cluster.raft.DamagedLog;
+import io.dunlin.cluster.raft.CorruptLogException;
 import io.dunlin.cluster.state.NodeView;
 import java.io.Closeable;
 import java.io.IOException;
@@ -29,7 +29,7 @@ final class RoleReconciler implements Closeable {
     private final Host host;
     private volatile @Nullable Manager manager; // written while holding this
     private boolean isClosed; // guarded by this
-    private volatile @Nullable Damage damage;
+    private volatile @Nullable Corruption corruption;
     private volatile @Nullable Repair repair;
     private int recordedRaftId;
 
@@ -38,7 +38,7 @@ final class RoleReconciler implements Closeable {
      *
      * @param raftId the Raft ID that the corrupt files belong to; 0 if it is unknown
      */
-    private record Damage(DamagedLog finding, int raftId, long recheckAt) {}
+    private record Corruption(CorruptLogException finding, int raftId, long recheckAt) {}
 
     private record Repair(String text, long shownUntil) {}
 
@@ -60,8 +60,8 @@ final class RoleReconciler implements Closeable {
         return Optional.ofNullable(manager);
     }
 
-    Optional<DamagedLog> damage() {
-        return Optional.ofNullable(damage).map(Damage::finding);
+    Optional<CorruptLogException> corruption() {
+        return Optional.ofNullable(corruption).map(Corruption::finding);
     }
 
     /**
@@ -69,7 +69,7 @@ final class RoleReconciler implements Closeable {
      * empty string if there is neither.
      */
     String problem() {
-        Optional<DamagedLog> finding = damage();
+        Optional<CorruptLogException> finding = corruption();
         Optional<NodeView> view = worker.view();
         if (finding.isPresent() && view.isPresent()) {
             return "this node cannot start its manager: "
@@ -94,15 +94,15 @@ final class RoleReconciler implements Closeable {
                 install(Manager.resume(setup.get()));
             } else {
                 requireUnused(raftIdInView());
-                damage = null;
+                corruption = null;
             }
-        } catch (DamagedLog e) {
-            recordDamage(e);
+        } catch (CorruptLogException e) {
+            recordCorruption(e);
         } catch (IOException | RuntimeException | OutOfMemoryError e) {
             if (e.getCause() instanceof BindException) {
                 throw e; // The port or address is wrong, and the files are intact.
             }
-            recordDamage(new DamagedLog("", "cannot be loaded: " + e));
+            recordCorruption(new CorruptLogException("", "cannot be loaded: " + e));
         }
     }
 
@@ -112,47 +112,48 @@ final class RoleReconciler implements Closeable {
 
     private void requireUnused(int raftId) throws IOException {
         if (raftId > 0 && raftId == lastRaftId.read()) {
-            throw new DamagedLog("", "has lost its files");
+            throw new CorruptLogException("", "has lost its files");
         }
     }
 
-    private void recordDamage(DamagedLog finding) throws IOException {
-        Damage before = damage;
+    private void recordCorruption(CorruptLogException finding) throws IOException {
+        Corruption before = corruption;
         int raftId =
                 before != null && before.raftId() > 0 ? before.raftId() : Math.max(lastRaftId.read(), raftIdInView());
-        damage = new Damage(finding, raftId, host.deadline(before == null ? Duration.ZERO : RECHECK_INTERVAL));
+        corruption = new Corruption(finding, raftId, host.deadline(before == null ? Duration.ZERO : RECHECK_INTERVAL));
     }
 
     /** Starts or stops this node's manager to match the role assigned in the node's view of the cluster state. */
     void reconcile(NodeView view) throws IOException {
-        Manager now = manager;
-        if (now != null && view.raftId() != now.raftId() && isOutdated(now, view)) {
+        Manager current = manager;
+        if (current != null && view.raftId() != current.raftId() && isOutdated(current, view)) {
             stopManager();
-            forgetRaftId();
+            clearRaftId();
             ManagerDirectory.remove(directory());
             // A manager that knows the leader has already persisted its Raft vote file.
-        } else if (now != null && now.leader().isPresent()) {
-            recordRaftId(now.raftId());
+        } else if (current != null && current.leader().isPresent()) {
+            recordRaftId(current.raftId());
         }
-        Damage known = damage;
+        Corruption known = corruption;
         if (known != null) {
             recover(known, view);
         }
-        if (manager == null && damage == null && view.raftId() > 0) {
+        if (manager == null && corruption == null && view.raftId() > 0) {
             promote(view);
         }
     }
 
-    private void recover(Damage known, NodeView view) throws IOException {
+    private void recover(Corruption known, NodeView view) throws IOException {
         if (view.raftId() == 0 || known.raftId() > 0 && view.raftId() > known.raftId()) {
             // The corrupt files can be deleted, because no other manager relies on the votes and log entries of the old
             // Raft ID.
             ManagerDirectory.remove(directory());
-            damage = null;
+            corruption = null;
         } else if (host.isExpired(known.recheckAt())) {
-            recordDamage(known.finding());
+            recordCorruption(known.finding());
             resume();
-            if (damage().filter(each -> each.file().equals(ManagerDirectory.ROOT))
+            if (corruption()
+                            .filter(each -> each.file().equals(ManagerDirectory.ROOT))
                             .isPresent()
                     && view.managers().size() > 1) {
                 promote(view); // Fetch the root CA's key from the other managers, and keep the Raft log.
@@ -162,15 +163,15 @@ final class RoleReconciler implements Closeable {
 
     private void promote(NodeView view) throws IOException {
         try {
-            if (damage == null) {
+            if (corruption == null) {
                 requireUnused(view.raftId());
             }
             Member member = worker.renew();
             if (member.isManager()) {
                 install(member.startManager(setup.get()));
             }
-        } catch (DamagedLog e) {
-            recordDamage(e);
+        } catch (CorruptLogException e) {
+            recordCorruption(e);
         }
     }
 
@@ -189,7 +190,7 @@ final class RoleReconciler implements Closeable {
         }
     }
 
-    private synchronized void forgetRaftId() throws IOException {
+    private synchronized void clearRaftId() throws IOException {
         if (!isClosed) {
             lastRaftId.remove();
             recordedRaftId = 0;
@@ -201,7 +202,7 @@ final class RoleReconciler implements Closeable {
             started.close();
         } else {
             manager = started;
-            damage = null;
+            corruption = null;
         }
     }
 

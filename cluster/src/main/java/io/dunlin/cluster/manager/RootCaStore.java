@@ -1,8 +1,8 @@
 package io.dunlin.cluster.manager;
 
+import io.dunlin.cluster.identity.AesGcmCipher;
 import io.dunlin.cluster.identity.JoinToken;
 import io.dunlin.cluster.identity.RootCa;
-import io.dunlin.cluster.identity.Seal;
 import io.dunlin.cluster.raft.ManagerFiles;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.NodeKeys;
@@ -30,7 +30,7 @@ final class RootCaStore {
     // All guarded by this.
     private RootCa active;
     private boolean isStored = true;
-    private Optional<RootCa> unsealed = Optional.empty();
+    private Optional<RootCa> decryptedNext = Optional.empty();
     private List<String> trusted = List.of();
     private String nextRoot = "";
     private NodeKeys nodeKeys = NodeKeys.NONE;
@@ -63,19 +63,19 @@ final class RootCaStore {
             return;
         }
         if (!active.hasCertificate(now.getFirst())) {
-            Optional<RootCa> next = successor(now.getFirst()).or(() -> unseal(state, now.getFirst()));
+            Optional<RootCa> next = successor(now.getFirst()).or(() -> decryptNext(state, now.getFirst()));
             if (next.isEmpty()) {
                 return;
             }
             complete(next.get());
         }
         trusted = now;
-        unsealed = now.size() > 1 ? unseal(state, now.getLast()) : Optional.empty();
+        decryptedNext = now.size() > 1 ? decryptNext(state, now.getLast()) : Optional.empty();
     }
 
-    private Optional<RootCa> unseal(ClusterState state, String root) {
+    private Optional<RootCa> decryptNext(ClusterState state, String root) {
         try {
-            return Optional.of(active.open(root, state.sealedKey(root)));
+            return Optional.of(active.decryptNextKey(root, state.encryptedKey(root)));
         } catch (IOException | GeneralSecurityException e) {
             // The encrypted key is not in the cluster state, or the given root CA is not the successor of the active
             // root CA.
@@ -100,7 +100,7 @@ final class RootCaStore {
     synchronized void complete(RootCa next) {
         active = next;
         trusted = List.of(next.certificatePem());
-        unsealed = Optional.empty();
+        decryptedNext = Optional.empty();
         isStored = false;
         try {
             store();
@@ -145,7 +145,7 @@ final class RootCaStore {
     }
 
     private Optional<RootCa> next() {
-        return trusted.size() > 1 ? unsealed.or(() -> successor(trusted.getLast())) : Optional.empty();
+        return trusted.size() > 1 ? decryptedNext.or(() -> successor(trusted.getLast())) : Optional.empty();
     }
 
     /** Returns the root CA that issues new node certificates. */
@@ -160,7 +160,7 @@ final class RootCaStore {
      * CA.
      */
     synchronized JoinToken token(Role role, int rotations) throws IOException, GeneralSecurityException {
-        return trusted.size() > 1 && unsealed.isEmpty()
+        return trusted.size() > 1 && decryptedNext.isEmpty()
                 ? newest().interimToken(active, role, rotations)
                 : active.token(role, rotations);
     }
@@ -178,16 +178,16 @@ final class RootCaStore {
      * Returns the ciphers that wrap the data encryption key for secrets, keyed by root CA certificate. A root CA that
      * is being rotated out is omitted.
      */
-    synchronized Map<String, Seal> secretsSeals() throws GeneralSecurityException {
-        var seals = new HashMap<String, Seal>();
-        if (trusted.size() <= 1 || unsealed.isPresent()) {
-            seals.put(active.certificatePem(), active.secretsSeal());
+    synchronized Map<String, AesGcmCipher> secretsKeyCiphers() throws GeneralSecurityException {
+        var ciphers = new HashMap<String, AesGcmCipher>();
+        if (trusted.size() <= 1 || decryptedNext.isPresent()) {
+            ciphers.put(active.certificatePem(), active.secretsKeyCipher());
         }
         Optional<RootCa> next = next();
         if (next.isPresent()) {
-            seals.put(next.get().certificatePem(), next.get().secretsSeal());
+            ciphers.put(next.get().certificatePem(), next.get().secretsKeyCipher());
         }
-        return seals;
+        return ciphers;
     }
 
     /**

@@ -1,7 +1,7 @@
 package io.dunlin.cluster.manager;
 
 import io.dunlin.cluster.bytes.ByteWriter;
-import io.dunlin.cluster.bytes.MalformedBytes;
+import io.dunlin.cluster.bytes.MalformedBytesException;
 import io.dunlin.cluster.identity.RootCa;
 import io.dunlin.cluster.rpc.Link;
 import io.dunlin.cluster.rpc.RpcClient;
@@ -224,7 +224,7 @@ final class RootRotation implements Closeable {
                 if (fetched.hasCertificate(root)) {
                     return Optional.of(fetched);
                 }
-            } catch (IOException | MalformedBytes e) {
+            } catch (IOException | MalformedBytesException e) {
                 // Try the next manager. The caller reports an error if no manager has the key.
             }
         }

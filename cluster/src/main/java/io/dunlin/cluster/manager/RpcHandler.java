@@ -5,7 +5,7 @@ import io.dunlin.cluster.bytes.ByteWriter;
 import io.dunlin.cluster.identity.Subject;
 import io.dunlin.cluster.raft.Consensus;
 import io.dunlin.cluster.raft.Peer;
-import io.dunlin.cluster.rpc.Refused;
+import io.dunlin.cluster.rpc.RejectedException;
 import io.dunlin.cluster.rpc.RpcMethod;
 import io.dunlin.cluster.rpc.RpcServer;
 import io.dunlin.cluster.state.NetworkEntry;
@@ -88,11 +88,11 @@ final class RpcHandler implements RpcServer.Handler {
         var in = new ByteReader(request);
         RpcMethod call = in.constant(RpcMethod.class);
         authorizer.authorize(call, presented, request);
-        byte[] answer = serve(call, presented, in);
+        byte[] response = serve(call, presented, in);
         if (AUTHORIZED_TWICE.contains(call)) {
             authorizer.authorize(call, presented, request);
         }
-        return answer;
+        return response;
     }
 
     private byte[] serve(RpcMethod call, Optional<X509Certificate> presented, ByteReader in) throws IOException {
@@ -132,12 +132,12 @@ final class RpcHandler implements RpcServer.Handler {
             }
             case AGREE -> {
                 String node = node(presented);
-                in.all(ByteReader::byteArray).forEach(message -> components.consensus.receive(node, message));
+                in.list(ByteReader::byteArray).forEach(message -> components.consensus.receive(node, message));
                 yield EMPTY;
             }
             case HEAR ->
                 new ByteWriter()
-                        .all(components.liveness.probeLocally(in.all(ByteReader::string)), ByteWriter::string)
+                        .list(components.liveness.probeLocally(in.list(ByteReader::string)), ByteWriter::string)
                         .toBytes();
             case CARRY -> {
                 components.queries.deliver(in.string(), in.byteArray());
@@ -174,10 +174,10 @@ final class RpcHandler implements RpcServer.Handler {
                 && components.store.read(state -> components.consensus.applied() >= since
                         && state.node(node).isEmpty())) {
             // The managers were restored from a backup taken before this node joined.
-            throw new Refused("node " + node + " is no part of this swarm");
+            throw new RejectedException("node " + node + " is no part of this swarm");
         }
         if (components.store.read(_ -> components.clones.isClone(node, incarnation))) {
-            throw new Refused(
+            throw new RejectedException(
                     "node " + node + " is running twice, and this process is the clone: its files are a copy. Stop it,"
                             + " remove its state directory, and join again");
         }
@@ -204,7 +204,7 @@ final class RpcHandler implements RpcServer.Handler {
         return new ByteWriter()
                 .byteArray(now)
                 .bytes(components.book.toBytes())
-                .all(components.store.read(_ -> components.watches.queries(node)), ByteWriter::byteArray)
+                .list(components.store.read(_ -> components.watches.queries(node)), ByteWriter::byteArray)
                 .toBytes();
     }
 
@@ -218,13 +218,15 @@ final class RpcHandler implements RpcServer.Handler {
         if (components.store.read(_ -> components.consensus.applied() < since)) {
             throw new IOException("this manager is behind");
         }
-        return new ByteWriter().byteArray(components.secrets.open(node, name)).toBytes();
+        return new ByteWriter()
+                .byteArray(components.secrets.decryptForNode(node, name))
+                .toBytes();
     }
 
     private byte[] find(String network) throws IOException {
         Optional<NetworkEntry> found = components.store.read(state -> state.network(network));
         if (found.isEmpty()) {
-            throw new Refused(
+            throw new RejectedException(
                     "network " + network + " not found: create it on a manager with \"overlay-node network create\"");
         }
         return found.get().toBytes();
@@ -260,9 +262,9 @@ final class RpcHandler implements RpcServer.Handler {
                         || components.store.read(state -> state.isManager(subject.node())))) {
             return components.proposer.commitLocally(request);
         }
-        Optional<Outcome> refusal = WorkerRequests.checkForm(request);
-        if (refusal.isPresent()) {
-            return refusal.get();
+        Optional<Outcome> rejection = WorkerRequests.checkForm(request);
+        if (rejection.isPresent()) {
+            return rejection.get();
         }
         return isForwarded ? components.proposer.commitLocally(request) : components.proposer.commit(request);
     }

@@ -1,10 +1,10 @@
 package io.dunlin.cluster.manager;
 
 import io.dunlin.cluster.bytes.ByteWriter;
+import io.dunlin.cluster.identity.AesGcmCipher;
 import io.dunlin.cluster.identity.Identifiers;
 import io.dunlin.cluster.identity.RootCa;
-import io.dunlin.cluster.identity.Seal;
-import io.dunlin.cluster.rpc.Refused;
+import io.dunlin.cluster.rpc.RejectedException;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.Command.SealSecretsKey;
@@ -22,32 +22,32 @@ import javax.crypto.AEADBadTagException;
  * Encrypts secrets for the Raft log, and decrypts them for the nodes whose tasks use them. The log never contains a
  * secret or its key in plaintext. Thread-safe.
  */
-record SecretCipher(ClusterStore store, RootSeals roots, SecureRandom random) {
-    interface RootSeals {
+record SecretCipher(ClusterStore store, RootCiphers roots, SecureRandom random) {
+    interface RootCiphers {
         /** Returns the key-wrapping cipher of each root CA that this manager has, keyed by root CA certificate. */
-        Map<String, Seal> get() throws GeneralSecurityException;
+        Map<String, AesGcmCipher> get() throws GeneralSecurityException;
     }
 
     /** Encrypts a secret. The swarm's data encryption key is created when the first secret is encrypted. */
-    String seal(String name, byte[] content) throws IOException {
+    String encrypt(String name, byte[] content) throws IOException {
         try {
-            if (sealedKey().isEmpty()) {
+            if (wrappedKey().isEmpty()) {
                 createKey();
             }
-            return new Seal(Arrays.copyOf(key(), Seal.KEY_BYTES)).encrypt(name, content, random);
+            return new AesGcmCipher(Arrays.copyOf(key(), AesGcmCipher.KEY_BYTES)).encrypt(name, content, random);
         } catch (GeneralSecurityException e) {
             throw new IOException("cannot encrypt secret " + name, e);
         }
     }
 
-    private Optional<SealSecretsKey> sealedKey() throws IOException {
+    private Optional<SealSecretsKey> wrappedKey() throws IOException {
         return store.read(state -> state.secrets().key());
     }
 
     private void createKey() throws IOException, GeneralSecurityException {
         Manager.require(store.change(new Command.RaiseLevel(ClusterState.SECRETS_LEVEL)));
         // A rejection is ignored: it means that another manager has already created a key, which is used instead.
-        var _ = store.change(sealed(Identifiers.next(random), Seal.newKey(random), roots.get()));
+        var _ = store.change(sealed(Identifiers.next(random), AesGcmCipher.newKey(random), roots.get()));
     }
 
     /**
@@ -56,20 +56,22 @@ record SecretCipher(ClusterStore store, RootSeals roots, SecureRandom random) {
      * former manager already knows their content.
      */
     Command.RotateRoot rotation(RootCa next) throws IOException, GeneralSecurityException {
-        Optional<SealSecretsKey> before = sealedKey();
+        Optional<SealSecretsKey> before = wrappedKey();
         if (before.isEmpty()) {
             return new Command.RotateRoot(next.certificatePem(), "", new SealSecretsKey("", new TreeMap<>()));
         }
-        byte[] keys = new ByteWriter().bytes(Seal.newKey(random)).bytes(key()).toBytes();
+        byte[] keys =
+                new ByteWriter().bytes(AesGcmCipher.newKey(random)).bytes(key()).toBytes();
         return new Command.RotateRoot(
                 next.certificatePem(),
                 before.get().id(),
-                sealed(Identifiers.next(random), keys, Map.of(next.certificatePem(), next.secretsSeal())));
+                sealed(Identifiers.next(random), keys, Map.of(next.certificatePem(), next.secretsKeyCipher())));
     }
 
-    private SealSecretsKey sealed(String id, byte[] key, Map<String, Seal> seals) throws GeneralSecurityException {
+    private SealSecretsKey sealed(String id, byte[] key, Map<String, AesGcmCipher> ciphers)
+            throws GeneralSecurityException {
         var byRoot = new TreeMap<String, String>();
-        for (Map.Entry<String, Seal> root : seals.entrySet()) {
+        for (Map.Entry<String, AesGcmCipher> root : ciphers.entrySet()) {
             byRoot.put(root.getKey(), root.getValue().encrypt(id, key, random));
         }
         return new SealSecretsKey(id, byRoot);
@@ -78,7 +80,7 @@ record SecretCipher(ClusterStore store, RootSeals roots, SecureRandom random) {
     /** Returns the data encryption keys for secrets, concatenated newest first. */
     private byte[] key() throws IOException, GeneralSecurityException {
         SealSecretsKey key = store.find(state -> state.secrets().key());
-        for (Map.Entry<String, Seal> root : roots.get().entrySet()) {
+        for (Map.Entry<String, AesGcmCipher> root : roots.get().entrySet()) {
             String sealed = key.byRoot().get(root.getKey());
             if (sealed != null) {
                 return root.getValue().decrypt(key.id(), sealed);
@@ -90,11 +92,11 @@ record SecretCipher(ClusterStore store, RootSeals roots, SecureRandom random) {
     /**
      * Decrypts a secret for a node.
      *
-     * @throws Refused unless a task that uses the secret is assigned to the node
+     * @throws RejectedException unless a task that uses the secret is assigned to the node
      */
-    byte[] open(String node, String name) throws IOException {
+    byte[] decryptForNode(String node, String name) throws IOException {
         SecretEntry secret = store.read(state -> state.secrets().named(name).filter(_ -> isNeeded(state, node, name)))
-                .orElseThrow(() -> new Refused("no task on this node uses secret " + name));
+                .orElseThrow(() -> new RejectedException("no task on this node uses secret " + name));
         try {
             return decrypt(key(), secret);
         } catch (GeneralSecurityException e) {
@@ -104,9 +106,9 @@ record SecretCipher(ClusterStore store, RootSeals roots, SecureRandom random) {
 
     private static byte[] decrypt(byte[] keys, SecretEntry secret) throws GeneralSecurityException {
         var failure = new GeneralSecurityException("none of the swarm's keys decrypts the secret");
-        for (int at = 0; at < keys.length; at += Seal.KEY_BYTES) {
+        for (int offset = 0; offset < keys.length; offset += AesGcmCipher.KEY_BYTES) {
             try {
-                return new Seal(Arrays.copyOfRange(keys, at, at + Seal.KEY_BYTES))
+                return new AesGcmCipher(Arrays.copyOfRange(keys, offset, offset + AesGcmCipher.KEY_BYTES))
                         .decrypt(secret.name(), secret.sealed());
             } catch (AEADBadTagException e) {
                 failure.addSuppressed(e);

@@ -2,7 +2,7 @@ package io.dunlin.cluster.manager;
 
 import io.dunlin.cluster.bytes.ByteReader;
 import io.dunlin.cluster.bytes.ByteWriter;
-import io.dunlin.cluster.rpc.Refused;
+import io.dunlin.cluster.rpc.RejectedException;
 import io.dunlin.cluster.rpc.RpcClient;
 import io.dunlin.cluster.rpc.RpcMethod;
 import io.dunlin.cluster.state.Command;
@@ -57,7 +57,7 @@ final class Session implements Closeable {
     /**
      * Commits a command, retrying until it has an outcome.
      *
-     * @throws Refused if the managers do not accept it from this node, or have no quorum
+     * @throws RejectedException if the managers do not accept it from this node, or have no quorum
      * @throws IOException if no manager is reachable; the command may or may not have taken effect
      */
     Outcome change(Command command) throws IOException {
@@ -79,7 +79,7 @@ final class Session implements Closeable {
         while (true) {
             try {
                 return callOnce(payload, timeout);
-            } catch (Refused e) {
+            } catch (RejectedException e) {
                 throw e;
             } catch (IOException e) {
                 if (host.isExpired(deadline) || Thread.currentThread().isInterrupted()) {
@@ -95,10 +95,10 @@ final class Session implements Closeable {
         var reasons = new TreeSet<String>();
         for (InetSocketAddress manager : candidates()) {
             try {
-                ByteReader answer = rpc.call(manager, payload, timeout);
+                ByteReader response = rpc.call(manager, payload, timeout);
                 failing.remove(manager);
-                return answer;
-            } catch (Refused e) {
+                return response;
+            } catch (RejectedException e) {
                 throw e;
             } catch (IOException e) {
                 if (Thread.currentThread().isInterrupted()) {
@@ -142,7 +142,7 @@ final class Session implements Closeable {
     }
 
     /** Sends the reply to a query to each manager in turn, until the manager that issued the query accepts it. */
-    void sendAnswer(byte[] payload) throws IOException {
+    void sendReply(byte[] payload) throws IOException {
         for (InetSocketAddress manager : candidates()) {
             try {
                 if (rpc.call(manager, payload, commitTimeout).bool()) {

@@ -42,7 +42,7 @@ final class Watches {
             NodeView known,
             boolean wantsAllocations,
             Optional<List<NetworkAllocations>> allocations,
-            CompletableFuture<Assignments> answer) {}
+            CompletableFuture<Assignments> response) {}
 
     /**
      * Creates an instance with no pending long-poll requests.
@@ -67,17 +67,17 @@ final class Watches {
             return CompletableFuture.failedFuture(new IOException("this manager does not know node " + node));
         }
         NodeView unchanged = unchangedViews.remove(node);
-        NodeView now = unchanged != null ? unchanged : Views.of(state, node);
-        Optional<List<NetworkAllocations>> allocations = wantsAllocations ? cache.of(state, now) : Optional.empty();
-        if (!Arrays.equals(known, Assignments.digest(now, allocations))) {
-            return CompletableFuture.completedFuture(assignments.apply(now).with(allocations));
+        NodeView current = unchanged != null ? unchanged : Views.of(state, node);
+        Optional<List<NetworkAllocations>> allocations = wantsAllocations ? cache.of(state, current) : Optional.empty();
+        if (!Arrays.equals(known, Assignments.digest(current, allocations))) {
+            return CompletableFuture.completedFuture(assignments.apply(current).with(allocations));
         }
-        var watch = new Watch(now, wantsAllocations, allocations, new CompletableFuture<>());
+        var watch = new Watch(current, wantsAllocations, allocations, new CompletableFuture<>());
         Watch before = waiting.put(node, watch);
         if (before != null) {
-            before.answer().cancel(false); // The node is polling again because its connection broke.
+            before.response().cancel(false); // The node is polling again because its connection broke.
         }
-        return watch.answer();
+        return watch.response();
     }
 
     /** Returns the next assignments for a node of version 0.2.0, which cannot read allocations. */
@@ -94,7 +94,7 @@ final class Watches {
             return false;
         }
         queries.computeIfAbsent(node, _ -> new ArrayList<>()).add(query);
-        answer(List.of(node));
+        completePolls(List.of(node));
         return true;
     }
 
@@ -113,11 +113,11 @@ final class Watches {
      * Completes the pending long-poll requests of the given nodes with their unchanged assignments. Live nodes poll
      * again immediately.
      */
-    void answer(Collection<String> nodes) {
+    void completePolls(Collection<String> nodes) {
         for (String node : nodes) {
             Watch watch = waiting.remove(node);
             if (watch != null) {
-                watch.answer().complete(assignments.apply(watch.known()).with(watch.allocations()));
+                watch.response().complete(assignments.apply(watch.known()).with(watch.allocations()));
             }
         }
     }
@@ -130,20 +130,20 @@ final class Watches {
         unchangedViews.keySet().removeIf(affected);
         waiting.entrySet().removeIf(each -> {
             Watch watch = each.getValue();
-            if (watch.answer().isDone()) {
+            if (watch.response().isDone()) {
                 return true; // The poll was cancelled or has timed out.
             }
             boolean isAffected = affected.test(each.getKey());
-            NodeView now = isAffected ? Views.of(state, each.getKey()) : watch.known();
+            NodeView current = isAffected ? Views.of(state, each.getKey()) : watch.known();
             Optional<List<NetworkAllocations>> allocations =
-                    watch.wantsAllocations() ? cache.of(state, now) : Optional.empty();
-            if (now.equals(watch.known()) && allocations.equals(watch.allocations())) {
+                    watch.wantsAllocations() ? cache.of(state, current) : Optional.empty();
+            if (current.equals(watch.known()) && allocations.equals(watch.allocations())) {
                 return false;
             }
             if (!isAffected) {
-                unchangedViews.put(each.getKey(), now);
+                unchangedViews.put(each.getKey(), current);
             }
-            return watch.answer().complete(assignments.apply(now).with(allocations));
+            return watch.response().complete(assignments.apply(current).with(allocations));
         });
     }
 }

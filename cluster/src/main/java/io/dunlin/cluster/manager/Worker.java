@@ -2,14 +2,14 @@ package io.dunlin.cluster.manager;
 
 import io.dunlin.cluster.bytes.ByteReader;
 import io.dunlin.cluster.bytes.ByteWriter;
-import io.dunlin.cluster.bytes.MalformedBytes;
+import io.dunlin.cluster.bytes.MalformedBytesException;
 import io.dunlin.cluster.identity.Credentials;
 import io.dunlin.cluster.identity.Subject;
-import io.dunlin.cluster.identity.Untrusted;
+import io.dunlin.cluster.identity.UntrustedPeerException;
 import io.dunlin.cluster.manager.JoinClient.Member;
 import io.dunlin.cluster.raft.DiskFiles;
 import io.dunlin.cluster.rpc.Link;
-import io.dunlin.cluster.rpc.Refused;
+import io.dunlin.cluster.rpc.RejectedException;
 import io.dunlin.cluster.rpc.RpcMethod;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Command;
@@ -61,9 +61,9 @@ public final class Worker implements Closeable {
     private final long incarnation;
 
     private final Session session;
-    private final Thread follower;
+    private final Thread poller;
     private volatile Optional<Assignments> assignments;
-    private volatile String renewalTrouble = "";
+    private volatile String renewalError = "";
     private volatile UnaryOperator<byte[]> queryHandler = _ -> new byte[0];
     // The encoded assignments that were last delivered to the listener. Confined to the polling thread.
     private byte[] delivered = new byte[0];
@@ -87,7 +87,7 @@ public final class Worker implements Closeable {
         this.incarnation = setup.host().random().nextLong();
         this.assignments = assignments;
         this.session = new Session(node(), credentials::tls, this::managers, setup.host(), setup.commitTimeout());
-        this.follower = Thread.ofVirtual().name("dunlin-follower").unstarted(this::follow);
+        this.poller = Thread.ofVirtual().name("dunlin-follower").unstarted(this::pollLoop);
     }
 
     /** Starts the worker of a node that has just joined. */
@@ -104,7 +104,7 @@ public final class Worker implements Closeable {
         files.write(LEVEL, NEWEST_LEVEL); // The managers already know this state format level from the join request.
         files.write(MANAGERS, setup.book().toBytes());
         var worker = new Worker(setup, files, WorkerCredentials.create(files, setup.host(), own), Optional.empty());
-        worker.follower.start();
+        worker.poller.start();
         return worker;
     }
 
@@ -126,21 +126,21 @@ public final class Worker implements Closeable {
         files.read(MANAGERS).ifPresent(bytes -> {
             try {
                 setup.book().merge(new ByteReader(bytes));
-            } catch (MalformedBytes e) {
+            } catch (MalformedBytesException e) {
                 // The file is corrupt or from another version. If no manager address is left, problem() reports that
                 // with recovery instructions.
             }
         });
         var worker = new Worker(setup, files, credentials, stored);
         stored.ifPresent(setup.listener());
-        worker.follower.start();
+        worker.poller.start();
         return worker;
     }
 
     private static Optional<Assignments> readAssignments(byte[] bytes) {
         try {
             return Optional.of(Assignments.read(bytes));
-        } catch (MalformedBytes e) {
+        } catch (MalformedBytesException e) {
             // The file is corrupt or from another version. The managers send the assignments again.
             return Optional.empty();
         }
@@ -151,7 +151,7 @@ public final class Worker implements Closeable {
      * identity.
      *
      * @throws io.dunlin.cluster.identity.Untrusted if only managers of another swarm respond
-     * @throws Refused if the managers have removed this node, or do not know it
+     * @throws RejectedException if the managers have removed this node, or do not know it
      * @throws IOException if no manager responds
      */
     public void findManagers(Collection<InetSocketAddress> addresses) throws IOException {
@@ -169,10 +169,10 @@ public final class Worker implements Closeable {
                 if (!credentials.current().isRenewalDue(setup.host().clock().instant())) {
                     var _ = link.call(watch(new byte[0]), CONNECT_TIMEOUT);
                 }
-            } catch (Refused e) {
-                throw new Refused(ManagerContact.explain(e));
+            } catch (RejectedException e) {
+                throw new RejectedException(ManagerContact.explain(e));
             } catch (IOException e) { // This is also thrown for a manager that was found but has no leader yet.
-                failure = failure instanceof Untrusted ? failure : e;
+                failure = failure instanceof UntrustedPeerException ? failure : e;
             }
         }
         if (!isFound) {
@@ -229,7 +229,7 @@ public final class Worker implements Closeable {
      */
     public String problem() {
         String lost = contact.problem();
-        return Stream.of(lost.isEmpty() ? renewalTrouble : lost, files.problem())
+        return Stream.of(lost.isEmpty() ? renewalError : lost, files.problem())
                 .filter(each -> !each.isEmpty())
                 .collect(Collectors.joining("; "));
     }
@@ -289,7 +289,7 @@ public final class Worker implements Closeable {
 
     // ------------------------------------------------------------------ polling the managers
 
-    private void follow() {
+    private void pollLoop() {
         while (!Thread.currentThread().isInterrupted()) {
             try {
                 boolean isCertified = renewIfDue();
@@ -299,8 +299,8 @@ public final class Worker implements Closeable {
                 if (!isCertified) {
                     pause(ERROR_BACKOFF);
                 }
-            } catch (Refused e) {
-                contact.refused(e);
+            } catch (RejectedException e) {
+                contact.onRejected(e);
                 pause(ERROR_BACKOFF);
             } catch (IOException e) {
                 contact.failed(e);
@@ -323,10 +323,10 @@ public final class Worker implements Closeable {
             if (own.isRenewalDue(setup.host().clock().instant()) || own.isFromOldRoot()) {
                 var _ = renew();
             }
-            renewalTrouble = "";
+            renewalError = "";
             return true;
         } catch (IOException e) {
-            renewalTrouble = "cannot renew this node's certificate: " + e.getMessage();
+            renewalError = "cannot renew this node's certificate: " + e.getMessage();
             return false;
         }
     }
@@ -362,7 +362,7 @@ public final class Worker implements Closeable {
         setup.book().merge(answer);
         storeManagers();
         if (!answer.isAtEnd()) { // Managers of earlier versions send no queries.
-            answer.all(ByteReader::byteArray).forEach(this::answer);
+            answer.list(ByteReader::byteArray).forEach(this::answer);
         }
         if (update.length > 0) {
             adopt(Assignments.read(update, assignments));
@@ -396,7 +396,7 @@ public final class Worker implements Closeable {
                         .int64(number)
                         .byteArray(queryHandler.apply(in.byteArray()))
                         .toBytes();
-                session.sendAnswer(answer);
+                session.sendReply(answer);
             } catch (IOException | RuntimeException e) {
                 // The manager resends the query or times out.
             }
@@ -420,7 +420,7 @@ public final class Worker implements Closeable {
 
     @Override
     public void close() throws IOException {
-        follower.interrupt();
+        poller.interrupt();
         session.close();
         files.close();
     }

@@ -1,6 +1,6 @@
 package io.dunlin.cluster.raft;
 
-import io.dunlin.cluster.bytes.MalformedBytes;
+import io.dunlin.cluster.bytes.MalformedBytesException;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Outcome;
 import io.dunlin.cluster.state.Request;
@@ -82,7 +82,7 @@ public final class Consensus {
     /**
      * Returns the Raft identity that is stored in a manager's files, or empty if there is none.
      *
-     * @throws DamagedLog if the vote file is corrupt
+     * @throws CorruptLogException if the vote file is corrupt
      */
     public static Optional<RaftIdentity> identity(ManagerFiles files) throws IOException {
         return Vote.read(files).map(Vote::identity);
@@ -94,7 +94,7 @@ public final class Consensus {
      * loss even if there is no watermark file, or if the data directory was replaced by an older copy.
      *
      * @param committed the index of an entry that is known to be committed
-     * @throws DamagedLog if the files have lost data
+     * @throws CorruptLogException if the files have lost data
      */
     public static void verify(ManagerFiles files, long committed) throws IOException {
         var log = new StoredLog(files);
@@ -108,7 +108,7 @@ public final class Consensus {
      * starts with an empty log. The manager that bootstraps the group can then commit immediately; other managers wait
      * until the leader adds them.
      *
-     * @throws DamagedLog if the files have lost data
+     * @throws CorruptLogException if the files have lost data
      */
     public static Consensus start(RaftIdentity identity, Environment environment) throws IOException {
         return start(identity, environment, Limits.DEFAULT);
@@ -148,7 +148,7 @@ public final class Consensus {
                 node.handle(content);
                 PreVotes.laterTerm(content, node.getTerm().getTerm()).ifPresent(node::handle);
             }
-        } catch (MalformedBytes e) {
+        } catch (MalformedBytesException e) {
             // Drop the message, which is from a later version. This manager lags behind until it is upgraded, as its
             // state format level indicates.
         }
@@ -162,9 +162,9 @@ public final class Consensus {
         Payload payload;
         try {
             payload = Payload.of(request.toBytes());
-        } catch (MalformedBytes e) { // An unreadable log entry would keep every manager from starting.
+        } catch (MalformedBytesException e) { // An unreadable log entry would keep every manager from starting.
             return CompletableFuture.completedFuture(
-                    Outcome.refused(Outcome.Reason.INVALID, "this change cannot be stored: " + e.getMessage()));
+                    Outcome.rejected(Outcome.Reason.INVALID, "this change cannot be stored: " + e.getMessage()));
         }
         try {
             return supervisor.member().propose(payload);

@@ -2,7 +2,7 @@ package io.dunlin.cluster.raft;
 
 import io.dunlin.cluster.bytes.ByteReader;
 import io.dunlin.cluster.bytes.ByteWriter;
-import io.dunlin.cluster.bytes.MalformedBytes;
+import io.dunlin.cluster.bytes.MalformedBytesException;
 import io.microraft.MembershipChangeMode;
 import io.microraft.model.RaftModelFactory;
 import io.microraft.model.groupop.UpdateRaftGroupMembersOp;
@@ -33,8 +33,8 @@ final class Entries {
             case Payload payload -> out.int32(1).byteArray(payload.bytes());
             case UpdateRaftGroupMembersOp change -> {
                 out.int32(2)
-                        .all(change.getMembers(), Peer::write)
-                        .all(change.getVotingMembers(), Peer::write)
+                        .list(change.getMembers(), Peer::write)
+                        .list(change.getVotingMembers(), Peer::write)
                         .constant(change.getMode());
                 Peer.write(out, change.getEndpoint());
             }
@@ -51,12 +51,12 @@ final class Entries {
             case 1 -> Payload.of(in.byteArray());
             case 2 ->
                 MODELS.createUpdateRaftGroupMembersOpBuilder()
-                        .setMembers(in.all(Peer::read))
-                        .setVotingMembers(in.all(Peer::read))
+                        .setMembers(in.list(Peer::read))
+                        .setVotingMembers(in.list(Peer::read))
                         .setMode(in.constant(MembershipChangeMode.class))
                         .setEndpoint(Peer.read(in))
                         .build();
-            default -> throw new MalformedBytes("unknown log entry type " + kind);
+            default -> throw new MalformedBytesException("unknown log entry type " + kind);
         };
         return MODELS.createLogEntryBuilder()
                 .setIndex(index)
@@ -98,15 +98,15 @@ final class Entries {
 
     static void write(ByteWriter out, RaftGroupMembersView members) {
         out.int64(members.getLogIndex())
-                .all(members.getMembers(), Peer::write)
-                .all(members.getVotingMembers(), Peer::write);
+                .list(members.getMembers(), Peer::write)
+                .list(members.getVotingMembers(), Peer::write);
     }
 
     static RaftGroupMembersView readMembers(ByteReader in) {
         return MODELS.createRaftGroupMembersViewBuilder()
                 .setLogIndex(in.int64())
-                .setMembers(in.all(Peer::read))
-                .setVotingMembers(in.all(Peer::read))
+                .setMembers(in.list(Peer::read))
+                .setVotingMembers(in.list(Peer::read))
                 .build();
     }
 

@@ -33,7 +33,7 @@ public final class ForceNewCluster {
      *
      * @param node the ID of this manager's node
      * @return the Raft identity with which to start the manager
-     * @throws DamagedLog if the log has lost data
+     * @throws CorruptLogException if the log has lost data
      */
     public static RaftIdentity takeOver(ManagerFiles files, String node) throws IOException {
         var log = new StoredLog(files);
@@ -53,7 +53,7 @@ public final class ForceNewCluster {
      * Checks that {@link #takeOver} would find a complete log.
      *
      * @param committed the index of an entry that the log must contain
-     * @throws DamagedLog if the log is incomplete
+     * @throws CorruptLogException if the log is incomplete
      */
     public static void verify(ManagerFiles files, long committed) throws IOException {
         new StoredLog(files).requireEntry(committed, "this node has already seen");
@@ -62,7 +62,7 @@ public final class ForceNewCluster {
     private static int votedTerm(ManagerFiles files) throws IOException {
         try {
             return Vote.read(files).map(vote -> vote.term().getTerm()).orElse(0);
-        } catch (DamagedLog e) {
+        } catch (CorruptLogException e) {
             return 0; // For a single-member Raft group, the term of the last log entry is sufficient.
         }
     }

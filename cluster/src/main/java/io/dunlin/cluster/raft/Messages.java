@@ -4,7 +4,7 @@ import static io.dunlin.cluster.raft.Entries.MODELS;
 
 import io.dunlin.cluster.bytes.ByteReader;
 import io.dunlin.cluster.bytes.ByteWriter;
-import io.dunlin.cluster.bytes.MalformedBytes;
+import io.dunlin.cluster.bytes.MalformedBytesException;
 import io.microraft.RaftEndpoint;
 import io.microraft.model.message.AppendEntriesFailureResponse;
 import io.microraft.model.message.AppendEntriesRequest;
@@ -39,7 +39,7 @@ final class Messages {
                         .int32(m.getPreviousLogTerm())
                         .int64(m.getPreviousLogIndex())
                         .int64(m.getCommitIndex())
-                        .all(m.getLogEntries(), Entries::write)
+                        .list(m.getLogEntries(), Entries::write)
                         .int64(m.getQuerySequenceNumber())
                         .int64(m.getFlowControlSequenceNumber());
             case AppendEntriesSuccessResponse m ->
@@ -86,7 +86,7 @@ final class Messages {
                 .int32(message.getSnapshotTerm())
                 .int64(message.getSnapshotIndex())
                 .int32(message.getTotalSnapshotChunkCount())
-                .all(message.getSnapshottedMembers(), Peer::write)
+                .list(message.getSnapshottedMembers(), Peer::write)
                 .int64(message.getQuerySequenceNumber())
                 .int64(message.getFlowControlSequenceNumber());
         Entries.write(out, message.getGroupMembersView());
@@ -107,7 +107,7 @@ final class Messages {
     /**
      * Decodes a message.
      *
-     * @throws MalformedBytes if the bytes are malformed, or were written by a later version
+     * @throws MalformedBytesException if the bytes are malformed, or were written by a later version
      */
     static Received decode(byte[] bytes) {
         var in = new ByteReader(bytes);
@@ -125,7 +125,7 @@ final class Messages {
                         .setPreviousLogTerm(in.int32())
                         .setPreviousLogIndex(in.int64())
                         .setCommitIndex(in.int64())
-                        .setLogEntries(in.all(Entries::read))
+                        .setLogEntries(in.list(Entries::read))
                         .setQuerySequenceNumber(in.int64())
                         .setFlowControlSequenceNumber(in.int64())
                         .build();
@@ -156,7 +156,7 @@ final class Messages {
                         .setSnapshotTerm(in.int32())
                         .setSnapshotIndex(in.int64())
                         .setTotalSnapshotChunkCount(in.int32())
-                        .setSnapshottedMembers(in.all(Peer::read))
+                        .setSnapshottedMembers(in.list(Peer::read))
                         .setQuerySequenceNumber(in.int64())
                         .setFlowControlSequenceNumber(in.int64())
                         .setGroupMembersView(Entries.readMembers(in))
@@ -211,7 +211,7 @@ final class Messages {
                         .setTerm(term)
                         .setGranted(in.bool())
                         .build();
-            default -> throw new MalformedBytes("unknown Raft message type " + kind);
+            default -> throw new MalformedBytesException("unknown Raft message type " + kind);
         };
         in.requireEnd();
         return new Received(to, message);

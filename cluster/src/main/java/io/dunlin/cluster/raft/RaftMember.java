@@ -52,7 +52,7 @@ final class RaftMember implements RaftNodeExecutor {
      *
      * @param onTerminated called on the manager's thread with the reason why the MicroRaft node has terminated; empty
      *     if it was removed from the Raft group
-     * @throws DamagedLog if the files have lost data
+     * @throws CorruptLogException if the files have lost data
      */
     RaftMember(
             RaftIdentity identity,
@@ -89,7 +89,7 @@ final class RaftMember implements RaftNodeExecutor {
         if (vote.isPresent()) {
             builder.setRestoredState(restore(vote.get(), log, errors));
         } else if (machine.applied() > 0) {
-            throw new DamagedLog(Vote.FILE, "is missing");
+            throw new CorruptLogException(Vote.FILE, "is missing");
         } else {
             builder.setLocalEndpoint(identity.self()).setInitialGroupMembers(identity.initial());
         }
@@ -173,7 +173,7 @@ final class RaftMember implements RaftNodeExecutor {
             proposedBytes += bytes;
         }
         var _ = node.<Outcome>replicate(payload).whenComplete((ordered, failure) -> {
-            forget(payload, bytes);
+            removeProposal(payload, bytes);
             if (failure == null) {
                 result.complete(ordered.getResult());
             } else {
@@ -183,7 +183,7 @@ final class RaftMember implements RaftNodeExecutor {
         return result;
     }
 
-    private synchronized void forget(Payload payload, int bytes) {
+    private synchronized void removeProposal(Payload payload, int bytes) {
         proposals.remove(payload);
         proposedBytes -= bytes;
     }

@@ -64,7 +64,7 @@ final class ReplicatedState implements StateMachine {
             return state.apply(request);
         } catch (RuntimeException e) {
             errors.add("applying " + request.command().getClass().getSimpleName(), e);
-            return Outcome.refused(
+            return Outcome.rejected(
                     Outcome.Reason.INVALID,
                     "the managers had an internal error while applying this change: " + InternalErrors.describe(e));
         }

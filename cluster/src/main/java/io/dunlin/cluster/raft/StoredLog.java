@@ -4,7 +4,7 @@ import static io.dunlin.cluster.raft.Entries.MODELS;
 
 import io.dunlin.cluster.bytes.ByteReader;
 import io.dunlin.cluster.bytes.ByteWriter;
-import io.dunlin.cluster.bytes.MalformedBytes;
+import io.dunlin.cluster.bytes.MalformedBytesException;
 import io.dunlin.cluster.state.ClusterState;
 import io.microraft.model.groupop.UpdateRaftGroupMembersOp;
 import io.microraft.model.log.LogEntry;
@@ -48,7 +48,7 @@ final class StoredLog {
     /**
      * Opens the snapshot and the Raft log, and checks their integrity.
      *
-     * @throws DamagedLog if a file is corrupt, or log entries are missing
+     * @throws CorruptLogException if a file is corrupt, or log entries are missing
      */
     StoredLog(ManagerFiles files) throws IOException {
         this.snapshot =
@@ -76,13 +76,14 @@ final class StoredLog {
     }
 
     static byte[] snapshotRecord(Collection<SnapshotChunk> chunks) {
-        return WriteAheadLog.record(new ByteWriter().all(chunks, Entries::write).toBytes());
+        return WriteAheadLog.record(
+                new ByteWriter().list(chunks, Entries::write).toBytes());
     }
 
     private static SnapshotEntry parseSnapshot(ByteReader in) {
-        List<SnapshotChunk> chunks = in.all(Entries::readChunk);
+        List<SnapshotChunk> chunks = in.list(Entries::readChunk);
         if (chunks.isEmpty()) {
-            throw new MalformedBytes("the snapshot has no chunks");
+            throw new MalformedBytesException("the snapshot has no chunks");
         }
         return Entries.snapshot(chunks);
     }
@@ -101,7 +102,7 @@ final class StoredLog {
         }
     }
 
-    private void index(long offset, byte[] record) throws DamagedLog {
+    private void index(long offset, byte[] record) throws CorruptLogException {
         Change change = WriteAheadLog.parse(LOG, record, Change::parse);
         offsets.tailMap(change.index()).clear();
         memberships.tailMap(change.index()).clear();
@@ -123,14 +124,16 @@ final class StoredLog {
 
     // ------------------------------------------------------------------ completeness
 
-    private void requireNoGap() throws DamagedLog {
+    private void requireNoGap() throws CorruptLogException {
         long expected = snapshotIndex() + 1;
         for (long index : offsets.keySet()) {
             if (index != expected && expected == 1) {
-                throw new DamagedLog(SNAPSHOT, "is missing, or the log is corrupt: the log starts at entry " + index);
+                throw new CorruptLogException(
+                        SNAPSHOT, "is missing, or the log is corrupt: the log starts at entry " + index);
             }
             if (index != expected) {
-                throw new DamagedLog(LOG, "is corrupt: entries " + expected + " to " + (index - 1) + " are missing");
+                throw new CorruptLogException(
+                        LOG, "is corrupt: entries " + expected + " to " + (index - 1) + " are missing");
             }
             expected++;
         }
@@ -139,14 +142,14 @@ final class StoredLog {
     /**
      * Checks that the Raft log extends at least to the given index.
      *
-     * @param witness the error message fragment that explains why the entry must exist, such as "it had reached"
+     * @param evidence the error message fragment that explains why the entry must exist, such as "it had reached"
      */
-    void requireEntry(long index, String witness) throws DamagedLog {
+    void requireEntry(long index, String evidence) throws CorruptLogException {
         if (lastIndex() < index) {
-            throw new DamagedLog(
+            throw new CorruptLogException(
                     LOG,
                     "is corrupt" + (lastIndex() == 0 ? ", or the snapshot is missing" : "") + ": it ends at entry "
-                            + lastIndex() + ", but " + witness + " entry " + index);
+                            + lastIndex() + ", but " + evidence + " entry " + index);
         }
     }
 
@@ -226,12 +229,12 @@ final class StoredLog {
         return new Replayed(state, index, term, bytes);
     }
 
-    private ClusterState snapshotState() throws DamagedLog {
+    private ClusterState snapshotState() throws CorruptLogException {
         try {
             return snapshot == null
                     ? ClusterState.empty()
                     : ClusterState.read((byte[]) Entries.chunk(snapshot).getOperation());
-        } catch (MalformedBytes e) {
+        } catch (MalformedBytesException e) {
             throw WriteAheadLog.unreadable(SNAPSHOT, e);
         }
     }

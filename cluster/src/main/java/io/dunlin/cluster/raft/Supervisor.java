@@ -41,7 +41,7 @@ final class Supervisor {
     /**
      * Creates the supervisor and its initial Raft member.
      *
-     * @throws DamagedLog if the files have lost data
+     * @throws CorruptLogException if the files have lost data
      */
     Supervisor(
             RaftIdentity identity,
@@ -91,7 +91,7 @@ final class Supervisor {
     }
 
     private String describe(Throwable cause) {
-        if (cause instanceof DamagedLog) {
+        if (cause instanceof CorruptLogException) {
             return "its file " + cause.getMessage();
         }
         if (cause instanceof IOException) {

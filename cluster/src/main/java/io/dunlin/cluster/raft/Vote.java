@@ -4,7 +4,7 @@ import static io.dunlin.cluster.raft.Entries.MODELS;
 
 import io.dunlin.cluster.bytes.ByteReader;
 import io.dunlin.cluster.bytes.ByteWriter;
-import io.dunlin.cluster.bytes.MalformedBytes;
+import io.dunlin.cluster.bytes.MalformedBytesException;
 import io.microraft.RaftEndpoint;
 import io.microraft.model.log.RaftGroupMembersView;
 import io.microraft.model.persistence.RaftEndpointPersistentState;
@@ -24,12 +24,12 @@ record Vote(
      * Reads the Raft vote file.
      *
      * @return the vote, or empty if the manager has never participated in Raft
-     * @throws DamagedLog if the file is corrupt, or is missing although there is a log
+     * @throws CorruptLogException if the file is corrupt, or is missing although there is a log
      */
     static Optional<Vote> read(ManagerFiles files) throws IOException {
         Optional<Vote> vote = WriteAheadLog.single(files, FILE, Vote::parse);
         if (vote.isEmpty() && files.size(StoredLog.LOG) + files.size(StoredLog.SNAPSHOT) > 0) {
-            throw new DamagedLog(FILE, "is missing");
+            throw new CorruptLogException(FILE, "is missing");
         }
         return vote;
     }
@@ -46,7 +46,7 @@ record Vote(
                 .build();
         RaftGroupMembersView initial = Entries.readMembers(in);
         if (initial.getMembers().isEmpty()) {
-            throw new MalformedBytes("the initial Raft membership is empty");
+            throw new MalformedBytesException("the initial Raft membership is empty");
         }
         return new Vote(swarm, self, initial, term);
     }

@@ -25,7 +25,7 @@ record Watermark(long durable, long committed) {
         try {
             return WriteAheadLog.single(files, FILE, in -> new Watermark(in.int64(), in.int64()))
                     .orElse(NONE);
-        } catch (DamagedLog e) {
+        } catch (CorruptLogException e) {
             return NONE; // The watermark can be derived from the log, and the next flush rewrites it.
         }
     }

@@ -1,7 +1,7 @@
 package io.dunlin.cluster.raft;
 
 import io.dunlin.cluster.bytes.ByteReader;
-import io.dunlin.cluster.bytes.MalformedBytes;
+import io.dunlin.cluster.bytes.MalformedBytesException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
@@ -56,60 +56,60 @@ final class WriteAheadLog {
      * Reads a file that consists of a single record and is always replaced as a whole.
      *
      * @return the parsed record, or empty if the file does not exist
-     * @throws DamagedLog if the file is not exactly one valid record
+     * @throws CorruptLogException if the file is not exactly one valid record
      */
     static <T> Optional<T> single(ManagerFiles files, String file, Function<ByteReader, T> parser) throws IOException {
         var wal = new WriteAheadLog(files, file);
         if (wal.size == 0) {
             if (files.read(file).isPresent()) {
-                throw new DamagedLog(file, "is corrupt: it is empty");
+                throw new CorruptLogException(file, "is corrupt: it is empty");
             }
             return Optional.empty();
         }
         int length = wal.lengthAt(0);
         if (length < 0 || HEADER_BYTES + (long) length != wal.size) {
-            throw new DamagedLog(file, "is corrupt: its length or checksum is wrong");
+            throw new CorruptLogException(file, "is corrupt: its length or checksum is wrong");
         }
         return Optional.of(parse(file, files.read(file, HEADER_BYTES, length), parser));
     }
 
     /** Parses a record whose checksum has been verified. */
-    static <T> T parse(String file, byte[] record, Function<ByteReader, T> parser) throws DamagedLog {
+    static <T> T parse(String file, byte[] record, Function<ByteReader, T> parser) throws CorruptLogException {
         try {
             var in = new ByteReader(record);
             T value = parser.apply(in);
             in.requireEnd();
             return value;
-        } catch (MalformedBytes e) {
+        } catch (MalformedBytesException e) {
             throw unreadable(file, e);
         }
     }
 
-    static DamagedLog unreadable(String file, MalformedBytes e) {
-        return new DamagedLog(file, "is corrupt, or was written by a later version: " + e.getMessage());
+    static CorruptLogException unreadable(String file, MalformedBytesException e) {
+        return new CorruptLogException(file, "is corrupt, or was written by a later version: " + e.getMessage());
     }
 
     /**
      * Passes each valid record to the visitor, in file order.
      *
      * @return the offset after the last valid record
-     * @throws DamagedLog if an invalid record is followed by a valid record
+     * @throws CorruptLogException if an invalid record is followed by a valid record
      */
     long scan(Visitor visitor) throws IOException {
-        long at = 0;
-        for (int length = lengthAt(at); length >= 0; length = lengthAt(at)) {
-            visitor.visit(at, files.read(file, at + HEADER_BYTES, length));
-            at += HEADER_BYTES + (long) length;
+        long offset = 0;
+        for (int length = lengthAt(offset); length >= 0; length = lengthAt(offset)) {
+            visitor.visit(offset, files.read(file, offset + HEADER_BYTES, length));
+            offset += HEADER_BYTES + (long) length;
         }
-        requireNoRecordAfter(at);
-        return at;
+        requireNoRecordAfter(offset);
+        return offset;
     }
 
     /** Rereads a record that {@link #scan} has visited. */
     byte[] recordAt(long offset) throws IOException {
         int length = lengthAt(offset);
         if (length < 0) {
-            throw new DamagedLog(file, "is corrupt at byte " + offset);
+            throw new CorruptLogException(file, "is corrupt at byte " + offset);
         }
         return files.read(file, offset + HEADER_BYTES, length);
     }
@@ -121,7 +121,7 @@ final class WriteAheadLog {
             var block = ByteBuffer.wrap(files.read(file, start, length));
             for (int i = 0; i <= length - Integer.BYTES; i++) {
                 if (block.getInt(i) == MAGIC && lengthAt(start + i) >= 0) {
-                    throw new DamagedLog(
+                    throw new CorruptLogException(
                             file, "is corrupt at byte " + torn + ", and intact again from byte " + (start + i));
                 }
             }
@@ -132,20 +132,20 @@ final class WriteAheadLog {
      * Returns the length of the record at an offset, or -1 if there is no intact record. The checksum is computed in
      * blocks, because a corrupt length can be huge.
      */
-    private int lengthAt(long at) throws IOException {
-        if (at > size - HEADER_BYTES) {
+    private int lengthAt(long offset) throws IOException {
+        if (offset > size - HEADER_BYTES) {
             return -1;
         }
-        var head = ByteBuffer.wrap(files.read(file, at, HEADER_BYTES));
-        int mark = head.getInt();
-        int length = head.getInt();
-        if (mark != MAGIC || length < 0 || length > size - at - HEADER_BYTES) {
+        var header = ByteBuffer.wrap(files.read(file, offset, HEADER_BYTES));
+        int magic = header.getInt();
+        int length = header.getInt();
+        if (magic != MAGIC || length < 0 || length > size - offset - HEADER_BYTES) {
             return -1;
         }
         CRC32C sum = sum(length);
         for (long done = 0; done < length; done += BLOCK_BYTES) {
-            sum.update(files.read(file, at + HEADER_BYTES + done, (int) Math.min(BLOCK_BYTES, length - done)));
+            sum.update(files.read(file, offset + HEADER_BYTES + done, (int) Math.min(BLOCK_BYTES, length - done)));
         }
-        return head.getInt() == (int) sum.getValue() ? length : -1;
+        return header.getInt() == (int) sum.getValue() ? length : -1;
     }
 }

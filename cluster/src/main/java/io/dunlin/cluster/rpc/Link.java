@@ -2,9 +2,9 @@ package io.dunlin.cluster.rpc;
 
 import io.dunlin.cluster.bytes.ByteReader;
 import io.dunlin.cluster.bytes.ByteWriter;
-import io.dunlin.cluster.bytes.MalformedBytes;
+import io.dunlin.cluster.bytes.MalformedBytesException;
 import io.dunlin.cluster.identity.Tls;
-import io.dunlin.cluster.identity.Untrusted;
+import io.dunlin.cluster.identity.UntrustedPeerException;
 import java.io.Closeable;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -43,7 +43,7 @@ public final class Link implements Closeable {
      * Connects to a manager and authenticates it.
      *
      * @param timeout the timeout for connecting, and for each read of the handshake
-     * @throws Untrusted if the peer does not belong to the swarm
+     * @throws UntrustedPeerException if the peer does not belong to the swarm
      * @throws IOException if the manager is unreachable; the message includes its address
      */
     public static Link connect(InetSocketAddress to, SSLContext tls, Duration timeout) throws IOException {
@@ -66,7 +66,7 @@ public final class Link implements Closeable {
 
     private static Optional<IOException> untrusted(Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-            if (cause instanceof Untrusted found) {
+            if (cause instanceof UntrustedPeerException found) {
                 return Optional.of(found);
             }
         }
@@ -132,15 +132,15 @@ public final class Link implements Closeable {
         return frame;
     }
 
-    static byte[] encodeResponse(byte @Nullable [] content, String refusal) {
+    static byte[] encodeResponse(byte @Nullable [] content, String rejection) {
         var out = new ByteWriter().bool(content != null);
-        return (content == null ? out.string(refusal) : out.byteArray(content)).toBytes();
+        return (content == null ? out.string(rejection) : out.byteArray(content)).toBytes();
     }
 
     /**
      * Sends a request and waits for the response. Only one call may be in progress.
      *
-     * @throws Refused if the peer rejects the request
+     * @throws RejectedException if the peer rejects the request
      * @throws IOException if there is no response; the request may or may not have taken effect
      */
     public ByteReader call(byte[] request, Duration timeout) throws IOException {
@@ -149,10 +149,10 @@ public final class Link implements Closeable {
         try {
             var reply = new ByteReader(receive(MAX_FRAME_BYTES));
             if (!reply.bool()) {
-                throw new Refused(reply.string());
+                throw new RejectedException(reply.string());
             }
             return new ByteReader(reply.byteArray());
-        } catch (MalformedBytes e) {
+        } catch (MalformedBytesException e) {
             throw new IOException(
                     "manager " + peer + " sent a response that this version cannot parse: " + e.getMessage());
         }

@@ -41,15 +41,15 @@ final class Quotas {
     private final Duration timeout;
     private final Semaphore workerBytes = new Semaphore(BYTES_OF_ALL_WORKERS);
     private final Semaphore managerBytes = new Semaphore(Link.MAX_FRAME_BYTES);
-    private final Map<RpcServer.Client, Share> shares = new HashMap<>(); // guarded by this
+    private final Map<RpcServer.Client, NodeQuota> shares = new HashMap<>(); // guarded by this
     private int sharedConnections; // guarded by this
 
     /** The open connections and the request memory quota of one node. */
-    private static final class Share {
-        final Set<Ticket> connections = new LinkedHashSet<>();
+    private static final class NodeQuota {
+        final Set<Permit> connections = new LinkedHashSet<>();
         final Semaphore bytes;
 
-        Share(int maxBytes) {
+        NodeQuota(int maxBytes) {
             this.bytes = new Semaphore(maxBytes);
         }
     }
@@ -69,13 +69,13 @@ final class Quotas {
      *
      * @throws IOException if the node is at its limit and all of its connections are busy
      */
-    synchronized Ticket admit(RpcServer.Client client, Closeable connection) throws IOException {
-        Share share = shares.computeIfAbsent(
-                client, _ -> new Share(client.isManager() ? Link.MAX_FRAME_BYTES : BYTES_PER_WORKER));
+    synchronized Permit admit(RpcServer.Client client, Closeable connection) throws IOException {
+        NodeQuota share = shares.computeIfAbsent(
+                client, _ -> new NodeQuota(client.isManager() ? Link.MAX_FRAME_BYTES : BYTES_PER_WORKER));
         if (isFull(client, share.connections.size())) {
-            Optional<Ticket> idle =
+            Optional<Permit> idle =
                     share.connections.stream().filter(each -> !each.isBusy).findFirst();
-            Ticket replaced = idle.orElseThrow(() -> new IOException(
+            Permit replaced = idle.orElseThrow(() -> new IOException(
                     "node " + client.node() + " already has " + share.connections.size() + " calls in progress"));
             remove(replaced);
             replaced.connection.close();
@@ -83,7 +83,7 @@ final class Quotas {
         if (isShared(client, share.connections.size())) {
             sharedConnections++;
         }
-        var ticket = new Ticket(client, share, connection);
+        var ticket = new Permit(client, share, connection);
         share.connections.add(ticket);
         return ticket;
     }
@@ -97,8 +97,8 @@ final class Quotas {
         return !client.isManager() && others >= RESERVED_CONNECTIONS;
     }
 
-    private void remove(Ticket ticket) {
-        Set<Ticket> connections = ticket.share.connections;
+    private void remove(Permit ticket) {
+        Set<Permit> connections = ticket.share.connections;
         if (connections.remove(ticket) && isShared(ticket.client, connections.size())) {
             sharedConnections--;
         }
@@ -107,14 +107,14 @@ final class Quotas {
     /**
      * The quota held by one admitted connection. Not thread-safe: confined to the thread that serves the connection.
      */
-    final class Ticket implements AutoCloseable {
+    final class Permit implements AutoCloseable {
         private final RpcServer.Client client;
-        private final Share share;
+        private final NodeQuota share;
         private final Closeable connection;
         private volatile boolean isBusy;
         private int reserved;
 
-        private Ticket(RpcServer.Client client, Share share, Closeable connection) {
+        private Permit(RpcServer.Client client, NodeQuota share, Closeable connection) {
             this.client = client;
             this.share = share;
             this.connection = connection;

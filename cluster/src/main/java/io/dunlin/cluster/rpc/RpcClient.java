@@ -54,7 +54,7 @@ public final class RpcClient implements Closeable {
     /**
      * Sends a request and waits for the response.
      *
-     * @throws Refused if the peer rejects the request
+     * @throws RejectedException if the peer rejects the request
      * @throws IOException if there is no response; the request may or may not have taken effect
      */
     public ByteReader call(InetSocketAddress to, byte[] request, Duration timeout) throws IOException {
@@ -64,7 +64,7 @@ public final class RpcClient implements Closeable {
             ByteReader response = link.call(request, timeout);
             pool.add(new Idle(link, nanoClock.getAsLong()));
             return response;
-        } catch (Refused e) {
+        } catch (RejectedException e) {
             pool.add(new Idle(link, nanoClock.getAsLong()));
             throw e;
         } catch (IOException e) {

@@ -1,6 +1,6 @@
 package io.dunlin.cluster.rpc;
 
-import io.dunlin.cluster.bytes.MalformedBytes;
+import io.dunlin.cluster.bytes.MalformedBytesException;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -65,7 +65,7 @@ public final class RpcServer implements Closeable {
          * Serves a request and returns the response.
          *
          * @param presented the caller's certificate; empty if it presented none
-         * @throws Refused if the request is rejected
+         * @throws RejectedException if the request is rejected
          */
         byte[] handle(Optional<X509Certificate> presented, byte[] request) throws IOException;
     }
@@ -83,15 +83,15 @@ public final class RpcServer implements Closeable {
      * @param handlers creates a handler for each connection
      * @throws IOException if the address cannot be bound
      */
-    public static RpcServer open(InetSocketAddress at, Supplier<SSLContext> tls, Supplier<Handler> handlers)
+    public static RpcServer open(InetSocketAddress address, Supplier<SSLContext> tls, Supplier<Handler> handlers)
             throws IOException {
         var server = new ServerSocket();
         try {
-            server.bind(at);
+            server.bind(address);
         } catch (IOException e) {
             server.close();
             throw new IOException(
-                    "cannot listen on " + at.getHostString() + ":" + at.getPort() + ": " + e.getMessage(), e);
+                    "cannot listen on " + address.getHostString() + ":" + address.getPort() + ": " + e.getMessage(), e);
         }
         return serve(server, tls, handlers);
     }
@@ -168,7 +168,7 @@ public final class RpcServer implements Closeable {
             }
             removeUnauthenticated(plain);
             link.timeout(IDLE_TIMEOUT);
-            try (Quotas.Ticket ticket = quotas.admit(client.get(), plain)) {
+            try (Quotas.Permit ticket = quotas.admit(client.get(), plain)) {
                 while (true) {
                     int length = link.receiveLength(ticket.maxFrame());
                     ticket.beginCall(length);
@@ -188,9 +188,9 @@ public final class RpcServer implements Closeable {
             throws IOException {
         try {
             return Link.encodeResponse(handler.handle(presented, request), "");
-        } catch (Refused e) {
+        } catch (RejectedException e) {
             return Link.encodeResponse(null, String.valueOf(e.getMessage()));
-        } catch (MalformedBytes e) {
+        } catch (MalformedBytesException e) {
             return Link.encodeResponse(null, "this manager cannot parse the request, so upgrade it: " + e.getMessage());
         }
     }

@@ -12,38 +12,38 @@ import java.util.Map;
  * scheduling pass.
  */
 final class Candidate {
-    private final NodeInfo place;
+    private final NodeInfo info;
     private final Map<String, Integer> byService = new HashMap<>();
     private int tasks;
     private long freeMilliCpus;
     private long freeMemory;
 
-    Candidate(NodeInfo place) {
-        this.place = place;
-        this.freeMilliCpus = place.capacity().resources().milliCpus();
-        this.freeMemory = place.capacity().resources().memoryBytes();
+    Candidate(NodeInfo info) {
+        this.info = info;
+        this.freeMilliCpus = info.capacity().resources().milliCpus();
+        this.freeMemory = info.capacity().resources().memoryBytes();
     }
 
     String id() {
-        return place.node().id();
+        return info.node().id();
     }
 
     NodeEntry node() {
-        return place.node();
+        return info.node();
     }
 
     boolean isLost() {
-        return place.isLost();
+        return info.isLost();
     }
 
     /** Returns whether the node's tasks must be moved elsewhere. */
     boolean isDrained() {
-        return place.node().availability() == Availability.DRAIN
-                || place.capacity().kinds().isEmpty(); // A node reports no task kinds while it is shutting down.
+        return info.node().availability() == Availability.DRAIN
+                || info.capacity().kinds().isEmpty(); // A node reports no task kinds while it is shutting down.
     }
 
     boolean lacksRunnerFor(String kind) {
-        return !place.capacity().kinds().contains(kind);
+        return !info.capacity().kinds().contains(kind);
     }
 
     int tasks() {
@@ -79,31 +79,31 @@ final class Candidate {
      * Returns whether a task that is already on this node can stay. A lack of capacity does not evict a running task.
      */
     boolean canKeep(ServiceTasks desired) {
-        return !place.isLost()
+        return !info.isLost()
                 && !isDrained()
-                && place.capacity().kinds().contains(desired.kind())
-                && desired.constraints().stream().allMatch(constraint -> constraint.allows(place.node()));
+                && info.capacity().kinds().contains(desired.kind())
+                && desired.constraints().stream().allMatch(constraint -> constraint.allows(info.node()));
     }
 
     /** Returns why this node is not eligible for a new task of the service, or an empty string if it is eligible. */
-    String refusal(String service, ServiceTasks desired) {
-        if (place.isLost()) {
+    String rejectionReason(String service, ServiceTasks desired) {
+        if (info.isLost()) {
             return "lost";
         }
-        if (place.isUnresponsive()) {
+        if (info.isUnresponsive()) {
             return "unresponsive";
         }
-        if (place.node().availability() != Availability.ACTIVE) {
+        if (info.node().availability() != Availability.ACTIVE) {
             return "not active";
         }
-        if (!place.capacity().kinds().contains(desired.kind())) {
+        if (!info.capacity().kinds().contains(desired.kind())) {
             return "unable to run tasks of this kind (" + desired.kind() + ")";
         }
-        if (place.node().level() < ClusterState.SECRETS_LEVEL && EncodedTaskSpec.hasSecrets(desired.run())) {
+        if (info.node().level() < ClusterState.SECRETS_LEVEL && EncodedTaskSpec.hasSecrets(desired.run())) {
             return "on a version that does not support secrets";
         }
         for (Constraint constraint : desired.constraints()) {
-            if (!constraint.allows(place.node())) {
+            if (!constraint.allows(info.node())) {
                 return "excluded by the constraint " + constraint;
             }
         }

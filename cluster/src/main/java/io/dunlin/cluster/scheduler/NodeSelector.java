@@ -52,7 +52,7 @@ final class NodeSelector {
                 path.forEach(group -> inGroup.merge(group, candidate.tasksOf(service), Integer::sum)));
         @Nullable Candidate best = null;
         for (Candidate each : candidates) {
-            if (each.refusal(service, desired).isEmpty() && (best == null || isBetter(each, best, inGroup))) {
+            if (each.rejectionReason(service, desired).isEmpty() && (best == null || isBetter(each, best, inGroup))) {
                 best = each;
             }
         }
@@ -79,10 +79,10 @@ final class NodeSelector {
     }
 
     /** Returns a summary of why nodes are ineligible, with the number of nodes for each reason. */
-    String refusals() {
+    String rejectionSummary() {
         Map<String, Long> reasons = candidates.stream()
                 .collect(Collectors.groupingBy(
-                        candidate -> candidate.refusal(service, desired), TreeMap::new, Collectors.counting()));
+                        candidate -> candidate.rejectionReason(service, desired), TreeMap::new, Collectors.counting()));
         return reasons.isEmpty()
                 ? "no node has reported that it can run tasks yet"
                 : reasons.entrySet().stream()

@@ -202,7 +202,7 @@ final class ServicePlan {
     private void completeNodes(Supplier<String> ids) {
         for (Candidate candidate : candidates.values()) {
             if (!slotsByKey.containsKey(candidate.id())
-                    && candidate.refusal(service, desired).isEmpty()) {
+                    && candidate.rejectionReason(service, desired).isEmpty()) {
                 candidate.add(service, desired);
                 start(0, candidate, ids);
             }
@@ -219,8 +219,8 @@ final class ServicePlan {
             }
             Optional<Candidate> node = selector.select();
             if (node.isEmpty()) {
-                pendingReason =
-                        missing + " of " + desired.replicas() + " tasks have no suitable node: " + selector.refusals();
+                pendingReason = missing + " of " + desired.replicas() + " tasks have no suitable node: "
+                        + selector.rejectionSummary();
                 return;
             }
             start(slot, node.get(), ids);
@@ -248,7 +248,7 @@ final class ServicePlan {
                 start(taskSlot.number, node.get(), ids);
             } else {
                 pendingReason = "task " + taskSlot.number
-                        + " cannot be rescheduled, because no other node is suitable: " + selector.refusals();
+                        + " cannot be rescheduled, because no other node is suitable: " + selector.rejectionSummary();
                 stopAll(taskSlot, this::isOnDrainedNode);
             }
         }
@@ -282,7 +282,8 @@ final class ServicePlan {
             Optional<Candidate> node = desired.isGlobal() ? sameNode(taskSlot) : selector.select();
             if (node.isEmpty()) {
                 pendingReason = "task " + taskSlot.number
-                        + " cannot be updated, because no node is suitable for its replacement: " + selector.refusals();
+                        + " cannot be updated, because no node is suitable for its replacement: "
+                        + selector.rejectionSummary();
                 if (!isStartFirst) {
                     taskSlot.tasks.forEach(task -> nodeOf(task).ifPresent(there -> there.add(service, desired)));
                 }
@@ -299,7 +300,7 @@ final class ServicePlan {
 
     private Optional<Candidate> sameNode(Slot taskSlot) {
         return nodeOf(taskSlot.tasks.getFirst())
-                .filter(node -> node.refusal(service, desired).isEmpty());
+                .filter(node -> node.rejectionReason(service, desired).isEmpty());
     }
 
     /** Returns whether a replica slot is still being updated, and therefore counts against the update parallelism. */

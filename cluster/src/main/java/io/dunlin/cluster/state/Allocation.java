@@ -18,12 +18,12 @@ record Allocation(Requester requester, List<Address> addresses) {
     }
 
     void write(ByteWriter out) {
-        out.string(requester.name()).all(addresses, ByteWriter::address);
+        out.string(requester.name()).list(addresses, ByteWriter::address);
     }
 
     static Allocation read(ByteReader in) {
         String name = in.string();
-        return new Allocation(ByteReader.valid(() -> new Requester(name)), in.all(ByteReader::address));
+        return new Allocation(ByteReader.valid(() -> new Requester(name)), in.list(ByteReader::address));
     }
 
     /**
@@ -31,9 +31,9 @@ record Allocation(Requester requester, List<Address> addresses) {
      *
      * @param node the node's ID
      */
-    record Holder(String node, String endpoint) implements Comparable<Holder> {
+    record EndpointKey(String node, String endpoint) implements Comparable<EndpointKey> {
         @Override
-        public int compareTo(Holder other) {
+        public int compareTo(EndpointKey other) {
             int byNode = node.compareTo(other.node);
             return byNode != 0 ? byNode : endpoint.compareTo(other.endpoint);
         }

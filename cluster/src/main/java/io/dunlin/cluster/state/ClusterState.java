@@ -1,6 +1,6 @@
 package io.dunlin.cluster.state;
 
-import io.dunlin.cluster.bytes.MalformedBytes;
+import io.dunlin.cluster.bytes.MalformedBytesException;
 import io.dunlin.cluster.state.Command.Attach;
 import io.dunlin.cluster.state.Command.PlanTasks;
 import io.dunlin.ipam.Address;
@@ -154,8 +154,8 @@ public final class ClusterState {
      * Returns the private key of a root CA, encrypted with the previous root CA's key, or an empty string if the
      * cluster state does not contain it.
      */
-    public String sealedKey(String root) {
-        return data.trust.sealedKey(root);
+    public String encryptedKey(String root) {
+        return data.trust.encryptedKey(root);
     }
 
     /**
@@ -319,7 +319,7 @@ public final class ClusterState {
     /**
      * Parses the output of {@link #toBytes}.
      *
-     * @throws MalformedBytes if the bytes are malformed, or have a format level that this version does not support
+     * @throws MalformedBytesException if the bytes are malformed, or have a format level that this version does not support
      */
     public static ClusterState read(byte[] bytes) {
         return new ClusterState(StateData.read(bytes));

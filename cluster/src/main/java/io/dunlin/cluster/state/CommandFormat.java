@@ -2,7 +2,7 @@ package io.dunlin.cluster.state;
 
 import io.dunlin.cluster.bytes.ByteReader;
 import io.dunlin.cluster.bytes.ByteWriter;
-import io.dunlin.cluster.bytes.MalformedBytes;
+import io.dunlin.cluster.bytes.MalformedBytesException;
 import io.dunlin.cluster.state.Command.AddNode;
 import io.dunlin.cluster.state.Command.AddRoot;
 import io.dunlin.cluster.state.Command.Attach;
@@ -67,12 +67,12 @@ final class CommandFormat {
             case RemoveNetwork(var network, boolean isForced) ->
                 out.int32(11).string(network).bool(isForced);
             case Attach(var network, var node, var endpoint, var wanted) ->
-                out.int32(12).string(network).string(node).string(endpoint).all(wanted, ByteWriter::address);
+                out.int32(12).string(network).string(node).string(endpoint).list(wanted, ByteWriter::address);
             case Detach(var network, var node, var endpoint) ->
                 out.int32(13).string(network).string(node).string(endpoint);
             case CreateService(var service) -> service.write(out.int32(14));
             case UpdateService(var service, var ports, var settings) ->
-                out.int32(15).string(service).all(ports, PublishedPort::write).stringMap(settings);
+                out.int32(15).string(service).list(ports, PublishedPort::write).stringMap(settings);
             case RemoveService(var service) -> out.int32(16).string(service);
             case ScheduleKeys(long dueMillis) -> out.int32(17).int64(dueMillis);
             case RaiseLevel(int level) -> out.int32(18).int32(level);
@@ -80,15 +80,15 @@ final class CommandFormat {
                 out.int32(19).string(root).string(sealedKey);
             case Certified(var node) -> out.int32(20).string(node);
             case SetCertificateValidity(long seconds) -> out.int32(21).int64(seconds);
-            case ReportCapacity(var node, var means) ->
-                means.write(out.int32(22).string(node));
-            case PlanTasks(int after, var begun, var ended) ->
+            case ReportCapacity(var node, var capacity) ->
+                capacity.write(out.int32(22).string(node));
+            case PlanTasks(int after, var started, var stopped) ->
                 out.int32(23)
                         .int32(after)
-                        .all(begun, (each, task) -> task.write(each))
-                        .all(ended, ByteWriter::string);
+                        .list(started, (each, task) -> task.write(each))
+                        .list(stopped, ByteWriter::string);
             case ReportTasks(var node, var reports) ->
-                out.int32(24).string(node).all(reports, TaskReport::write);
+                out.int32(24).string(node).list(reports, TaskReport::write);
             case SealSecretsKey(var id, var byRoot) -> out.int32(25).string(id).stringMap(byRoot);
             case CreateSecret(var secret) -> secret.write(out.int32(26));
             case RemoveSecret(var name) -> out.int32(27).string(name);
@@ -97,8 +97,8 @@ final class CommandFormat {
                 out.int32(29).string(node).string(root).bool(isTrusted);
             case RotateRoot(var root, var replacedKey, var key) ->
                 out.int32(30).string(root).string(replacedKey).string(key.id()).stringMap(key.byRoot());
-            case BindKey(var node, var shown, var key) ->
-                out.int32(31).string(node).string(shown).string(key);
+            case BindKey(var node, var presented, var key) ->
+                out.int32(31).string(node).string(presented).string(key);
         }
     }
 
@@ -117,10 +117,10 @@ final class CommandFormat {
             case 9 -> new RemoveRoot(in.string());
             case 10 -> new CreateNetwork(NetworkEntry.read(in));
             case 11 -> new RemoveNetwork(in.string(), in.bool());
-            case 12 -> new Attach(in.string(), in.string(), in.string(), in.all(ByteReader::address));
+            case 12 -> new Attach(in.string(), in.string(), in.string(), in.list(ByteReader::address));
             case 13 -> new Detach(in.string(), in.string(), in.string());
             case 14 -> new CreateService(ServiceEntry.read(in));
-            case 15 -> new UpdateService(in.string(), in.all(PublishedPort::read), in.stringMap());
+            case 15 -> new UpdateService(in.string(), in.list(PublishedPort::read), in.stringMap());
             case 16 -> new RemoveService(in.string());
             case 17 -> new ScheduleKeys(in.int64());
             case 18 -> new RaiseLevel(in.int32());
@@ -128,8 +128,8 @@ final class CommandFormat {
             case 20 -> new Certified(in.string());
             case 21 -> new SetCertificateValidity(in.int64());
             case 22 -> new ReportCapacity(in.string(), NodeCapacity.read(in));
-            case 23 -> new PlanTasks(in.int32(), in.all(TaskEntry::read), in.all(ByteReader::string));
-            case 24 -> new ReportTasks(in.string(), in.all(TaskReport::read));
+            case 23 -> new PlanTasks(in.int32(), in.list(TaskEntry::read), in.list(ByteReader::string));
+            case 24 -> new ReportTasks(in.string(), in.list(TaskReport::read));
             case 25 -> new SealSecretsKey(in.string(), in.stringMap());
             case 26 -> new CreateSecret(SecretEntry.read(in));
             case 27 -> new RemoveSecret(in.string());
@@ -137,7 +137,7 @@ final class CommandFormat {
             case 29 -> new HoldsRoot(in.string(), in.string(), in.bool());
             case 30 -> new RotateRoot(in.string(), in.string(), new SealSecretsKey(in.string(), in.stringMap()));
             case 31 -> new BindKey(in.string(), in.string(), in.string());
-            default -> throw new MalformedBytes("unknown command type " + kind);
+            default -> throw new MalformedBytesException("unknown command type " + kind);
         };
     }
 }

@@ -33,16 +33,16 @@ final class IpamFormat {
     }
 
     static void write(ByteWriter out, IpamConfig config) {
-        out.all(config.pools(), (each, pool) -> each.subnet(pool.range()).int32(pool.subnetPrefix()))
-                .all(config.exclusions(), ByteWriter::subnet)
+        out.list(config.pools(), (each, pool) -> each.subnet(pool.range()).int32(pool.subnetPrefix()))
+                .list(config.exclusions(), ByteWriter::subnet)
                 .constant(config.policy())
                 .int64(config.quarantine().toMillis());
     }
 
     static IpamConfig readConfig(ByteReader in) {
         return new IpamConfig(
-                in.all(each -> new AddressPool(each.subnet(), each.int32())),
-                in.all(ByteReader::subnet),
+                in.list(each -> new AddressPool(each.subnet(), each.int32())),
+                in.list(ByteReader::subnet),
                 in.constant(Policy.class),
                 Duration.ofMillis(in.int64()));
     }

@@ -61,7 +61,7 @@ public record NetworkEntry(
         out.string(id)
                 .string(name)
                 .int32(vni)
-                .all(subnets, IpamFormat::write)
+                .list(subnets, IpamFormat::write)
                 .bool(isEncrypted)
                 .bool(isInternal)
                 .bool(isAttachable)
@@ -76,7 +76,7 @@ public record NetworkEntry(
                 in.string(),
                 in.string(),
                 in.int32(),
-                in.all(IpamFormat::read),
+                in.list(IpamFormat::read),
                 in.bool(),
                 in.bool(),
                 in.bool(),

@@ -2,7 +2,7 @@ package io.dunlin.cluster.state;
 
 import io.dunlin.cluster.bytes.ByteReader;
 import io.dunlin.cluster.bytes.ByteWriter;
-import io.dunlin.cluster.state.Allocation.Holder;
+import io.dunlin.cluster.state.Allocation.EndpointKey;
 import io.dunlin.cluster.state.Command.Attach;
 import io.dunlin.cluster.state.Outcome.Reason;
 import io.dunlin.ipam.Address;
@@ -35,7 +35,7 @@ final class Networks {
     private final IpamState pools;
     private final SortedMap<String, NetworkEntry> byId = new TreeMap<>();
     private final Map<String, String> idsByName = new TreeMap<>();
-    private final SortedMap<String, SortedMap<Holder, Allocation>> allocations = new TreeMap<>();
+    private final SortedMap<String, SortedMap<EndpointKey, Allocation>> allocations = new TreeMap<>();
 
     Networks(IpamState pools) {
         this.pools = pools;
@@ -65,12 +65,12 @@ final class Networks {
 
     Outcome create(NetworkEntry requested, long nowMillis) {
         if (byId.containsKey(requested.id()) || idsByName.containsKey(lowerCase(requested.name()))) {
-            return Outcome.refused(Reason.EXISTS, "network with name " + requested.name() + " already exists");
+            return Outcome.rejected(Reason.EXISTS, "network with name " + requested.name() + " already exists");
         }
         Optional<NetworkEntry> ingress =
                 byId.values().stream().filter(NetworkEntry::isIngress).findFirst();
         if (requested.isIngress() && ingress.isPresent()) {
-            return Outcome.refused(
+            return Outcome.rejected(
                     Reason.EXISTS, "ingress network (" + ingress.get().id() + ") is already present");
         }
         var transaction = new PoolTransaction(pools, nowMillis);
@@ -87,7 +87,7 @@ final class Networks {
         }
         if (transaction.refusal().isPresent()) {
             transaction.rollBack();
-            return refused("network " + requested.name(), transaction.refusal().get());
+            return rejected("network " + requested.name(), transaction.refusal().get());
         }
         put(requested.withAllocation(vni, subnets));
         return Outcome.DONE;
@@ -103,10 +103,10 @@ final class Networks {
         if (network == null) {
             return notFound(id);
         }
-        SortedMap<Holder, Allocation> allocated = allocations.getOrDefault(id, Collections.emptySortedMap());
+        SortedMap<EndpointKey, Allocation> allocated = allocations.getOrDefault(id, Collections.emptySortedMap());
         if (!allocated.isEmpty() && !isForced) {
-            Holder first = allocated.firstKey();
-            return Outcome.refused(
+            EndpointKey first = allocated.firstKey();
+            return Outcome.rejected(
                     Reason.IN_USE,
                     "network " + network.name() + " is in use by endpoint " + first.endpoint() + " of node "
                             + first.node() + (allocated.size() > 1 ? " and " + (allocated.size() - 1) + " more" : ""));
@@ -126,14 +126,14 @@ final class Networks {
     /** Returns the addresses of an endpoint; empty if it is not attached. */
     List<Address> addresses(String network, String node, String endpoint) {
         Allocation allocation =
-                allocations.getOrDefault(network, Collections.emptySortedMap()).get(new Holder(node, endpoint));
+                allocations.getOrDefault(network, Collections.emptySortedMap()).get(new EndpointKey(node, endpoint));
         return allocation == null ? List.of() : allocation.addresses();
     }
 
     /** Returns the IDs of the nodes that have endpoints in a network. */
     Set<String> nodesIn(String network) {
         return allocations.getOrDefault(network, Collections.emptySortedMap()).keySet().stream()
-                .map(Holder::node)
+                .map(EndpointKey::node)
                 .collect(Collectors.toUnmodifiableSet());
     }
 
@@ -161,7 +161,7 @@ final class Networks {
             return notFound(command.network());
         }
         if (!network.isAttachable() && !isSwarmEndpoint) {
-            return Outcome.refused(
+            return Outcome.rejected(
                     Reason.NOT_ALLOWED,
                     "network " + network.name()
                             + " is not attachable: only the swarm's tasks can use it (create an attachable one with \"network create --attachable\")");
@@ -170,9 +170,9 @@ final class Networks {
         if (checkInSubnets.isPresent()) {
             return checkInSubnets.get();
         }
-        SortedMap<Holder, Allocation> allocated = allocations.computeIfAbsent(network.id(), _ -> new TreeMap<>());
-        var holder = new Holder(command.node(), command.endpoint());
-        Allocation before = allocated.get(holder);
+        SortedMap<EndpointKey, Allocation> allocated = allocations.computeIfAbsent(network.id(), _ -> new TreeMap<>());
+        var key = new EndpointKey(command.node(), command.endpoint());
+        Allocation before = allocated.get(key);
         if (before != null
                 && (command.requested().isEmpty() || command.requested().equals(before.addresses()))) {
             return Outcome.DONE;
@@ -181,7 +181,7 @@ final class Networks {
             // Release the old addresses first, because the IPAM pools allow each requester only one address per subnet.
             release(network, before, nowMillis);
         }
-        var requester = before != null ? before.requester() : new Requester(holder.node() + "/" + holder.endpoint());
+        var requester = before != null ? before.requester() : new Requester(key.node() + "/" + key.endpoint());
         var transaction = new PoolTransaction(pools, nowMillis);
         List<Address> addresses = allocate(network, requester, command.requested(), transaction);
         if (transaction.refusal().isPresent()) {
@@ -196,10 +196,10 @@ final class Networks {
                                 // them.
                                 pools, nowMillis));
             }
-            return refused(
+            return rejected(
                     "endpoint " + command.endpoint(), transaction.refusal().get());
         }
-        allocated.put(holder, new Allocation(requester, addresses));
+        allocated.put(key, new Allocation(requester, addresses));
         return Outcome.DONE;
     }
 
@@ -225,7 +225,7 @@ final class Networks {
         return requested.stream()
                 .filter(address -> subnetOf(network, address).isEmpty())
                 .findFirst()
-                .map(address -> Outcome.refused(
+                .map(address -> Outcome.rejected(
                         Reason.INVALID,
                         address + " is not in any subnet of network " + network.name() + ", which has "
                                 + subnets(network)));
@@ -253,7 +253,7 @@ final class Networks {
         NetworkEntry network = byId.get(id);
         Allocation allocation = network == null
                 ? null
-                : allocations.getOrDefault(id, new TreeMap<>()).remove(new Holder(node, endpoint));
+                : allocations.getOrDefault(id, new TreeMap<>()).remove(new EndpointKey(node, endpoint));
         if (network != null && allocation != null) {
             release(network, allocation, nowMillis);
         }
@@ -262,15 +262,15 @@ final class Networks {
 
     /** Releases the addresses of a removed node's endpoints, or transfers them to the node that replaces it. */
     void handOver(String node, Optional<String> successor, long nowMillis) {
-        allocations.forEach((id, allocated) -> List.copyOf(allocated.keySet()).forEach(holder -> {
-            if (!holder.node().equals(node)) {
+        allocations.forEach((id, allocated) -> List.copyOf(allocated.keySet()).forEach(key -> {
+            if (!key.node().equals(node)) {
                 return;
             }
             if (successor.isPresent()) {
-                allocated.put(new Holder(successor.get(), holder.endpoint()), allocated.get(holder));
-                allocated.remove(holder);
+                allocated.put(new EndpointKey(successor.get(), key.endpoint()), allocated.get(key));
+                allocated.remove(key);
             } else {
-                detach(id, node, holder.endpoint(), nowMillis);
+                detach(id, node, key.endpoint(), nowMillis);
             }
         }));
     }
@@ -292,7 +292,7 @@ final class Networks {
     }
 
     static Outcome notFound(String id) {
-        return Outcome.refused(Reason.NOT_FOUND, "network " + id + " not found");
+        return Outcome.rejected(Reason.NOT_FOUND, "network " + id + " not found");
     }
 
     /**
@@ -300,24 +300,24 @@ final class Networks {
      *
      * @param subject the object whose allocation failed, used as the prefix of the error message
      */
-    static Outcome refused(String subject, Refusal why) {
+    static Outcome rejected(String subject, Refusal why) {
         Reason reason = switch (why) {
             case Refusal.Exhausted _ -> Reason.EXHAUSTED;
             case Refusal.Taken _, Refusal.Overlaps _, Refusal.InQuarantine _, Refusal.HoldsAnother _ -> Reason.EXISTS;
             case Refusal.InUse _ -> Reason.IN_USE;
             case Refusal.Reserved _, Refusal.NotHeld _, Refusal.Invalid _ -> Reason.INVALID;
         };
-        return Outcome.refused(reason, subject + ": " + why.message());
+        return Outcome.rejected(reason, subject + ": " + why.message());
     }
 
     // ------------------------------------------------------------------ encoding
 
     void write(ByteWriter out) {
-        out.all(byId.values(), (each, network) -> network.write(each));
-        out.all(
+        out.list(byId.values(), (each, network) -> network.write(each));
+        out.list(
                 allocations.entrySet(),
                 (each, of) -> each.string(of.getKey())
-                        .all(
+                        .list(
                                 of.getValue().entrySet(),
                                 (one, allocation) -> allocation
                                         .getValue()
@@ -327,11 +327,12 @@ final class Networks {
 
     static Networks read(ByteReader in, IpamState pools) {
         var networks = new Networks(pools);
-        in.all(NetworkEntry::read).forEach(networks::put);
-        in.all(each -> {
-            var allocated = new TreeMap<Holder, Allocation>();
+        in.list(NetworkEntry::read).forEach(networks::put);
+        in.list(each -> {
+            var allocated = new TreeMap<EndpointKey, Allocation>();
             networks.allocations.put(each.string(), allocated);
-            return each.all(one -> allocated.put(new Holder(one.string(), one.string()), Allocation.read(one)) == null);
+            return each.list(
+                    one -> allocated.put(new EndpointKey(one.string(), one.string()), Allocation.read(one)) == null);
         });
         return networks;
     }

@@ -16,11 +16,11 @@ public record NodeCapacity(List<String> kinds, Resources resources) {
     }
 
     void write(ByteWriter out) {
-        out.all(kinds, ByteWriter::string).int64(resources.milliCpus()).int64(resources.memoryBytes());
+        out.list(kinds, ByteWriter::string).int64(resources.milliCpus()).int64(resources.memoryBytes());
     }
 
     static NodeCapacity read(ByteReader in) {
         return new NodeCapacity(
-                in.all(ByteReader::string), ByteReader.valid(() -> new Resources(in.int64(), in.int64())));
+                in.list(ByteReader::string), ByteReader.valid(() -> new Resources(in.int64(), in.int64())));
     }
 }

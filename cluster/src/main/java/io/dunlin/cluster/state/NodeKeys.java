@@ -84,15 +84,15 @@ public final class NodeKeys {
 
     void write(ByteWriter out) {
         out.bool(isEnforced)
-                .all(
+                .list(
                         byNode.entrySet(),
-                        (each, node) -> each.string(node.getKey()).all(node.getValue(), ByteWriter::string));
+                        (each, node) -> each.string(node.getKey()).list(node.getValue(), ByteWriter::string));
     }
 
     static NodeKeys read(ByteReader in) {
         boolean isEnforced = in.bool();
         var byNode = new TreeMap<String, List<String>>();
-        in.all(each -> Map.entry(each.string(), each.all(ByteReader::string)))
+        in.list(each -> Map.entry(each.string(), each.list(ByteReader::string)))
                 .forEach(node -> byNode.put(node.getKey(), node.getValue()));
         return new NodeKeys(isEnforced, byNode);
     }

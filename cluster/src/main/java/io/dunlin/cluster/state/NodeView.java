@@ -94,11 +94,11 @@ public record NodeView(
         }
 
         private static void write(ByteWriter out, Endpoint endpoint) {
-            out.string(endpoint.network).string(endpoint.name).all(endpoint.addresses, ByteWriter::address);
+            out.string(endpoint.network).string(endpoint.name).list(endpoint.addresses, ByteWriter::address);
         }
 
         private static Endpoint read(ByteReader in) {
-            return new Endpoint(in.string(), in.string(), in.all(ByteReader::address));
+            return new Endpoint(in.string(), in.string(), in.list(ByteReader::address));
         }
     }
 
@@ -109,15 +109,15 @@ public record NodeView(
                 .string(name)
                 .int32(dataPathPort)
                 .int32(raftId)
-                .all(managers, ByteWriter::string)
-                .all(roots, ByteWriter::string)
+                .list(managers, ByteWriter::string)
+                .list(roots, ByteWriter::string)
                 .int32(removals)
-                .all(removed, ByteWriter::string)
+                .list(removed, ByteWriter::string)
                 .int64(keysDueMillis)
-                .all(networks, (out, network) -> network.write(out))
-                .all(endpoints, Endpoint::write)
-                .all(services, (out, service) -> service.write(out));
-        tasks.ifPresent(all -> bytes.all(all, Task::write)); // Versions without tasks expect the encoding to end here.
+                .list(networks, (out, network) -> network.write(out))
+                .list(endpoints, Endpoint::write)
+                .list(services, (out, service) -> service.write(out));
+        tasks.ifPresent(all -> bytes.list(all, Task::write)); // Versions without tasks expect the encoding to end here.
         return bytes.toBytes();
     }
 
@@ -142,15 +142,15 @@ public record NodeView(
                 in.string(),
                 in.int32(),
                 in.int32(),
-                in.all(ByteReader::string),
-                in.all(ByteReader::string),
+                in.list(ByteReader::string),
+                in.list(ByteReader::string),
                 in.int32(),
-                in.all(ByteReader::string),
+                in.list(ByteReader::string),
                 in.int64(),
-                in.all(NetworkEntry::read),
-                in.all(Endpoint::read),
-                in.all(ServiceEntry::read),
-                in.isAtEnd() ? Optional.empty() : Optional.of(in.all(Task::read)));
+                in.list(NetworkEntry::read),
+                in.list(Endpoint::read),
+                in.list(ServiceEntry::read),
+                in.isAtEnd() ? Optional.empty() : Optional.of(in.list(Task::read)));
         in.requireEnd();
         return view;
     }

@@ -2,7 +2,7 @@ package io.dunlin.cluster.state;
 
 import io.dunlin.cluster.bytes.ByteReader;
 import io.dunlin.cluster.bytes.ByteWriter;
-import io.dunlin.cluster.bytes.MalformedBytes;
+import io.dunlin.cluster.bytes.MalformedBytesException;
 import io.dunlin.cluster.state.Command.AddNode;
 import io.dunlin.cluster.state.Command.RemoveNode;
 import io.dunlin.cluster.state.Outcome.Reason;
@@ -99,17 +99,17 @@ final class Nodes {
     Outcome add(AddNode command) {
         NodeEntry node = command.node();
         if (wasRemoved(node.id())) {
-            return Outcome.refused(
+            return Outcome.rejected(
                     Reason.NOT_ALLOWED,
                     "node " + node.id()
                             + " was removed from this swarm: run \"swarm leave\" on it, and join again with a new id");
         }
         if (byId.containsKey(node.id())) {
-            return Outcome.refused(Reason.EXISTS, "node " + node.id() + " is already a member of this swarm");
+            return Outcome.rejected(Reason.EXISTS, "node " + node.id() + " is already a member of this swarm");
         }
         NodeEntry replaced = byId.get(command.replaced());
         if (replaced == null && !command.replaced().isEmpty()) {
-            return Outcome.refused(
+            return Outcome.rejected(
                     Reason.NOT_FOUND, "cannot replace node " + command.replaced() + ": it does not exist");
         }
         if (replaced != null) {
@@ -155,7 +155,7 @@ final class Nodes {
             return lastManager(node);
         }
         if (node.role() == Role.MANAGER && !command.isForced()) {
-            return Outcome.refused(
+            return Outcome.rejected(
                     Reason.IN_USE,
                     "node " + node.describe() + " is a manager: demote it first, or remove it with --force");
         }
@@ -164,8 +164,8 @@ final class Nodes {
     }
 
     private void drop(String id) {
-        NodeEntry gone = byId.remove(id);
-        removed.put(id, gone == null ? "" : gone.name());
+        NodeEntry node = byId.remove(id);
+        removed.put(id, node == null ? "" : node.name());
     }
 
     /**
@@ -188,18 +188,18 @@ final class Nodes {
     }
 
     private static Outcome lastManager(NodeEntry node) {
-        return Outcome.refused(
+        return Outcome.rejected(
                 Reason.NOT_ALLOWED,
                 "node " + node.describe() + " is the last manager of the swarm: promote another one first");
     }
 
     static Outcome notFound(String id) {
-        return Outcome.refused(Reason.NOT_FOUND, "no node of this swarm has the id " + id);
+        return Outcome.rejected(Reason.NOT_FOUND, "no node of this swarm has the id " + id);
     }
 
     void write(ByteWriter out) {
-        out.all(byId.values(), (each, node) -> node.write(each))
-                .all(
+        out.list(byId.values(), (each, node) -> node.write(each))
+                .list(
                         removed.entrySet(),
                         (each, node) -> each.string(node.getKey()).string(node.getValue()))
                 .int32(lastRaftId);
@@ -207,13 +207,13 @@ final class Nodes {
 
     static Nodes read(ByteReader in) {
         var nodes = new Nodes();
-        for (NodeEntry node : in.all(NodeEntry::read)) {
+        for (NodeEntry node : in.list(NodeEntry::read)) {
             if (!nodes.byId.isEmpty() && nodes.byId.lastKey().compareTo(node.id()) >= 0) {
-                throw new MalformedBytes("node " + node.id() + " is out of order");
+                throw new MalformedBytesException("node " + node.id() + " is out of order");
             }
             nodes.put(node);
         }
-        in.all(each -> nodes.removed.put(each.string(), each.string()) == null);
+        in.list(each -> nodes.removed.put(each.string(), each.string()) == null);
         nodes.lastRaftId = in.int32();
         return nodes;
     }

@@ -14,9 +14,9 @@ public sealed interface Outcome {
     /**
      * The request was rejected, and the state is unchanged.
      *
-     * @param text the human-readable reason
+     * @param message the human-readable reason
      */
-    record Refused(Reason reason, String text) implements Outcome {}
+    record Rejected(Reason reason, String message) implements Outcome {}
 
     /** The machine-readable reason for a rejection. Constants may only be appended, because the ordinal is stored. */
     enum Reason {
@@ -40,19 +40,19 @@ public sealed interface Outcome {
 
     Outcome DONE = new Done();
 
-    static Outcome refused(Reason reason, String text) {
-        return new Refused(reason, text);
+    static Outcome rejected(Reason reason, String message) {
+        return new Rejected(reason, message);
     }
 
     static void write(ByteWriter out, Outcome outcome) {
         switch (outcome) {
             case Done() -> out.bool(true);
-            case Refused(Reason reason, String text) ->
-                out.bool(false).constant(reason).string(text);
+            case Rejected(Reason reason, String message) ->
+                out.bool(false).constant(reason).string(message);
         }
     }
 
     static Outcome read(ByteReader in) {
-        return in.bool() ? DONE : new Refused(in.constant(Reason.class), in.string());
+        return in.bool() ? DONE : new Rejected(in.constant(Reason.class), in.string());
     }
 }

@@ -30,7 +30,7 @@ final class OutcomeCache {
             return Optional.of(before);
         }
         if (request.number() < client.answeredBelow) {
-            return Optional.of(Outcome.refused(
+            return Optional.of(Outcome.rejected(
                     Reason.STALE,
                     "request " + request.number() + " has already been answered: the next request number must be "
                             + client.answeredBelow + " or greater"));
@@ -41,7 +41,7 @@ final class OutcomeCache {
         }
         return client.open.size() < MAX_IN_FLIGHT
                 ? Optional.empty()
-                : Optional.of(Outcome.refused(
+                : Optional.of(Outcome.rejected(
                         Reason.NOT_ALLOWED,
                         "node " + request.sender() + " has " + MAX_IN_FLIGHT + " requests in flight"));
     }
@@ -57,27 +57,27 @@ final class OutcomeCache {
     }
 
     /** Discards the cached request outcomes of a removed node. */
-    void forget(String client) {
+    void removeNode(String client) {
         clients.remove(client);
     }
 
     void write(ByteWriter out) {
-        out.all(
+        out.list(
                 clients.entrySet(),
                 (each, client) -> each.string(client.getKey())
                         .int64(client.getValue().answeredBelow)
-                        .all(
+                        .list(
                                 client.getValue().open.entrySet(),
                                 (one, open) -> Outcome.write(one.int64(open.getKey()), open.getValue())));
     }
 
     static OutcomeCache read(ByteReader in) {
         var cache = new OutcomeCache();
-        in.all(each -> {
+        in.list(each -> {
             var client = new Client();
             cache.clients.put(each.string(), client);
             client.answeredBelow = each.int64();
-            each.all(one -> client.open.put(one.int64(), Outcome.read(one)) == null);
+            each.list(one -> client.open.put(one.int64(), Outcome.read(one)) == null);
             return client;
         });
         return cache;

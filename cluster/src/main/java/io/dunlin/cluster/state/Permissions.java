@@ -24,7 +24,7 @@ final class Permissions {
     }
 
     static Outcome notAManager() {
-        return Outcome.refused(
+        return Outcome.rejected(
                 Outcome.Reason.NOT_ALLOWED,
                 "this node is not a swarm manager: a worker can change only its own endpoints, tasks and membership");
     }

@@ -41,23 +41,23 @@ final class PublishedPorts {
     /** Returns why the service cannot have the requested ports; empty if it can. */
     Optional<Outcome> conflict() {
         if (requested.ports().size() > MAX_PORTS) {
-            return refused(
+            return rejected(
                     Reason.INVALID, "publishes " + requested.ports().size() + " ports: the maximum is " + MAX_PORTS);
         }
         var seen = new HashSet<Port>();
         for (PublishedPort port : requested.ports()) {
             if (!requested.hasVip() && !port.isHostMode()) {
-                return refused(Reason.INVALID, "port published with ingress mode can't be used with dnsrr mode");
+                return rejected(Reason.INVALID, "port published with ingress mode can't be used with dnsrr mode");
             }
             if (port.published() == 0) {
                 continue;
             }
             if (!seen.add(Port.of(port))) {
-                return refused(Reason.INVALID, "port " + port.published() + " is published twice");
+                return rejected(Reason.INVALID, "port " + port.published() + " is published twice");
             }
             ServiceEntry other = others.get(Port.of(port));
             if (other != null) {
-                return Optional.of(Outcome.refused(
+                return Optional.of(Outcome.rejected(
                         Reason.EXISTS,
                         "port '" + port.published() + "' is already in use by service '" + other.name() + "' ("
                                 + other.id() + ")" + (port.isHostMode() ? "" : " as an ingress port")));
@@ -66,8 +66,8 @@ final class PublishedPorts {
         return Optional.empty();
     }
 
-    private Optional<Outcome> refused(Reason reason, String message) {
-        return Optional.of(Outcome.refused(reason, "service " + requested.name() + ": " + message));
+    private Optional<Outcome> rejected(Reason reason, String message) {
+        return Optional.of(Outcome.rejected(reason, "service " + requested.name() + ": " + message));
     }
 
     /**

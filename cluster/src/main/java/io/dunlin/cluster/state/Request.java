@@ -2,7 +2,7 @@ package io.dunlin.cluster.state;
 
 import io.dunlin.cluster.bytes.ByteReader;
 import io.dunlin.cluster.bytes.ByteWriter;
-import io.dunlin.cluster.bytes.MalformedBytes;
+import io.dunlin.cluster.bytes.MalformedBytesException;
 
 /**
  * A command with its sender and sequence number. A sender that gets no response resends the request to any manager, and
@@ -33,7 +33,7 @@ public record Request(String sender, long number, long answeredBelow, long nowMi
     /**
      * Parses the output of {@link #toBytes}.
      *
-     * @throws MalformedBytes if the bytes are malformed, or were written by a later version
+     * @throws MalformedBytesException if the bytes are malformed, or were written by a later version
      */
     public static Request read(byte[] bytes) {
         var in = new ByteReader(bytes);

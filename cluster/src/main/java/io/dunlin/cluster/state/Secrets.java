@@ -71,12 +71,12 @@ public final class Secrets {
     }
 
     static Outcome concurrentChange() {
-        return Outcome.refused(Reason.STALE, "another manager has just changed the swarm's keys: try again");
+        return Outcome.rejected(Reason.STALE, "another manager has just changed the swarm's keys: try again");
     }
 
     Outcome create(SecretEntry secret) {
         if (byName.containsKey(secret.name())) {
-            return Outcome.refused(
+            return Outcome.rejected(
                     Reason.EXISTS,
                     "secret " + secret.name() + " already exists, and secrets are immutable: choose another name");
         }
@@ -84,7 +84,7 @@ public final class Secrets {
                 .mapToLong(each -> each.sealed().length())
                 .sum();
         if (used + secret.sealed().length() > MAX_TOTAL_LENGTH) {
-            return Outcome.refused(
+            return Outcome.rejected(
                     Reason.EXHAUSTED,
                     "the swarm's secrets take " + used + " of " + MAX_TOTAL_LENGTH + " bytes, and " + secret.name()
                             + " does not fit: remove some");
@@ -105,13 +105,13 @@ public final class Secrets {
         for (ServiceEntry service : services.all()) {
             if (byTasks.contains(service.id())
                     || ServiceEntry.secrets(service.settings()).contains(name)) {
-                return Outcome.refused(Reason.IN_USE, "secret " + name + " is in use by service " + service.name());
+                return Outcome.rejected(Reason.IN_USE, "secret " + name + " is in use by service " + service.name());
             }
         }
         if (byName.remove(name) == null) {
             return notFound(name);
         }
-        services.forgetSecret(name);
+        services.onSecretRemoved(name);
         return Outcome.DONE;
     }
 
@@ -124,18 +124,18 @@ public final class Secrets {
     }
 
     private static Outcome notFound(String name) {
-        return Outcome.refused(
+        return Outcome.rejected(
                 Reason.NOT_FOUND, "secret " + name + " not found: run \"overlay-node secret ls\" to list the secrets");
     }
 
     void write(ByteWriter out) {
-        out.string(key.id()).stringMap(key.byRoot()).all(byName.values(), (each, secret) -> secret.write(each));
+        out.string(key.id()).stringMap(key.byRoot()).list(byName.values(), (each, secret) -> secret.write(each));
     }
 
     static Secrets read(ByteReader in) {
         var secrets = new Secrets();
         secrets.key = new SealSecretsKey(in.string(), in.stringMap());
-        in.all(SecretEntry::read).forEach(secret -> secrets.byName.put(secret.name(), secret));
+        in.list(SecretEntry::read).forEach(secret -> secrets.byName.put(secret.name(), secret));
         return secrets;
     }
 }

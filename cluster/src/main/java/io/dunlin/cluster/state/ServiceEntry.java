@@ -111,8 +111,8 @@ public record ServiceEntry(
                 .string(network)
                 .string(name)
                 .bool(hasVip)
-                .all(vips, ByteWriter::address)
-                .all(ports, PublishedPort::write)
+                .list(vips, ByteWriter::address)
+                .list(ports, PublishedPort::write)
                 .stringMap(settings);
     }
 
@@ -122,8 +122,8 @@ public record ServiceEntry(
                 in.string(),
                 in.string(),
                 in.bool(),
-                in.all(ByteReader::address),
-                in.all(PublishedPort::read),
+                in.list(ByteReader::address),
+                in.list(PublishedPort::read),
                 in.stringMap());
     }
 }

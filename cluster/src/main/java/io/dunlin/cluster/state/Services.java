@@ -50,15 +50,15 @@ final class Services {
                         || each.network().equals(requested.network())
                                 && each.name().equalsIgnoreCase(requested.name()));
         if (isTaken) {
-            return Outcome.refused(
+            return Outcome.rejected(
                     Reason.EXISTS,
                     "network " + network.get().name() + " already has a service named " + requested.name());
         }
         var published = new PublishedPorts(requested, byId.values());
-        Optional<Outcome> refusal =
+        Optional<Outcome> rejection =
                 published.conflict().or(() -> Networks.checkInSubnets(network.get(), requested.vips()));
-        if (refusal.isPresent()) {
-            return refusal.get();
+        if (rejection.isPresent()) {
+            return rejection.get();
         }
         Optional<List<PublishedPort>> ports = published.numbered();
         if (ports.isEmpty()) {
@@ -70,7 +70,7 @@ final class Services {
                 : List.of();
         if (transaction.refusal().isPresent()) {
             transaction.rollBack();
-            return Networks.refused(
+            return Networks.rejected(
                     "service " + requested.name(), transaction.refusal().get());
         }
         byId.put(requested.id(), requested.vips(vips).publish(ports.get()));
@@ -78,7 +78,7 @@ final class Services {
     }
 
     private static Outcome noPort(ServiceEntry requested) {
-        return Outcome.refused(
+        return Outcome.rejected(
                 Reason.EXHAUSTED, "service " + requested.name() + ": no port is free, choose one with published=PORT");
     }
 
@@ -89,9 +89,9 @@ final class Services {
         }
         ServiceEntry requested = before.publish(command.ports()).settings(command.settings());
         var published = new PublishedPorts(requested, byId.values());
-        Optional<Outcome> refusal = published.conflict();
-        if (refusal.isPresent()) {
-            return refusal.get();
+        Optional<Outcome> rejection = published.conflict();
+        if (rejection.isPresent()) {
+            return rejection.get();
         }
         Optional<List<PublishedPort>> ports = published.numbered();
         ports.ifPresent(all -> byId.put(requested.id(), requested.publish(all)));
@@ -109,12 +109,12 @@ final class Services {
         return Outcome.DONE;
     }
 
-    void forgetSecret(String name) {
+    void onSecretRemoved(String name) {
         byId.replaceAll((_, service) -> service.withoutSecret(name));
     }
 
     private static Outcome notFound(String id) {
-        return Outcome.refused(Reason.NOT_FOUND, "service " + id + " not found");
+        return Outcome.rejected(Reason.NOT_FOUND, "service " + id + " not found");
     }
 
     private static Requester requesterOfVips(ServiceEntry service) {
@@ -124,12 +124,12 @@ final class Services {
     // ------------------------------------------------------------------ encoding
 
     void write(ByteWriter out) {
-        out.all(byId.values(), (each, service) -> service.write(each));
+        out.list(byId.values(), (each, service) -> service.write(each));
     }
 
     static Services read(ByteReader in, IpamState pools, Networks networks) {
         var services = new Services(pools, networks);
-        in.all(ServiceEntry::read).forEach(service -> services.byId.put(service.id(), service));
+        in.list(ServiceEntry::read).forEach(service -> services.byId.put(service.id(), service));
         return services;
     }
 }

@@ -2,7 +2,7 @@ package io.dunlin.cluster.state;
 
 import io.dunlin.cluster.bytes.ByteReader;
 import io.dunlin.cluster.bytes.ByteWriter;
-import io.dunlin.cluster.bytes.MalformedBytes;
+import io.dunlin.cluster.bytes.MalformedBytesException;
 import io.dunlin.cluster.state.Command.Attach;
 import io.dunlin.ipam.IpamState;
 import io.dunlin.ipam.MalformedStateException;
@@ -85,8 +85,8 @@ final class StateData {
         var in = new ByteReader(bytes);
         int level = in.int32();
         if (level < 1 || level > ClusterState.NEWEST_LEVEL) {
-            throw new MalformedBytes("unsupported state format level " + level + ": this version supports 1 to "
-                    + ClusterState.NEWEST_LEVEL);
+            throw new MalformedBytesException("unsupported state format level " + level
+                    + ": this version supports 1 to " + ClusterState.NEWEST_LEVEL);
         }
         String swarm = in.string();
         int dataPathPort = in.int32();
@@ -116,7 +116,7 @@ final class StateData {
         try {
             return IpamState.read(bytes, UsageListener.NONE);
         } catch (MalformedStateException e) {
-            throw new MalformedBytes("invalid address pools: " + e.getMessage());
+            throw new MalformedBytesException("invalid address pools: " + e.getMessage());
         }
     }
 }

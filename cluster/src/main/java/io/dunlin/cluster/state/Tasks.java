@@ -46,7 +46,7 @@ final class Tasks {
      */
     Outcome plan(PlanTasks plan, Predicate<String> isService, Predicate<String> isNode, long nowMillis) {
         if (plan.after() != plans) {
-            return Outcome.refused(
+            return Outcome.rejected(
                     Reason.STALE,
                     "stale plan: it is based on plan " + plan.after() + ", but the latest plan is " + plans);
         }
@@ -85,7 +85,7 @@ final class Tasks {
     }
 
     /** Removes the tasks and the capacity of a removed node. */
-    void forget(String node) {
+    void removeNode(String node) {
         byId.values().removeIf(task -> task.node().equals(node));
         capacities.remove(node);
     }
@@ -96,15 +96,15 @@ final class Tasks {
 
     void write(ByteWriter out) {
         out.int32(plans)
-                .all(byId.values(), (each, task) -> task.write(each))
-                .all(capacities.entrySet(), (each, node) -> node.getValue().write(each.string(node.getKey())));
+                .list(byId.values(), (each, task) -> task.write(each))
+                .list(capacities.entrySet(), (each, node) -> node.getValue().write(each.string(node.getKey())));
     }
 
     static Tasks read(ByteReader in) {
         var tasks = new Tasks();
         tasks.plans = in.int32();
-        in.all(TaskEntry::read).forEach(task -> tasks.byId.put(task.id(), task));
-        in.all(each -> tasks.capacities.put(each.string(), NodeCapacity.read(each)) == null);
+        in.list(TaskEntry::read).forEach(task -> tasks.byId.put(task.id(), task));
+        in.list(each -> tasks.capacities.put(each.string(), NodeCapacity.read(each)) == null);
         return tasks;
     }
 }

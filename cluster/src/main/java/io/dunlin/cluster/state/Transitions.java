@@ -53,7 +53,7 @@ final class Transitions {
     Outcome apply(Request request) {
         boolean isFirst = request.command() instanceof InitSwarm;
         if (data.swarm.isEmpty() != isFirst) {
-            return Outcome.refused(
+            return Outcome.rejected(
                     Reason.NOT_ALLOWED,
                     isFirst
                             ? "this swarm (" + data.swarm + ") is already initialized"
@@ -61,7 +61,7 @@ final class Transitions {
         }
         Optional<NodeEntry> sender = data.nodes.find(request.sender());
         if (!isFirst && sender.isEmpty()) {
-            return Outcome.refused(Reason.NOT_ALLOWED, "node " + request.sender() + " is no part of this swarm");
+            return Outcome.rejected(Reason.NOT_ALLOWED, "node " + request.sender() + " is no part of this swarm");
         }
         if (sender.isPresent() && !Permissions.allow(sender.get(), request.command())) {
             return Permissions.notAManager();
@@ -82,7 +82,7 @@ final class Transitions {
 
     private Outcome apply(Command command) {
         if (command.minLevel() > data.level) {
-            return Outcome.refused(
+            return Outcome.rejected(
                     Reason.TOO_NEW,
                     "this change needs format level " + command.minLevel() + ": the swarm is at level " + data.level);
         }
@@ -159,7 +159,7 @@ final class Transitions {
                         node -> data.nodes.find(node).isPresent(),
                         data.nowMillis);
             case ReportTasks report -> data.tasks.report(report, data.nowMillis);
-            case SealSecretsKey key -> data.secrets.storeKey(key, data.trust.sealingRoots());
+            case SealSecretsKey key -> data.secrets.storeKey(key, data.trust.wrappingRoots());
             case CreateSecret(var secret) -> data.secrets.create(secret);
             case RemoveSecret(var name) -> data.secrets.remove(name, data.services, data.tasks);
         };
@@ -202,7 +202,7 @@ final class Transitions {
         switch (IpamState.of(found.pools(), UsageListener.NONE)) {
             case Granted<IpamState>(IpamState fresh) -> data.pools = fresh;
             case Refused<IpamState>(var why) -> {
-                return Outcome.refused(Reason.INVALID, why.message());
+                return Outcome.rejected(Reason.INVALID, why.message());
             }
         }
         data.networks = new Networks(data.pools);
@@ -236,7 +236,7 @@ final class Transitions {
     }
 
     private Outcome tooOld(NodeEntry node) {
-        return Outcome.refused(
+        return Outcome.rejected(
                 Reason.TOO_NEW,
                 "node " + node.describe() + " runs a version that is too old to manage this swarm: upgrade it first");
     }
@@ -262,9 +262,9 @@ final class Transitions {
 
     private void releaseNode(String node, Optional<String> successor) {
         data.networks.handOver(node, successor, data.nowMillis);
-        data.trust.forget(node);
-        data.outcomes.forget(node);
-        data.tasks.forget(node);
+        data.trust.removeNode(node);
+        data.outcomes.removeNode(node);
+        data.tasks.removeNode(node);
         // Rotate the data-path keys immediately, because the removed node knows the current keys.
         data.keysDueMillis = data.nowMillis;
     }
@@ -272,7 +272,7 @@ final class Transitions {
     private Outcome remove(RemoveNetwork remove) {
         Optional<ServiceEntry> user = data.services.firstIn(remove.network());
         return user.isPresent()
-                ? Outcome.refused(
+                ? Outcome.rejected(
                         Reason.IN_USE,
                         "network "
                                 + data.networks
@@ -289,7 +289,7 @@ final class Transitions {
         // The outcome must not depend on this manager's own version, because all managers must compute the same
         // outcome.
         if (!older.isEmpty()) {
-            return Outcome.refused(
+            return Outcome.rejected(
                     Reason.TOO_NEW, "format level " + higher + " is not supported by all managers: upgrade " + older);
         }
         data.level = Math.max(data.level, higher);

@@ -31,7 +31,7 @@ final class TrustState {
     /**
      * The private keys of successor root CAs, keyed by certificate. Each is encrypted with the previous root CA's key.
      */
-    private final SortedMap<String, String> sealedKeys = new TreeMap<>();
+    private final SortedMap<String, String> encryptedKeys = new TreeMap<>();
 
     /** The nodes that have no certificate from the next root CA yet. */
     private final SortedSet<String> uncertified = new TreeSet<>();
@@ -43,7 +43,7 @@ final class TrustState {
     private String next = "";
 
     /** The managers that have confirmed the current step of the root CA rotation. */
-    private final SortedSet<String> holders = new TreeSet<>();
+    private final SortedSet<String> confirmedManagers = new TreeSet<>();
 
     private NodeKeys nodeKeys = NodeKeys.NONE;
     private final Map<Role, Integer> tokenRotations = new EnumMap<>(Role.class);
@@ -59,8 +59,8 @@ final class TrustState {
         return List.copyOf(roots);
     }
 
-    String sealedKey(String root) {
-        return sealedKeys.getOrDefault(root, "");
+    String encryptedKey(String root) {
+        return encryptedKeys.getOrDefault(root, "");
     }
 
     List<String> uncertified() {
@@ -94,10 +94,10 @@ final class TrustState {
 
     Outcome remove(String root) {
         if (!roots.contains(root)) {
-            return Outcome.refused(Reason.NOT_FOUND, "this swarm does not trust that root certificate");
+            return Outcome.rejected(Reason.NOT_FOUND, "this swarm does not trust that root certificate");
         }
         if (roots.size() == 1) {
-            return Outcome.refused(
+            return Outcome.rejected(
                     Reason.NOT_ALLOWED, "cannot remove the swarm's only root CA certificate: add another one first");
         }
         roots.remove(root);
@@ -114,20 +114,20 @@ final class TrustState {
             return inProgress();
         }
         roots.add(replace.root());
-        sealedKeys.put(replace.root(), replace.sealedKey());
+        encryptedKeys.put(replace.root(), replace.sealedKey());
         uncertified.addAll(nodes);
         return Outcome.DONE;
     }
 
     private static Outcome inProgress() {
-        return Outcome.refused(
+        return Outcome.rejected(
                 Reason.IN_USE, "a root CA rotation is already in progress: nodes are renewing their certificates");
     }
 
     /** Records that a node has a certificate from the next root CA, or has been removed. */
     void certified(String node) {
         if (uncertified.remove(node) && uncertified.isEmpty() && !isRotating()) {
-            sealedKeys.remove(roots.removeFirst());
+            encryptedKeys.remove(roots.removeFirst());
         }
     }
 
@@ -141,7 +141,7 @@ final class TrustState {
     }
 
     /** Returns the root CAs for which the secrets' data encryption key must be wrapped. */
-    List<String> sealingRoots() {
+    List<String> wrappingRoots() {
         return isRotating() ? List.of(next) : roots();
     }
 
@@ -150,21 +150,21 @@ final class TrustState {
             return inProgress();
         }
         next = root;
-        holders.clear();
+        confirmedManagers.clear();
         nodeKeys = nodeKeys.enforced();
         return Outcome.DONE;
     }
 
     void holds(Command.HoldsRoot holds) {
         if (holds.root().equals(next) && holds.isTrusted() == isRotating()) {
-            holders.add(holds.node());
+            confirmedManagers.add(holds.node());
         }
     }
 
     /** Returns the managers that have not confirmed the current step of a root CA rotation. */
     List<String> withoutNext(List<String> managers) {
         return managers.stream()
-                .filter(node -> !next.isEmpty() && !holders.contains(node))
+                .filter(node -> !next.isEmpty() && !confirmedManagers.contains(node))
                 .toList();
     }
 
@@ -193,13 +193,13 @@ final class TrustState {
             return Secrets.concurrentChange();
         }
         if (!hasMajority(managers)) {
-            return Outcome.refused(
+            return Outcome.rejected(
                     Reason.NOT_ALLOWED,
                     "the root CA was not rotated: a majority of the managers must store its new key, and these have not: "
                             + String.join(", ", withoutNext(managers)));
         }
         roots.add(root);
-        holders.clear();
+        confirmedManagers.clear();
         uncertified.addAll(nodes);
         return Outcome.DONE;
     }
@@ -210,9 +210,9 @@ final class TrustState {
             return false;
         }
         roots.retainAll(List.of(next));
-        sealedKeys.clear();
+        encryptedKeys.clear();
         next = "";
-        holders.clear();
+        confirmedManagers.clear();
         return true;
     }
 
@@ -226,46 +226,46 @@ final class TrustState {
      */
     Outcome bind(NodeEntry node, Command.BindKey bind) {
         if (!nodeKeys.accepts(node, bind.presented())) {
-            return Outcome.refused(Reason.NOT_ALLOWED, "the key does not belong to node " + node.describe());
+            return Outcome.rejected(Reason.NOT_ALLOWED, "the key does not belong to node " + node.describe());
         }
         nodeKeys = nodeKeys.with(bind);
         return Outcome.DONE;
     }
 
     /** Discards the CA rotation progress and the recorded public keys of a removed node. */
-    void forget(String node) {
+    void removeNode(String node) {
         certified(node);
-        holders.remove(node);
+        confirmedManagers.remove(node);
         nodeKeys = nodeKeys.without(node);
     }
 
     void write(ByteWriter out, int level) {
-        out.all(roots, ByteWriter::string);
+        out.list(roots, ByteWriter::string);
         for (Role role : Role.values()) {
             out.int32(tokenRotations(role));
         }
         if (level > 1) {
-            out.stringMap(sealedKeys).all(uncertified, ByteWriter::string).int64(validitySeconds);
+            out.stringMap(encryptedKeys).list(uncertified, ByteWriter::string).int64(validitySeconds);
         }
         if (level >= ClusterState.NODE_KEYS_LEVEL) {
-            nodeKeys.write(out.string(next).all(holders, ByteWriter::string));
+            nodeKeys.write(out.string(next).list(confirmedManagers, ByteWriter::string));
         }
     }
 
     static TrustState read(ByteReader in, int level) {
         var trust = new TrustState();
-        trust.roots.addAll(in.all(ByteReader::string));
+        trust.roots.addAll(in.list(ByteReader::string));
         for (Role role : Role.values()) {
             trust.tokenRotations.put(role, in.int32());
         }
         if (level > 1) {
-            trust.sealedKeys.putAll(in.stringMap());
-            trust.uncertified.addAll(in.all(ByteReader::string));
+            trust.encryptedKeys.putAll(in.stringMap());
+            trust.uncertified.addAll(in.list(ByteReader::string));
             trust.validitySeconds = in.int64();
         }
         if (level >= ClusterState.NODE_KEYS_LEVEL) {
             trust.next = in.string();
-            trust.holders.addAll(in.all(ByteReader::string));
+            trust.confirmedManagers.addAll(in.list(ByteReader::string));
             trust.nodeKeys = NodeKeys.read(in);
         }
         return trust;

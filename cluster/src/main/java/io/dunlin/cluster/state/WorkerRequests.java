@@ -54,9 +54,9 @@ public final class WorkerRequests {
             case Attach(var network, String _, var endpoint, var wanted) ->
                 checkCount("addresses", wanted, MAX_ADDRESSES).or(() -> checkNames(Stream.of(network, endpoint)));
             case Detach(var network, String _, var endpoint) -> checkNames(Stream.of(network, endpoint));
-            case ReportCapacity(String _, var means) ->
-                checkCount("kinds of tasks", means.kinds(), MAX_TASK_KINDS)
-                        .or(() -> checkNames(means.kinds().stream()));
+            case ReportCapacity(String _, var capacity) ->
+                checkCount("kinds of tasks", capacity.kinds(), MAX_TASK_KINDS)
+                        .or(() -> checkNames(capacity.kinds().stream()));
             default -> Optional.empty();
         };
     }
@@ -64,14 +64,14 @@ public final class WorkerRequests {
     private static Optional<Outcome> checkCount(String what, List<?> items, int max) {
         return items.size() <= max
                 ? Optional.empty()
-                : Optional.of(Outcome.refused(
+                : Optional.of(Outcome.rejected(
                         Reason.INVALID, "the request has " + items.size() + " " + what + ": the limit is " + max));
     }
 
     private static Optional<Outcome> checkNames(Stream<String> names) {
         return names.filter(name -> name.length() > MAX_NAME || name.chars().anyMatch(Character::isISOControl))
                 .findFirst()
-                .map(name -> Outcome.refused(
+                .map(name -> Outcome.rejected(
                         Reason.INVALID,
                         "invalid name of " + name.length() + " characters: expected at most " + MAX_NAME
                                 + ", and no control characters"));
@@ -92,7 +92,7 @@ public final class WorkerRequests {
         }
         NetworkEntry network = found.get();
         if (!network.isAttachable() && !isOwnIngress(state, attach) && !state.isTaskEndpoint(attach)) {
-            return Optional.of(Outcome.refused(
+            return Optional.of(Outcome.rejected(
                     Reason.NOT_ALLOWED,
                     "network " + network.name() + " is not attachable: only the swarm's tasks can use it"
                             + " (create an attachable one with \"network create --attachable\")"));
@@ -100,7 +100,7 @@ public final class WorkerRequests {
         boolean isNew =
                 state.addresses(network.id(), attach.node(), attach.endpoint()).isEmpty();
         if (isNew && state.endpoints(network.id(), attach.node()).size() >= MAX_ENDPOINTS_PER_NETWORK) {
-            return Optional.of(Outcome.refused(
+            return Optional.of(Outcome.rejected(
                     Reason.EXHAUSTED,
                     "this node already has " + MAX_ENDPOINTS_PER_NETWORK + " endpoints in network " + network.name()));
         }

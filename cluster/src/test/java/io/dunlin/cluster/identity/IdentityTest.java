@@ -42,10 +42,10 @@ class IdentityTest {
     @Test
     void tokensFollowDockersFormatAndDetermineTheRole() throws Exception {
         JoinToken worker = root.token(Role.WORKER, 0);
-        assertThat(worker.text()).matches("SWMTKN-1-[0-9a-z]{50}-[0-9a-z]{25}");
+        assertThat(worker.format()).matches("SWMTKN-1-[0-9a-z]{50}-[0-9a-z]{25}");
         assertThat(worker)
-                .hasToString("join token for the root CA " + worker.text().substring(9, 59));
-        assertThat(JoinToken.parse(" " + worker.text() + "\n")).isEqualTo(worker);
+                .hasToString("join token for the root CA " + worker.format().substring(9, 59));
+        assertThat(JoinToken.parse(" " + worker.format() + "\n")).isEqualTo(worker);
         assertThat(root.token(Role.MANAGER, 0)).isNotEqualTo(worker);
         assertThat(root.token(Role.WORKER, 1)).as("after a rotation").isNotEqualTo(worker);
         assertThat(RootCa.read(root.toPem()).token(Role.WORKER, 0))
@@ -55,7 +55,7 @@ class IdentityTest {
 
     @Test
     void anInvalidTokenIsNotEchoedInTheError() throws Exception {
-        String text = root.token(Role.WORKER, 0).text();
+        String text = root.token(Role.WORKER, 0).format();
         for (String wrong : List.of("", text.substring(1), text + "0", text.replace("SWMTKN-1", "SWMTKN-2"))) {
             assertThatIllegalArgumentException()
                     .isThrownBy(() -> JoinToken.parse(wrong))
@@ -69,7 +69,7 @@ class IdentityTest {
         X509Certificate certificate = sign(NOW);
         assertThat(check(certificate, root, NOW.minus(Duration.ofMinutes(50)))).isEqualTo(WORKER);
         assertThatThrownBy(() -> check(certificate, root, NOW.minus(Duration.ofHours(10))))
-                .isInstanceOf(Untrusted.class)
+                .isInstanceOf(UntrustedPeerException.class)
                 .hasMessageContaining("the clocks differ by at least 9 h");
         Instant late = NOW.plus(RootCa.DEFAULT_NODE_VALIDITY).plusSeconds(1);
         assertThatThrownBy(() -> check(certificate, root, late)).hasMessageContaining("expired at 2027-04-05");

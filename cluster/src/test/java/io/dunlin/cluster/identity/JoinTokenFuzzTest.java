@@ -15,8 +15,8 @@ class JoinTokenFuzzTest {
         String text = new String(bytes, StandardCharsets.UTF_8);
         try {
             JoinToken token = JoinToken.parse(text);
-            assertThat(token.text()).isEqualTo(text.strip());
-            assertThat(JoinToken.parse(token.text())).isEqualTo(token);
+            assertThat(token.format()).isEqualTo(text.strip());
+            assertThat(JoinToken.parse(token.format())).isEqualTo(token);
         } catch (IllegalArgumentException e) {
             assertThat(e).hasMessageStartingWith("invalid join token: expected 85 characters starting with");
         }

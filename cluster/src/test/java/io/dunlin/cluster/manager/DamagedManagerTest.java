@@ -132,9 +132,9 @@ class DamagedManagerTest {
                 .isEqualTo(Outcome.DONE);
         await(() -> voting(again) == 3);
         assertManages(again);
-        await(again::problem, () -> again.managerTrouble().isEmpty());
+        await(again::problem, () -> again.managerProblem().isEmpty());
 
-        // A damaged root CA needs no new Raft identity, because the other managers have a copy.
+        // A corrupt root CA needs no new Raft identity, because the other managers have a copy.
         assertManages(resumeWithEmpty(again, "third", 3, "root.pem"), "last");
     }
 

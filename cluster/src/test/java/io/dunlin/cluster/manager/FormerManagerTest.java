@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dunlin.cluster.bytes.ByteReader;
 import io.dunlin.cluster.bytes.ByteWriter;
+import io.dunlin.cluster.identity.AesGcmCipher;
 import io.dunlin.cluster.identity.Credentials;
 import io.dunlin.cluster.identity.Keys;
 import io.dunlin.cluster.identity.RootCa;
-import io.dunlin.cluster.identity.Seal;
 import io.dunlin.cluster.identity.Subject;
 import io.dunlin.cluster.identity.Tls;
 import io.dunlin.cluster.rpc.Link;
@@ -177,7 +177,7 @@ class FormerManagerTest {
         assertLockedOut(kept);
         assertOldRootIsWorthless(second, offline, worker);
         String newRoot = read(first, ClusterState::nextRoot);
-        String sealedKey = read(first, state -> state.sealedKey(newRoot));
+        String sealedKey = read(first, state -> state.encryptedKey(newRoot));
         assertThat(sealedKey).isEmpty();
 
         Membership back = hosts.resume("host3", 3);
@@ -197,11 +197,11 @@ class FormerManagerTest {
         Membership demoted = join(2, Role.MANAGER);
         awaitVoters(2);
         Credentials kept = demoted.requireManager().credentials();
-        String before = first.requireManager().seal("before", new byte[] {1});
+        String before = first.requireManager().encryptSecret("before", new byte[] {1});
         Command.SealSecretsKey logged =
                 read(first, state -> state.secrets().key()).orElseThrow();
-        var keptKey = new Seal(
-                oldRoot.secretsSeal().decrypt(logged.id(), logged.byRoot().getOrDefault(oldRoot.certificatePem(), "")));
+        var keptKey = new AesGcmCipher(oldRoot.secretsKeyCipher()
+                .decrypt(logged.id(), logged.byRoot().getOrDefault(oldRoot.certificatePem(), "")));
         assertThat(keptKey.decrypt("before", before)).containsExactly(1);
         assertThat(first.change(new Command.SetRole(demoted.node(), Role.WORKER)))
                 .isEqualTo(Outcome.DONE);
@@ -219,7 +219,7 @@ class FormerManagerTest {
         assertThat(JoinClient.renew(kept, first.requireManager().address(), random, Clock.systemUTC())
                         .isManager())
                 .isFalse();
-        String after = first.requireManager().seal("after", new byte[] {2});
+        String after = first.requireManager().encryptSecret("after", new byte[] {2});
         assertThatThrownBy(() -> keptKey.decrypt("after", after)).isInstanceOf(GeneralSecurityException.class);
         assertThat(read(first, state -> state.secrets().key()).orElseThrow().byRoot())
                 .containsOnlyKeys(newRoot);
@@ -324,7 +324,7 @@ class FormerManagerTest {
         awaitVoters(2);
         RootCa next = RootCa.create(read(first, ClusterState::swarm), Instant.now(), random);
         assertThat(first.change(new Command.RaiseLevel(2))).isEqualTo(Outcome.DONE);
-        assertThat(first.change(new Command.ReplaceRoot(next.certificatePem(), oldRoot.seal(next, random))))
+        assertThat(first.change(new Command.ReplaceRoot(next.certificatePem(), oldRoot.encryptNextKey(next, random))))
                 .isEqualTo(Outcome.DONE);
         awaitNewRoot(first);
         awaitNewRoot(second);

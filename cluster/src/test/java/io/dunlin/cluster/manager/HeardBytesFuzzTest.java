@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import io.dunlin.cluster.bytes.ByteReader;
-import io.dunlin.cluster.bytes.MalformedBytes;
+import io.dunlin.cluster.bytes.MalformedBytesException;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.Optional;
@@ -34,7 +34,7 @@ class HeardBytesFuzzTest {
     private static Optional<byte[]> read(byte[] bytes, Function<byte[], byte[]> read) {
         try {
             return Optional.of(read.apply(bytes));
-        } catch (MalformedBytes e) {
+        } catch (MalformedBytesException e) {
             return Optional.empty();
         }
     }

@@ -42,7 +42,7 @@ final class ManagerProgram {
                         .anyMatch(peer -> peer.node().equals(node.node())))
                 .isPresent());
         System.out.println(
-                "manages " + node.requireManager().token(Role.MANAGER).text());
+                "manages " + node.requireManager().token(Role.MANAGER).format());
         System.in.transferTo(OutputStream.nullOutputStream()); // returns when the test exits
     }
 

@@ -7,9 +7,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.dunlin.cluster.identity.JoinToken;
 import io.dunlin.cluster.identity.Keys;
 import io.dunlin.cluster.identity.Tls;
-import io.dunlin.cluster.identity.Untrusted;
+import io.dunlin.cluster.identity.UntrustedPeerException;
 import io.dunlin.cluster.manager.JoinClient.Member;
-import io.dunlin.cluster.rpc.Refused;
+import io.dunlin.cluster.rpc.RejectedException;
 import io.dunlin.cluster.rpc.RpcServer;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Command;
@@ -211,7 +211,7 @@ class ManagerTest {
                 })) {
             assertThatThrownBy(() -> JoinClient.join(
                             token, gate.address(), "w2", Keys.generate(new SecureRandom()), Clock.systemUTC()))
-                    .isInstanceOf(Untrusted.class)
+                    .isInstanceOf(UntrustedPeerException.class)
                     .hasMessageContaining("is not a manager of this swarm");
         }
     }
@@ -229,24 +229,24 @@ class ManagerTest {
         assertThatThrownBy(() -> swarm.join(old, "w\n2")).hasMessageContaining("no control characters");
         assertThat(manager.change(new Command.RotateToken(Role.WORKER))).isEqualTo(Outcome.DONE);
         assertThatThrownBy(() -> swarm.join(old, "w2"))
-                .isInstanceOf(Refused.class)
+                .isInstanceOf(RejectedException.class)
                 .hasMessageContaining("a valid join token is necessary");
 
         try (var other = new LiveSwarm(elsewhere)) {
             Manager another = other.managers.getFirst();
             JoinToken foreign = another.token(Role.WORKER);
             assertThatThrownBy(() -> swarm.join(foreign, "w3"))
-                    .isInstanceOf(Untrusted.class)
+                    .isInstanceOf(UntrustedPeerException.class)
                     .hasMessageContaining("was not issued by this swarm");
             assertThatThrownBy(() -> JoinClient.renew(
                             worker.credentials(), another.address(), new SecureRandom(), Clock.systemUTC()))
-                    .isInstanceOf(Untrusted.class);
+                    .isInstanceOf(UntrustedPeerException.class);
         }
 
         String node = worker.credentials().subject().node();
         assertThat(manager.change(new Command.RemoveNode(node, false))).isEqualTo(Outcome.DONE);
         assertThatThrownBy(() -> session.change(new Command.SetLevel(node, 1)))
-                .isInstanceOf(Refused.class)
+                .isInstanceOf(RejectedException.class)
                 .hasMessage("node " + node + " was removed from this swarm");
         await(() -> session.problem().contains("was removed"));
     }

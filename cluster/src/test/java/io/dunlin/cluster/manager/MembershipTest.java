@@ -4,7 +4,7 @@ import static io.dunlin.testkit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.dunlin.cluster.rpc.Refused;
+import io.dunlin.cluster.rpc.RejectedException;
 import io.dunlin.cluster.state.Availability;
 import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.NetworkEntry;
@@ -66,7 +66,7 @@ class MembershipTest {
     void aNodeIsPromotedAndDemoted() throws Exception {
         Membership worker = join("w", 2, Role.WORKER);
         assertThatThrownBy(worker::requireManager)
-                .isInstanceOf(Refused.class)
+                .isInstanceOf(RejectedException.class)
                 .hasMessageContaining("this node is not a swarm manager")
                 .hasMessageContaining("[127.78.0.1:2377]");
 

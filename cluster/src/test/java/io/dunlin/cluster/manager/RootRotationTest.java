@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dunlin.cluster.identity.JoinToken;
-import io.dunlin.cluster.rpc.Refused;
+import io.dunlin.cluster.rpc.RejectedException;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.EncodedTaskSpec;
@@ -89,7 +89,7 @@ class RootRotationTest {
         second.requireManager().rotateRootCa();
         await(() -> waiting(first).toString(), () -> waiting(first).equals(List.of(off.node())));
         assertThatThrownBy(() -> first.requireManager().rotateRootCa())
-                .isInstanceOf(Refused.class)
+                .isInstanceOf(RejectedException.class)
                 .hasMessageContaining("rotation is already in progress");
         assertThatThrownBy(() -> join(5, old)).hasMessageContaining("a valid join token is necessary");
         join(5, Role.WORKER);
@@ -134,7 +134,7 @@ class RootRotationTest {
         String run = new EncodedTaskSpec(List.of("key"), "run").text();
         for (Command command : List.of(
                 new Command.CreateSecret(
-                        new SecretEntry("k", "key", second.requireManager().seal("key", content), 0)),
+                        new SecretEntry("k", "key", second.requireManager().encryptSecret("key", content), 0)),
                 new Command.CreateNetwork(NetworkEntry.of("a", "backend")),
                 new Command.CreateService(ServiceEntry.of("s", "a", "web")),
                 new Command.PlanTasks(0, List.of(TaskEntry.of("t", "s", 1, worker.node(), run)), List.of()))) {

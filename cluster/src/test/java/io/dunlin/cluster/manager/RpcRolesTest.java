@@ -11,7 +11,7 @@ import io.dunlin.cluster.identity.Keys;
 import io.dunlin.cluster.identity.Tls;
 import io.dunlin.cluster.manager.JoinClient.Member;
 import io.dunlin.cluster.rpc.Link;
-import io.dunlin.cluster.rpc.Refused;
+import io.dunlin.cluster.rpc.RejectedException;
 import io.dunlin.cluster.rpc.RpcMethod;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Command;
@@ -103,7 +103,7 @@ class RpcRolesTest {
     private byte[] joinRequest(JoinToken token, KeyPair keys) throws GeneralSecurityException {
         return new ByteWriter()
                 .constant(RpcMethod.JOIN)
-                .string(token.text())
+                .string(token.format())
                 .byteArray(Keys.signingRequest(keys))
                 .string("new")
                 .int32(ClusterState.NEWEST_LEVEL)
@@ -224,7 +224,7 @@ class RpcRolesTest {
                 joinRequest(manager.token(Role.WORKER), other.credentials().keys());
         try (Link link = connect(Optional.empty())) {
             assertThatThrownBy(() -> link.call(request, TIMEOUT))
-                    .isInstanceOf(Refused.class)
+                    .isInstanceOf(RejectedException.class)
                     .hasMessageContaining("it cannot join with a worker token");
         }
     }
@@ -290,7 +290,7 @@ class RpcRolesTest {
                 new Command.Attach("a", manager.node(), "web", List.of()),
                 new Command.Attach("a", node, "x".repeat(900_000), List.of()),
                 new Command.Detach("x".repeat(900_000), node, "web"))) {
-            assertThat(worker.change(command)).isInstanceOf(Outcome.Refused.class);
+            assertThat(worker.change(command)).isInstanceOf(Outcome.Rejected.class);
         }
         assertThat(manager.backup().index()).isEqualTo(before);
 

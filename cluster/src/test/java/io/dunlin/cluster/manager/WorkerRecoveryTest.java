@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Checks that a node keeps following its managers despite full disks, damaged files and address changes, and reports
+ * Checks that a node keeps following its managers despite full disks, corrupt files and address changes, and reports
  * each problem.
  */
 @Tag("slow")

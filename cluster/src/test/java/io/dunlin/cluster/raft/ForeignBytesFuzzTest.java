@@ -3,7 +3,7 @@ package io.dunlin.cluster.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
-import io.dunlin.cluster.bytes.MalformedBytes;
+import io.dunlin.cluster.bytes.MalformedBytesException;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.NetworkEntry;
@@ -53,7 +53,7 @@ class ForeignBytesFuzzTest {
         try {
             read.accept(bytes);
             return true;
-        } catch (MalformedBytes e) {
+        } catch (MalformedBytesException e) {
             return false;
         }
     }

@@ -9,7 +9,7 @@ import java.util.Arrays;
 import java.util.Random;
 
 /**
- * Parses arbitrary bytes as a write-ahead log. They must be reported as damaged, or yield records that re-encode to a
+ * Parses arbitrary bytes as a write-ahead log. They must be reported as corrupt, or yield records that re-encode to a
  * prefix of the file.
  */
 class JournalFuzzTest {
@@ -21,7 +21,7 @@ class JournalFuzzTest {
             disk.replace("log", file);
             new WriteAheadLog(disk, "log").scan((_, record) -> again.writeBytes(WriteAheadLog.record(record)));
             assertThat(again.toByteArray()).isEqualTo(Arrays.copyOf(file, again.size()));
-        } catch (DamagedLog e) {
+        } catch (CorruptLogException e) {
             assertThat(e).hasMessageStartingWith("log is corrupt at byte ");
         } catch (IOException e) {
             throw new AssertionError("only damage is to be told of a file in memory", e);

@@ -8,7 +8,7 @@ import java.util.Arrays;
 import java.util.Random;
 
 /**
- * Replaces one of a manager's three files with arbitrary bytes. The result must be reported as damaged, or be a log
+ * Replaces one of a manager's three files with arbitrary bytes. The result must be reported as corrupt, or be a log
  * without gaps. The first byte selects the file. Records get valid checksums, because {@link JournalFuzzTest} covers
  * disk corruption.
  */
@@ -34,7 +34,7 @@ class ManagerStoreFuzzTest {
             var log = new StoredLog(files);
             assertThat(log.end()).isEqualTo(files.size(StoredLog.LOG));
             assertThat(log.entriesAfter(0)).allMatch(entry -> entry.getIndex() == log.lastIndex());
-        } catch (DamagedLog e) {
+        } catch (CorruptLogException e) {
             assertThat(e.getMessage()).contains("corrupt");
         }
     }

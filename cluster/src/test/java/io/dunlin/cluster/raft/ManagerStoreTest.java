@@ -11,7 +11,7 @@ class ManagerStoreTest {
     void anUnreadableRaftIdentityIsDamage() throws Exception {
         var files = new SimulatedDisk(new Random(1));
         files.replace(Vote.FILE, WriteAheadLog.record(new byte[] {0, 0, 0, 1, 's', 0, 0, 0}));
-        assertThatThrownBy(() -> Consensus.identity(files)).isInstanceOf(DamagedLog.class);
+        assertThatThrownBy(() -> Consensus.identity(files)).isInstanceOf(CorruptLogException.class);
     }
 
     @Test
@@ -19,6 +19,6 @@ class ManagerStoreTest {
         var files = new SimulatedDisk(new Random(1));
         new ManagerStore(files, "s1", 0).bootstrap(new Peer("m1", 1), 3, 7, new byte[] {1});
         files.replace(StoredLog.SNAPSHOT, WriteAheadLog.record(new byte[Integer.BYTES]));
-        assertThatThrownBy(() -> new StoredLog(files)).isInstanceOf(DamagedLog.class);
+        assertThatThrownBy(() -> new StoredLog(files)).isInstanceOf(CorruptLogException.class);
     }
 }

@@ -236,7 +236,7 @@ final class SimulatedManagers {
                                 disk,
                                 (state, _) -> listener.accept(state)),
                         LIMITS);
-            } catch (DamagedLog e) {
+            } catch (CorruptLogException e) {
                 throw new UncheckedIOException(id + " has lost something", e);
                 // The disk is too full to store a new Raft identity. Production code retries as well.
             } catch (IOException e) {

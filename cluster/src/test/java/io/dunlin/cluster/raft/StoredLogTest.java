@@ -34,7 +34,7 @@ class StoredLogTest {
     private void assertDamaged(String file) {
         assertThatThrownBy(() -> Consensus.verify(disk, 0))
                 .isInstanceOfSatisfying(
-                        DamagedLog.class, e -> assertThat(e.file()).isEqualTo(file));
+                        CorruptLogException.class, e -> assertThat(e.file()).isEqualTo(file));
     }
 
     @Test

@@ -92,7 +92,7 @@ class SupervisorTest {
         var errors = new InternalErrors(() -> 0);
         var request = new Request("m0", Long.MAX_VALUE, 0, 0, new Command.RemoveService(null));
         assertThat(ReplicatedState.apply(withNetwork(1).consensus("m0").state(), request, errors))
-                .isInstanceOf(Outcome.Refused.class);
+                .isInstanceOf(Outcome.Rejected.class);
         assertThat(errors.recent().orElseThrow()).contains("applying RemoveService", "NullPointerException");
     }
 

@@ -35,9 +35,9 @@ class WriteAheadLogTest {
             var file = new ByteArrayOutputStream();
             file.writeBytes(WriteAheadLog.record(new byte[length]));
             file.writeBytes(WriteAheadLog.record(new byte[1]));
-            byte[] damaged = file.toByteArray();
-            damaged[100] ^= 1;
-            assertThatThrownBy(() -> read(damaged)).isInstanceOf(DamagedLog.class);
+            byte[] corrupt = file.toByteArray();
+            corrupt[100] ^= 1;
+            assertThatThrownBy(() -> read(corrupt)).isInstanceOf(CorruptLogException.class);
         }
     }
 
@@ -59,7 +59,7 @@ class WriteAheadLogTest {
             byte[] file = file();
             file[at] ^= 4;
             assertThatThrownBy(() -> read(file))
-                    .isInstanceOf(DamagedLog.class)
+                    .isInstanceOf(CorruptLogException.class)
                     .hasMessageStartingWith("log is corrupt at byte 0, and intact again from byte 15");
         }
     }

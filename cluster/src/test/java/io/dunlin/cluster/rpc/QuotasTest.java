@@ -15,15 +15,15 @@ class QuotasTest {
     private final Quotas quotas = new Quotas(Duration.ZERO);
     private final List<String> closed = new ArrayList<>();
 
-    private Quotas.Ticket call(String node, int length) throws IOException {
-        Quotas.Ticket ticket = quotas.admit(new RpcServer.Client(node, node.startsWith("m")), () -> closed.add(node));
+    private Quotas.Permit call(String node, int length) throws IOException {
+        Quotas.Permit ticket = quotas.admit(new RpcServer.Client(node, node.startsWith("m")), () -> closed.add(node));
         ticket.beginCall(length);
         return ticket;
     }
 
     @Test
     void oneWorkerCannotTakeTheMemoryOfOthers() throws IOException {
-        Quotas.Ticket first = call("w1", LARGEST);
+        Quotas.Permit first = call("w1", LARGEST);
         call("w1", LARGEST);
         assertThatThrownBy(() -> call("w1", LARGEST)).hasMessageContaining("no memory");
         call("w2", LARGEST);
@@ -45,7 +45,7 @@ class QuotasTest {
     @Test
     void aNodeAtItsLimitReplacesOnlyItsOwnIdleConnection() throws IOException {
         call("w2", 1).endCall();
-        Quotas.Ticket first = call("w1", 1);
+        Quotas.Permit first = call("w1", 1);
         for (int i = 1; i < Quotas.MAX_CONNECTIONS_PER_WORKER; i++) {
             call("w1", 1);
         }
@@ -57,7 +57,7 @@ class QuotasTest {
 
     @Test
     void everyNodeKeepsTwoConnectionsWhenTheSharedOnesAreTaken() throws IOException {
-        var last = new ArrayList<Quotas.Ticket>();
+        var last = new ArrayList<Quotas.Permit>();
         for (int i = 0; i < Quotas.MAX_SHARED_CONNECTIONS; i++) {
             call("w" + i, 1);
             call("w" + i, 1);

@@ -282,7 +282,7 @@ class TaskPlannerTest {
         assertThat(swarm.ask(step.command())).isEqualTo(Outcome.DONE);
         assertThat(swarm.ask(step.command()))
                 .isInstanceOfSatisfying(
-                        Outcome.Refused.class,
+                        Outcome.Rejected.class,
                         refused -> assertThat(refused.reason()).isEqualTo(Outcome.Reason.STALE));
     }
 

@@ -49,8 +49,8 @@ final class TaskSwarm {
     }
 
     private void commit(Command command) {
-        if (ask(command) instanceof Outcome.Refused refused) {
-            throw new IllegalStateException(refused.text());
+        if (ask(command) instanceof Outcome.Rejected refused) {
+            throw new IllegalStateException(refused.message());
         }
     }
 

@@ -42,9 +42,9 @@ class ClusterStateTest {
     }
 
     private void refused(Command command, Reason reason, String text) {
-        assertThat(swarm.ask(command)).isInstanceOfSatisfying(Outcome.Refused.class, refused -> {
+        assertThat(swarm.ask(command)).isInstanceOfSatisfying(Outcome.Rejected.class, refused -> {
             assertThat(refused.reason()).isEqualTo(reason);
-            assertThat(refused.text()).contains(text);
+            assertThat(refused.message()).contains(text);
         });
     }
 
@@ -64,11 +64,11 @@ class ClusterStateTest {
 
         Request again = swarm.request(new CreateNetwork(NetworkEntry.of("b", "backend")));
         Outcome refused = swarm.state.apply(again);
-        assertThat(refused).isInstanceOf(Outcome.Refused.class);
+        assertThat(refused).isInstanceOf(Outcome.Rejected.class);
         commit(new RemoveNetwork("a", false));
         assertThat(swarm.state.apply(again))
                 .isInstanceOfSatisfying(
-                        Outcome.Refused.class,
+                        Outcome.Rejected.class,
                         // the sender has sent a newer request since
                         late -> assertThat(late.reason()).isEqualTo(Reason.STALE));
     }
@@ -77,9 +77,9 @@ class ClusterStateTest {
     void requestsFromUnknownNodesAreRejected() {
         var stranger = new Request("x", 1, 1, 1, new RotateToken(Role.WORKER));
         assertThat(swarm.state.apply(stranger))
-                .isEqualTo(Outcome.refused(Reason.NOT_ALLOWED, "node x is no part of this swarm"));
+                .isEqualTo(Outcome.rejected(Reason.NOT_ALLOWED, "node x is no part of this swarm"));
         assertThat(ClusterState.empty().apply(stranger))
-                .isEqualTo(Outcome.refused(Reason.NOT_ALLOWED, "the swarm is not initialized yet"));
+                .isEqualTo(Outcome.rejected(Reason.NOT_ALLOWED, "the swarm is not initialized yet"));
         refused(
                 new InitSwarm("s2", Swarm.node("m2", Role.MANAGER), "other root", IpamConfig.defaults(), 4789),
                 Reason.NOT_ALLOWED,
@@ -155,7 +155,8 @@ class ClusterStateTest {
         assertThat(ClusterState.read(swarm.state.toBytes()).uncertified()).containsExactly("w2");
         commit(new RemoveNode("w2", false));
         assertThat(swarm.state.roots()).containsExactly("next");
-        assertThat(ClusterState.read(swarm.state.toBytes()).sealedKey("next")).isEqualTo("sealed");
+        assertThat(ClusterState.read(swarm.state.toBytes()).encryptedKey("next"))
+                .isEqualTo("sealed");
     }
 
     @Test
@@ -198,9 +199,9 @@ class ClusterStateTest {
         small.network("one");
         small.network("two");
         assertThat(small.ask(new CreateNetwork(NetworkEntry.of("3", "three"))))
-                .isInstanceOfSatisfying(Outcome.Refused.class, refused -> {
+                .isInstanceOfSatisfying(Outcome.Rejected.class, refused -> {
                     assertThat(refused.reason()).isEqualTo(Reason.EXHAUSTED);
-                    assertThat(refused.text()).contains("10.0.0.0/23");
+                    assertThat(refused.message()).contains("10.0.0.0/23");
                 });
     }
 

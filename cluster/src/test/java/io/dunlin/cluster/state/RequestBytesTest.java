@@ -3,7 +3,7 @@ package io.dunlin.cluster.state;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.dunlin.cluster.bytes.MalformedBytes;
+import io.dunlin.cluster.bytes.MalformedBytesException;
 import io.dunlin.cluster.state.PublishedPort.Protocol;
 import java.util.HexFormat;
 import java.util.List;
@@ -37,7 +37,7 @@ class RequestBytesTest {
         assertThat(Request.read(bytes)).isEqualTo(request);
         bytes[bytes.length - 1] = 2;
         assertThatThrownBy(() -> Request.read(bytes))
-                .isInstanceOf(MalformedBytes.class)
+                .isInstanceOf(MalformedBytesException.class)
                 .hasMessage("unknown Role ordinal 2");
     }
 }

@@ -3,7 +3,7 @@ package io.dunlin.cluster.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
-import io.dunlin.cluster.bytes.MalformedBytes;
+import io.dunlin.cluster.bytes.MalformedBytesException;
 import io.dunlin.ipam.IpamConfig;
 
 /**
@@ -27,7 +27,7 @@ class RequestFuzzTest {
         Request request;
         try {
             request = Request.read(bytes);
-        } catch (MalformedBytes e) {
+        } catch (MalformedBytesException e) {
             assertThat(e.getMessage()).isNotBlank();
             return;
         }

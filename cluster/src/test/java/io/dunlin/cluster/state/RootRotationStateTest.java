@@ -42,7 +42,7 @@ class RootRotationStateTest {
 
     private void refused(Command command, String text) {
         assertThat(apply(command))
-                .isInstanceOf(Outcome.Refused.class)
+                .isInstanceOf(Outcome.Rejected.class)
                 .asString()
                 .contains(text);
     }

@@ -3,7 +3,7 @@ package io.dunlin.cluster.state;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.dunlin.cluster.bytes.MalformedBytes;
+import io.dunlin.cluster.bytes.MalformedBytesException;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
@@ -15,7 +15,7 @@ class StateBytesTest {
                 "ClusterStateFuzzTestInputs/readsAnyBytes/nodes-out-of-order")) {
             assertThat(input).isNotNull();
             byte[] bytes = input.readAllBytes();
-            assertThatThrownBy(() -> ClusterState.read(bytes)).isInstanceOf(MalformedBytes.class);
+            assertThatThrownBy(() -> ClusterState.read(bytes)).isInstanceOf(MalformedBytesException.class);
         }
     }
 }

@@ -86,7 +86,7 @@ final class CniAttachments {
     }
 
     private DesiredState joined(DesiredState desired, String network) {
-        DesiredState inSwarm = joinPolicy.joined(desired, network);
+        DesiredState inSwarm = joinPolicy.joinedNetwork(desired, network);
         return inSwarm.network(network).isPresent() ? inSwarm : inSwarm.create(NetworkSpec.named(network));
     }
 

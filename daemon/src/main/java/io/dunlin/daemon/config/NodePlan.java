@@ -19,35 +19,35 @@ import java.util.Optional;
  *     them requires a restart
  * @param associations the static security associations; the code that runs the node wipes their keys on shutdown
  * @param control the path of the control socket, if configured
- * @param notes warnings for the user that do not prevent the node from starting, one line each
+ * @param warnings warnings for the user that do not prevent the node from starting, one line each
  * @param docker the Docker daemon's runtime directory, or empty if the node does not act as a Docker network driver
  */
 public record NodePlan(
-        String place,
+        String location,
         Map<String, String> settings,
         NodeConfig node,
         NodeOptions options,
         Optional<Path> control,
         SecurityAssociations associations,
         List<DesiredNetwork> networks,
-        List<String> notes,
+        List<String> warnings,
         Optional<Path> docker) {
     /** Creates the configuration of a node that is not a Docker network driver. */
     public NodePlan(
-            String place,
+            String location,
             Map<String, String> settings,
             NodeConfig node,
             NodeOptions options,
             Optional<Path> control,
             SecurityAssociations associations,
             List<DesiredNetwork> networks,
-            List<String> notes) {
-        this(place, settings, node, options, control, associations, networks, notes, Optional.empty());
+            List<String> warnings) {
+        this(location, settings, node, options, control, associations, networks, warnings, Optional.empty());
     }
 
     public NodePlan {
         settings = Map.copyOf(settings);
-        notes = List.copyOf(notes);
+        warnings = List.copyOf(warnings);
         networks = List.copyOf(networks);
     }
 
@@ -69,22 +69,23 @@ public record NodePlan(
     /** Returns a copy with the given address pools. */
     public NodePlan pools(PoolsConfig pools) {
         return new NodePlan(
-                place, settings, node.pools(pools), options, control, associations, networks, notes, docker);
+                location, settings, node.pools(pools), options, control, associations, networks, warnings, docker);
     }
 
     /** Returns a copy with the given DNS settings. */
     public NodePlan names(NamesConfig names) {
         return new NodePlan(
-                place, settings, node.names(names), options, control, associations, networks, notes, docker);
+                location, settings, node.names(names), options, control, associations, networks, warnings, docker);
     }
 
     /** Returns a copy that enables the network driver for the Docker daemon with the given runtime directory. */
     public NodePlan docker(Path run) {
-        return new NodePlan(place, settings, node, options, control, associations, networks, notes, Optional.of(run));
+        return new NodePlan(
+                location, settings, node, options, control, associations, networks, warnings, Optional.of(run));
     }
 
     /** Returns a copy with the given networks. */
     public NodePlan networks(List<DesiredNetwork> networks) {
-        return new NodePlan(place, settings, node, options, control, associations, networks, notes, docker);
+        return new NodePlan(location, settings, node, options, control, associations, networks, warnings, docker);
     }
 }

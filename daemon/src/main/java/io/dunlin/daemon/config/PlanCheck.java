@@ -122,11 +122,11 @@ public final class PlanCheck {
 
     private void node() {
         if (!isUnicast(dataPath()) || dataPath().equals(IpAddress.ofIpv4(-1))) {
-            throw new BadInput(plan.place() + "data-path address " + dataPath()
+            throw new BadInput(plan.location() + "data-path address " + dataPath()
                     + " is not a unicast address: specify an address of this host or an interface name");
         }
         if (isPortable() && plan.node().workers() > 1) {
-            throw new BadInput(plan.place() + "a portable socket supports one worker, not "
+            throw new BadInput(plan.location() + "a portable socket supports one worker, not "
                     + plan.node().workers() + ": remove \"workers\" or \"socket\"");
         }
     }
@@ -145,9 +145,9 @@ public final class PlanCheck {
             IpAddress peer = each.vtep();
             IpAddress own = dataPath();
             if (peer.equals(own) || peer.isIpv4() != own.isIpv4()) {
-                throw new BadInput(
-                        plan.place() + "associations: peer " + peer + " cannot be reached from the data-path address "
-                                + own + ": specify another host's address of the same IP version");
+                throw new BadInput(plan.location() + "associations: peer " + peer
+                        + " cannot be reached from the data-path address " + own
+                        + ": specify another host's address of the same IP version");
             }
         }
     }

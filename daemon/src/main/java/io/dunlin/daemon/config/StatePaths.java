@@ -16,7 +16,7 @@ public final class StatePaths {
      */
     public static void check(NodePlan plan, Path control) {
         if (Files.isDirectory(control) || Files.isRegularFile(control)) {
-            throw new BadInput(plan.place() + "control socket path " + control + " is an existing "
+            throw new BadInput(plan.location() + "control socket path " + control + " is an existing "
                     + (Files.isDirectory(control) ? "directory" : "file") + ": remove it, or choose another path");
         }
         checkFile(plan, "keys.ringFile", plan.node().keys().ringFile());
@@ -28,12 +28,12 @@ public final class StatePaths {
             return;
         }
         if (Files.exists(file) && !Files.isRegularFile(file)) {
-            throw new BadInput(plan.place() + key + " " + file + " is not a regular file");
+            throw new BadInput(plan.location() + key + " " + file + " is not a regular file");
         }
         Path directory = file.toAbsolutePath().getParent();
         if (directory != null && Files.notExists(directory)) {
             throw new BadInput(
-                    plan.place() + key + " " + file + ": directory " + directory + " does not exist: create it");
+                    plan.location() + key + " " + file + ": directory " + directory + " does not exist: create it");
         }
     }
 }

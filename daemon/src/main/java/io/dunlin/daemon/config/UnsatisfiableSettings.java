@@ -59,17 +59,17 @@ public final class UnsatisfiableSettings {
         HostPort advertise = gossip.advertise();
         InetAddress advertised = advertise == null ? null : advertise.address().getAddress();
         if (advertised != null && (advertised.isAnyLocalAddress() || advertised.isMulticastAddress())) {
-            found.add(plan.place() + "gossip cannot be reached at " + advertise + ": advertise a unicast address");
+            found.add(plan.location() + "gossip cannot be reached at " + advertise + ": advertise a unicast address");
         }
         InetAddress listens = gossip.listen().address().getAddress();
         if (listens != null && listens.isMulticastAddress()) {
-            found.add(plan.place() + "gossip cannot be reached at " + gossip.listen()
+            found.add(plan.location() + "gossip cannot be reached at " + gossip.listen()
                     + ": listen on an address of this host");
         }
         gossip.seeds().stream()
                 .filter(seed -> seed.port() == 0)
-                .forEach(seed ->
-                        found.add(plan.place() + "gossip cannot join " + seed + ": expected a port from 1 to 65535"));
+                .forEach(seed -> found.add(
+                        plan.location() + "gossip cannot join " + seed + ": expected a port from 1 to 65535"));
     }
 
     private void network(DesiredNetwork network) {

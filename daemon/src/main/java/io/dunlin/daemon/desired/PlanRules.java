@@ -45,7 +45,7 @@ public record PlanRules(NodePlan plan) implements DesiredState.Rules {
     public DesiredState reload(DesiredState state, NodePlan file) {
         String name = file.node().name();
         if (!name.equals(plan.node().name())) {
-            throw new BadInput(file.place() + "node \"" + name + "\" differs from the running node \""
+            throw new BadInput(file.location() + "node \"" + name + "\" differs from the running node \""
                     + plan.node().name() + "\": restore the old name, or restart the node");
         }
         try {

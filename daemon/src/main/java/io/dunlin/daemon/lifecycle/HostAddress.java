@@ -17,7 +17,7 @@ import java.util.function.Consumer;
  *
  * @param device the interface name, if the configuration gives one instead of an address
  */
-public record HostAddress(IpAddress address, Optional<String> device, Readiness.Sleeper pause) {
+public record HostAddress(IpAddress address, Optional<String> device, Readiness.Sleeper sleeper) {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
     /** A startup action that requires the data-path address to be assigned to the host. */
@@ -27,8 +27,8 @@ public record HostAddress(IpAddress address, Optional<String> device, Readiness.
     }
 
     /** Creates an instance for the data-path address in the given configuration. */
-    static HostAddress of(NodePlan plan, Readiness.Sleeper pause) {
-        return new HostAddress(Objects.requireNonNull(plan.node().dataPath()), plan.device(), pause);
+    static HostAddress of(NodePlan plan, Readiness.Sleeper sleeper) {
+        return new HostAddress(Objects.requireNonNull(plan.node().dataPath()), plan.device(), sleeper);
     }
 
     /**
@@ -66,14 +66,14 @@ public record HostAddress(IpAddress address, Optional<String> device, Readiness.
      *
      * @param log receives a log line if it has none yet
      */
-    public static IpAddress ofInterface(String name, Readiness.Sleeper pause, Consumer<String> log) {
+    public static IpAddress ofInterface(String name, Readiness.Sleeper sleeper, Consumer<String> log) {
         Optional<IpAddress> found = InterfaceAddress.find(name);
         if (found.isEmpty()) {
             log.accept("waiting for interface " + name + " to have an address (configured in dataPath.address)");
         }
         while (found.isEmpty()) {
             try {
-                pause.sleep(POLL_INTERVAL);
+                sleeper.sleep(POLL_INTERVAL);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 throw new IllegalStateException("interface " + name + " has no address", e);
@@ -90,7 +90,7 @@ public record HostAddress(IpAddress address, Optional<String> device, Readiness.
 
     private void pauseAfter(IOException cause) throws IOException {
         try {
-            pause.sleep(POLL_INTERVAL);
+            sleeper.sleep(POLL_INTERVAL);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw cause;

@@ -14,7 +14,7 @@ import java.util.stream.LongStream;
  *
  * @param statistics reads {@code /proc/stat}, or returns empty if it is not available
  */
-record IdleCpuWait(Statistics statistics, Readiness.Sleeper pause) {
+record IdleCpuWait(Statistics statistics, Readiness.Sleeper sleeper) {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
 
     /** The maximum number of polls, so that the deferred work still runs on a machine that is always busy. */
@@ -53,7 +53,7 @@ record IdleCpuWait(Statistics statistics, Readiness.Sleeper pause) {
     void await() throws InterruptedException {
         Optional<Ticks> before = ticks();
         for (int i = 0; i < MAX_POLLS && before.isPresent(); i++) {
-            pause.sleep(POLL_INTERVAL);
+            sleeper.sleep(POLL_INTERVAL);
             Optional<Ticks> current = ticks();
             if (current.isEmpty() || isIdle(before.get(), current.get())) {
                 return;

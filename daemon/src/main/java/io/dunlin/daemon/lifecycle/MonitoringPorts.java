@@ -68,14 +68,14 @@ public final class MonitoringPorts implements AutoCloseable {
             }
         }
         return new NodePlan(
-                plan.place(),
+                plan.location(),
                 plan.settings(),
                 plan.node(),
                 plan.options().gateway(rules),
                 plan.control(),
                 plan.associations(),
                 plan.networks(),
-                plan.notes(),
+                plan.warnings(),
                 plan.docker());
     }
 

@@ -13,7 +13,7 @@ import java.util.function.Supplier;
  * @param pending returns the conditions that the node is still waiting for
  * @param nanoClock a monotonic clock in nanoseconds
  */
-public record Readiness(Supplier<List<String>> pending, LongSupplier nanoClock, Sleeper pause) {
+public record Readiness(Supplier<List<String>> pending, LongSupplier nanoClock, Sleeper sleeper) {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
     /** The delay before the pending conditions are logged. Most nodes become ready sooner. */
@@ -41,7 +41,7 @@ public record Readiness(Supplier<List<String>> pending, LongSupplier nanoClock, 
                 log.accept(node + " is waiting for " + String.join(" and ", awaited));
                 logged = awaited;
             }
-            pause.sleep(POLL_INTERVAL);
+            sleeper.sleep(POLL_INTERVAL);
             awaited = pending.get();
         }
     }

@@ -76,7 +76,7 @@ public final class RunningNode implements AutoCloseable {
             Consumer<String> log) {
         var address = HostAddress.of(plan, Thread::sleep);
         Optional<OverlayNode> node = runStep(
-                plan.place(),
+                plan.location(),
                 () -> address.await(
                         () -> mode.start(plan),
                         line -> log.accept("node " + plan.node().name() + " " + line)));
@@ -123,7 +123,7 @@ public final class RunningNode implements AutoCloseable {
                                 ? ", waiting for other nodes to join"
                                 : ", joining " + gossip.seeds())));
         if (!plan.associations().equals(SecurityAssociations.NONE)) {
-            runStep(plan.place(), () -> {
+            runStep(plan.location(), () -> {
                 node.associate(plan.associations());
                 return node;
             });

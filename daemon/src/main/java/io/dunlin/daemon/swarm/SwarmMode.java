@@ -118,7 +118,7 @@ final class SwarmMode implements ClusterMode {
         return runners;
     }
 
-    private record Running(SwarmAgent agent, PendingNetworks lateNetworks) implements Session {
+    private record Running(SwarmAgent agent, PendingNetworks pendingNetworks) implements Session {
 
         @Override
         public List<Route> routes() {
@@ -137,7 +137,7 @@ final class SwarmMode implements ClusterMode {
 
         @Override
         public void close() {
-            lateNetworks.close();
+            pendingNetworks.close();
             agent.close();
         }
     }

@@ -103,6 +103,6 @@ class NamedFilesTest {
         assertThat(plan.control()).contains(etc.resolve("host1.sock"));
         assertThat(plan.node().keys().ringFile()).isEqualTo(etc.resolve("ring"));
         assertThat(plan.node().pools().stateFile()).isEqualTo(etc.resolve("state/pools"));
-        assertThat(plan.notes()).isEmpty();
+        assertThat(plan.warnings()).isEmpty();
     }
 }

@@ -123,6 +123,6 @@ final class MemoryMember implements Closeable {
         upkeep.close();
         node.close();
         gossip.close();
-        part.end();
+        part.crash();
     }
 }

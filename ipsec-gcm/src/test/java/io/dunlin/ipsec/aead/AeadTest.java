@@ -11,6 +11,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -36,6 +37,7 @@ class AeadTest {
      * reused for several cases.
      */
     @Test
+    @Tag("slow")
     void agreeWithBouncyCastleInAMillionCases() {
         AeadEngine oracle = engines().filter(AeadTest::isOracle).findFirst().orElseThrow();
         List<AeadEngine> others = engines().filter(engine -> !isOracle(engine)).toList();

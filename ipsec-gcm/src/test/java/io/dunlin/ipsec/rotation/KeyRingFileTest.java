@@ -115,9 +115,9 @@ class KeyRingFileTest {
             assertThatThrownBy(() -> KeyRingFormat.decode(torn)).isInstanceOf(KeyRingException.class);
         }
         for (int i = 0; i < whole.length; i++) {
-            byte[] damaged = whole.clone();
-            damaged[i] ^= 4;
-            assertThatThrownBy(() -> KeyRingFormat.decode(damaged)).isInstanceOf(KeyRingException.class);
+            byte[] corrupt = whole.clone();
+            corrupt[i] ^= 4;
+            assertThatThrownBy(() -> KeyRingFormat.decode(corrupt)).isInstanceOf(KeyRingException.class);
         }
         assertThatThrownBy(() -> KeyRingFormat.decode(new byte[3]))
                 .hasMessage("3 bytes: expected a key ring of 51 to 443");

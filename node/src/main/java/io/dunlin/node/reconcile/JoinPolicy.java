@@ -6,7 +6,7 @@ public interface JoinPolicy {
     JoinPolicy STATIC = new JoinPolicy() {};
 
     /** Adds the network that an endpoint is about to be attached to, if the node has not joined it yet. */
-    default DesiredState joined(DesiredState desired, String network) {
+    default DesiredState joinedNetwork(DesiredState desired, String network) {
         return desired;
     }
 

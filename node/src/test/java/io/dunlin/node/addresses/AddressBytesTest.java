@@ -235,17 +235,17 @@ class AddressBytesTest {
             assertThatThrownBy(() -> LedgerFormat.decode(torn)).isInstanceOf(IOException.class);
         }
         for (int i = 0; i < whole.length; i++) {
-            byte[] damaged = whole.clone();
-            damaged[i] ^= 4;
-            assertThatThrownBy(() -> LedgerFormat.decode(damaged)).isInstanceOf(IOException.class);
+            byte[] corrupt = whole.clone();
+            corrupt[i] ^= 4;
+            assertThatThrownBy(() -> LedgerFormat.decode(corrupt)).isInstanceOf(IOException.class);
         }
         assertThatThrownBy(() -> LedgerFormat.decode(new byte[100]))
                 .hasMessage("not an address allocation file: wrong magic number");
         byte[] later = whole.clone();
         later[8] = 2;
         assertThatThrownBy(() -> LedgerFormat.decode(later)).hasMessage("unsupported version 2: expected 1");
-        byte[] damaged = whole.clone();
-        damaged[60] ^= 1;
-        assertThatThrownBy(() -> LedgerFormat.decode(damaged)).hasMessage("truncated or corrupt: checksum mismatch");
+        byte[] corrupt = whole.clone();
+        corrupt[60] ^= 1;
+        assertThatThrownBy(() -> LedgerFormat.decode(corrupt)).hasMessage("truncated or corrupt: checksum mismatch");
     }
 }

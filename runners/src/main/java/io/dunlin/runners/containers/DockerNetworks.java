@@ -53,7 +53,7 @@ final class DockerNetworks implements Participation {
             return desired;
         }
         joined.add(network.name());
-        DesiredState inSwarm = participation.joined(desired, network.name());
+        DesiredState inSwarm = participation.joinedNetwork(desired, network.name());
         return inSwarm.network(network.name()).isPresent() ? inSwarm : inSwarm.create(network);
     }
 

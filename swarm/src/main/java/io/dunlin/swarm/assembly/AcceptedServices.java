@@ -25,7 +25,7 @@ final class AcceptedServices {
 
     // Written only by the thread that calls offer().
     private volatile Map<Key, OfferedService> applied = Map.of();
-    private volatile Set<Key> refused = Set.of();
+    private volatile Set<Key> rejected = Set.of();
 
     private record Key(String network, String service) {}
 
@@ -54,7 +54,7 @@ final class AcceptedServices {
                     .toList();
             bisect(changed, desired, reasons);
         }
-        refused = Set.copyOf(reasons.keySet());
+        rejected = Set.copyOf(reasons.keySet());
         if (!reasons.isEmpty()) {
             throw new IllegalStateException(reasons.entrySet().stream()
                             .limit(MAX_NAMED)
@@ -88,9 +88,9 @@ final class AcceptedServices {
      * Returns the given services, with each rejected service replaced by its last applied version, or omitted if it was
      * never applied. Thread-safe.
      */
-    Map<String, List<OfferedService>> withoutRefused(Map<String, List<OfferedService>> all) {
+    Map<String, List<OfferedService>> withoutRejected(Map<String, List<OfferedService>> all) {
         Map<Key, OfferedService> services = byKey(all);
-        refused.forEach(key -> services.computeIfPresent(key, (_, _) -> applied.get(key)));
+        rejected.forEach(key -> services.computeIfPresent(key, (_, _) -> applied.get(key)));
         return byNetwork(services);
     }
 

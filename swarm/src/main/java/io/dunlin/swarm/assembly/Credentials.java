@@ -18,7 +18,7 @@ public final class Credentials {
 
     /** Returns the join token for the given role. */
     public String joinToken(SwarmRole role) throws IOException {
-        return membership.requireManager().token(Role.valueOf(role.name())).text();
+        return membership.requireManager().token(Role.valueOf(role.name())).format();
     }
 
     /** Invalidates the join token of the given role and returns its replacement. */
@@ -26,7 +26,7 @@ public final class Credentials {
         return membership
                 .requireManager()
                 .rotateToken(Role.valueOf(role.name()))
-                .text();
+                .format();
     }
 
     /** Returns the root CA certificates in PEM format: one, or two during a CA rotation. */

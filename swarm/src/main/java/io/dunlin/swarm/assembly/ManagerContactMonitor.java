@@ -25,7 +25,7 @@ final class ManagerContactMonitor implements AutoCloseable {
                 while (true) {
                     String error = membership.problem();
                     if (!error.isEmpty() && failedPolls++ == TOLERATED_POLLS) {
-                        isOwnManager = error.equals(membership.managerTrouble());
+                        isOwnManager = error.equals(membership.managerProblem());
                         log.accept((isOwnManager ? "" : "this node keeps running without its swarm's managers: ")
                                 + error
                                 + (membership.isRemoved()

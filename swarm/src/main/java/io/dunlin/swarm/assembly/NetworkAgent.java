@@ -37,13 +37,13 @@ public final class NetworkAgent implements JoinPolicy, TaskNetworks, AutoCloseab
      * @param publishesPorts whether to open the services' published ports on this host
      */
     public NetworkAgent(
-            ClusterMember part, NetworkReconciler reconciler, boolean publishesPorts, Consumer<String> log) {
+            ClusterMember membership, NetworkReconciler reconciler, boolean publishesPorts, Consumer<String> log) {
         this.reconciler = reconciler;
         this.publishesPorts = publishesPorts;
         this.accepted = new AcceptedServices(all -> {
             var _ = reconciler.change(state -> state.withSwarmServices(all));
         });
-        this.services = new SwarmServices(part, all -> accepted.offer(applicable(all)), log);
+        this.services = new SwarmServices(membership, all -> accepted.offer(applicable(all)), log);
     }
 
     /** Returns the services without their published ports if this node is configured not to open published ports. */
@@ -68,7 +68,7 @@ public final class NetworkAgent implements JoinPolicy, TaskNetworks, AutoCloseab
      * wait for the next update from the managers.
      */
     public DesiredState withServices(DesiredState state) {
-        return state.withSwarmServices(accepted.withoutRefused(applicable(services())));
+        return state.withSwarmServices(accepted.withoutRejected(applicable(services())));
     }
 
     /** Returns the current errors that prevent this node from applying a swarm service, one line per error. */
@@ -77,7 +77,7 @@ public final class NetworkAgent implements JoinPolicy, TaskNetworks, AutoCloseab
     }
 
     @Override
-    public DesiredState joined(DesiredState state, String network) {
+    public DesiredState joinedNetwork(DesiredState state, String network) {
         return withServices(state.network(network).isPresent() ? state : state.create(NetworkSpec.named(network)));
     }
 
@@ -89,16 +89,16 @@ public final class NetworkAgent implements JoinPolicy, TaskNetworks, AutoCloseab
     @Override
     public synchronized OverlayNetwork join(String network) throws IOException {
         reconciler.hold(network, HOLDER);
-        OverlayNetwork joined = find(network);
+        OverlayNetwork joinedNetwork = find(network);
         taskCounts.merge(network, 1, Integer::sum);
-        return joined;
+        return joinedNetwork;
     }
 
     @Override
     public synchronized OverlayNetwork find(String network) throws IOException {
         if (reconciler.find(network).isEmpty()) {
             try {
-                var _ = reconciler.change(state -> joined(state, network));
+                var _ = reconciler.change(state -> joinedNetwork(state, network));
             } catch (RejectedStateException e) {
                 throw new IOException(DesiredState.withoutCommandPrefix(e).getMessage(), e);
             }

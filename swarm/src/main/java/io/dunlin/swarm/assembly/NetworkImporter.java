@@ -3,7 +3,7 @@ package io.dunlin.swarm.assembly;
 import io.dunlin.cluster.identity.Identifiers;
 import io.dunlin.cluster.manager.ClusterMember;
 import io.dunlin.cluster.manager.Host;
-import io.dunlin.cluster.rpc.Refused;
+import io.dunlin.cluster.rpc.RejectedException;
 import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.NetworkEntry;
 import io.dunlin.cluster.state.Outcome;
@@ -44,7 +44,7 @@ record NetworkImporter(ClusterMember membership, Host host, Consumer<String> log
     private Optional<String> idOf(String network) throws IOException {
         try {
             return Optional.of(membership.network(network).id());
-        } catch (Refused e) {
+        } catch (RejectedException e) {
             return Optional.empty();
         }
     }
@@ -85,7 +85,7 @@ record NetworkImporter(ClusterMember membership, Host host, Consumer<String> log
      * endpoint is allocated new addresses.
      */
     private void logRejection(String what, Outcome outcome) {
-        if (outcome instanceof Outcome.Refused(var reason, var text) && reason != Outcome.Reason.EXISTS) {
+        if (outcome instanceof Outcome.Rejected(var reason, var text) && reason != Outcome.Reason.EXISTS) {
             log.accept(what + " could not be imported into the swarm: " + text);
         }
     }

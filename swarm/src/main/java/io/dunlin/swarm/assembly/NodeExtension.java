@@ -13,14 +13,10 @@ public interface NodeExtension {
     /**
      * Starts the extension. The node closes the extension after its tasks have stopped.
      *
-     * @param participation the policy that adds swarm networks to the desired state and removes them from it
+     * @param joinPolicy the policy that adds swarm networks to the desired state and removes them from it
      * @param directory the node's state directory
      */
     Closeable startOn(
-            OverlayNode node,
-            NetworkReconciler reconciler,
-            JoinPolicy participation,
-            Path directory,
-            Consumer<String> log)
+            OverlayNode node, NetworkReconciler reconciler, JoinPolicy joinPolicy, Path directory, Consumer<String> log)
             throws IOException;
 }

@@ -30,7 +30,7 @@ import java.util.function.Consumer;
  * </ul>
  */
 public final class SwarmAgent implements AutoCloseable {
-    private final ClusterMember part;
+    private final ClusterMember membership;
     private final Swarm swarm;
     private final NetworkAgent networks;
     private final TaskAgent tasks;
@@ -51,13 +51,13 @@ public final class SwarmAgent implements AutoCloseable {
 
     /** Starts the agent. */
     public SwarmAgent(
-            ClusterMember part, Host host, OverlayNode node, NetworkReconciler reconciler, Settings settings) {
-        this.part = part;
-        this.swarm = new ManagedSwarm(part, host, node);
-        this.networks = new NetworkAgent(part, reconciler, settings.publishesPorts(), settings.log());
-        this.tasks = new TaskAgent(part, host, settings.runners(), HostResources.get(), networks, settings.log());
-        this.orchestrator = new Orchestrator(part, host, node, settings.log());
-        node.health().include(new SwarmProblems(part, host, node));
+            ClusterMember membership, Host host, OverlayNode node, NetworkReconciler reconciler, Settings settings) {
+        this.membership = membership;
+        this.swarm = new ManagedSwarm(membership, host, node);
+        this.networks = new NetworkAgent(membership, reconciler, settings.publishesPorts(), settings.log());
+        this.tasks = new TaskAgent(membership, host, settings.runners(), HostResources.get(), networks, settings.log());
+        this.orchestrator = new Orchestrator(membership, host, node, settings.log());
+        node.health().include(new SwarmProblems(membership, host, node));
         node.health().include(() -> FailureLog.asProblems(networks.failures()));
         node.health().include(() -> FailureLog.asProblems(tasks.failures()));
         node.health().include(() -> FailureLog.asProblems(orchestrator.failures()));
@@ -81,7 +81,7 @@ public final class SwarmAgent implements AutoCloseable {
 
     /** Returns whether this node is currently a manager. */
     public boolean isManager() {
-        return part.manager().isPresent();
+        return membership.manager().isPresent();
     }
 
     /**

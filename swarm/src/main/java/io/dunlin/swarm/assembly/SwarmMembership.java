@@ -4,7 +4,7 @@ import io.dunlin.cluster.identity.JoinToken;
 import io.dunlin.cluster.manager.Host;
 import io.dunlin.cluster.manager.Membership;
 import io.dunlin.cluster.manager.Memberships;
-import io.dunlin.cluster.rpc.Refused;
+import io.dunlin.cluster.rpc.RejectedException;
 import io.dunlin.cluster.state.NetworkEntry;
 import io.dunlin.cluster.state.NodeView;
 import io.dunlin.gossip.GossipConfig;
@@ -264,7 +264,7 @@ public final class SwarmMembership implements Closeable {
         try {
             membership.findManagers(addresses);
         } catch (IOException e) {
-            throw e instanceof Refused ? e : new UnreachableException(e);
+            throw e instanceof RejectedException ? e : new UnreachableException(e);
         }
         return !before.equals(membership.managers());
     }

@@ -1,6 +1,6 @@
 package io.dunlin.swarm.manage;
 
-import io.dunlin.cluster.bytes.MalformedBytes;
+import io.dunlin.cluster.bytes.MalformedBytesException;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.NodeEntry;
@@ -27,7 +27,7 @@ final class CommandValidator {
             return Request.read(request.toBytes()).equals(request)
                     ? Optional.empty()
                     : Optional.of("the change contains text that is not valid Unicode, and cannot be stored");
-        } catch (MalformedBytes e) {
+        } catch (MalformedBytesException e) {
             return Optional.of("the change could not be read back from the log: " + e.getMessage());
         }
     }

@@ -34,8 +34,8 @@ final class Commits {
 
     /** Throws an {@link IllegalStateException} with the managers' reason if they rejected a command. */
     static void requireAccepted(Outcome outcome) {
-        if (outcome instanceof Outcome.Refused refused) {
-            throw new IllegalStateException(refused.text());
+        if (outcome instanceof Outcome.Rejected refused) {
+            throw new IllegalStateException(refused.message());
         }
     }
 }

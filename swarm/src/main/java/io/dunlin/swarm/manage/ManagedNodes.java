@@ -123,9 +123,9 @@ record ManagedNodes(ClusterMember member, OverlayNode node) {
     }
 
     private void requireQuorum(ClusterStore manager, NodeEntry entry, Role role, String verb) throws IOException {
-        Optional<String> objection = QuorumGuard.objection(manager, member.node(), entry, role);
-        if (objection.isPresent()) {
-            throw new IllegalStateException("cannot " + verb + " node " + entry.name() + ": " + objection.get()
+        Optional<String> violation = QuorumGuard.violation(manager, member.node(), entry, role);
+        if (violation.isPresent()) {
+            throw new IllegalStateException("cannot " + verb + " node " + entry.name() + ": " + violation.get()
                     + ". Bring those nodes back or demote them first, or use --force");
         }
     }

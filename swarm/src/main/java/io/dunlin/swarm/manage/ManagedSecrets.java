@@ -44,7 +44,7 @@ record ManagedSecrets(ClusterMember member, Host host) {
         var entry = new SecretEntry(
                 Identifiers.next(host.random()),
                 name,
-                manager.seal(name, content),
+                manager.encryptSecret(name, content),
                 host.clock().millis());
         Commits.commit(manager, new Command.CreateSecret(entry));
         return describe(manager.find(state -> state.secrets().named(name)));

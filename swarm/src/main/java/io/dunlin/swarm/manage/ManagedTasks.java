@@ -115,7 +115,7 @@ record ManagedTasks(ClusterMember member, Host host) {
                         .findFirst())
                 .orElseThrow(() -> new IllegalStateException("task " + id + " no longer exists"))
                 .node();
-        return OutputRequest.answer(
+        return OutputRequest.response(
                 manager.queryNode(node, new OutputRequest(id, position, lines, mostBytes).toBytes(), OUTPUT_TIMEOUT));
     }
 

@@ -33,7 +33,7 @@ final class QuorumGuard {
      * @param self the ID of the node that runs {@code manager}
      * @return the reason, or empty if the change is safe
      */
-    static Optional<String> objection(ClusterStore manager, String self, NodeEntry node, Role role) throws IOException {
+    static Optional<String> violation(ClusterStore manager, String self, NodeEntry node, Role role) throws IOException {
         List<NodeEntry> after = new ArrayList<>(manager.read(state -> state.nodes().stream()
                 .filter(each -> each.role() == Role.MANAGER && !each.id().equals(node.id()))
                 .toList()));
@@ -49,10 +49,10 @@ final class QuorumGuard {
         int needed = after.size() / 2 + 1;
         List<String> unreachable = List.of();
         for (int probe = 0; probe < PROBES; probe++) {
-            Set<String> heard = new HashSet<>(manager.probe(Set.copyOf(missing)));
+            Set<String> responsive = new HashSet<>(manager.probe(Set.copyOf(missing)));
             // Exclude nodes that are up but whose managers are not participating in Raft.
-            heard.removeAll(manager.unreachableManagers());
-            missing.removeAll(heard);
+            responsive.removeAll(manager.unreachableManagers());
+            missing.removeAll(responsive);
             unreachable = after.stream()
                     .filter(each -> missing.contains(each.id()))
                     .map(NodeEntry::name)

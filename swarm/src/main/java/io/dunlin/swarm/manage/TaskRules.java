@@ -68,7 +68,7 @@ public final class TaskRules {
      * @throws IllegalArgumentException describing the first violation
      */
     static void check(ServiceTasks tasks) {
-        refuse(new TaskRules(tasks).violations);
+        throwIfViolated(new TaskRules(tasks).violations);
     }
 
     /**
@@ -80,10 +80,10 @@ public final class TaskRules {
     public static void check(ServiceTasks before, ServiceTasks after) {
         List<String> violations = new TaskRules(after).violations;
         violations.removeAll(new TaskRules(before).violations);
-        refuse(violations);
+        throwIfViolated(violations);
     }
 
-    private static void refuse(List<String> violations) {
+    private static void throwIfViolated(List<String> violations) {
         if (!violations.isEmpty()) {
             throw new IllegalArgumentException(violations.getFirst());
         }

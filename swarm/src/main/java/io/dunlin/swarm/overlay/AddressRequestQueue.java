@@ -2,7 +2,7 @@ package io.dunlin.swarm.overlay;
 
 import io.dunlin.cluster.manager.ClusterMember;
 import io.dunlin.cluster.manager.Host;
-import io.dunlin.cluster.rpc.Refused;
+import io.dunlin.cluster.rpc.RejectedException;
 import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.Outcome;
 import io.dunlin.ipam.Address;
@@ -22,7 +22,7 @@ final class AddressRequestQueue {
 
     private final ClusterMember membership;
     private final Host host;
-    private final RejectionListener refusals;
+    private final RejectionListener rejectionListener;
     private final Thread thread;
     private final Map<Endpoint, List<Address>> pending = new LinkedHashMap<>(); // guarded by this
     private @Nullable Endpoint inFlight; // guarded by this
@@ -33,11 +33,11 @@ final class AddressRequestQueue {
     /** Notified when the managers reject an endpoint's address claim. */
     @FunctionalInterface
     interface RejectionListener {
-        void refused(Endpoint endpoint, List<Address> addresses, String reason);
+        void onRejected(Endpoint endpoint, List<Address> addresses, String reason);
     }
 
-    AddressRequestQueue(String node, ClusterMember membership, Host host, RejectionListener refusals) {
-        this.refusals = refusals;
+    AddressRequestQueue(String node, ClusterMember membership, Host host, RejectionListener rejectionListener) {
+        this.rejectionListener = rejectionListener;
         this.membership = membership;
         this.host = host;
         this.thread = Thread.ofVirtual().name("dunlin-wishes-" + node).start(this::run);
@@ -51,7 +51,7 @@ final class AddressRequestQueue {
     }
 
     /** Cancels the endpoint's queued request, and waits for its in-flight request, if any, to finish. */
-    synchronized void drop(Endpoint endpoint) throws InterruptedException {
+    synchronized void cancel(Endpoint endpoint) throws InterruptedException {
         pending.remove(endpoint);
         while (endpoint.equals(inFlight)) {
             wait();
@@ -90,11 +90,11 @@ final class AddressRequestQueue {
                     addresses.isEmpty()
                             ? new Command.Detach(endpoint.network(), node, endpoint.name())
                             : new Command.Attach(endpoint.network(), node, endpoint.name(), addresses));
-            if (outcome instanceof Outcome.Refused refused) {
-                refusals.refused(endpoint, addresses, refused.text());
+            if (outcome instanceof Outcome.Rejected refused) {
+                rejectionListener.onRejected(endpoint, addresses, refused.message());
             }
             return true; // Do not retry a rejected claim: the error is reported again when the endpoint is attached.
-        } catch (Refused e) {
+        } catch (RejectedException e) {
             return false; // the managers cannot commit changes at the moment
         } catch (IOException e) {
             if (Thread.interrupted()) {

@@ -24,7 +24,7 @@ final class HeldAddresses {
     private static final class Held {
         final List<Address> addresses;
         boolean isClaimed;
-        Optional<String> refusal = Optional.empty();
+        Optional<String> rejection = Optional.empty();
 
         Held(List<Address> addresses) {
             this.addresses = addresses;
@@ -61,7 +61,7 @@ final class HeldAddresses {
         held.forEach((endpoint, each) -> {
             if (Set.copyOf(each.addresses).equals(allocated.get(endpoint))) {
                 each.isClaimed = false;
-                each.refusal = Optional.empty();
+                each.rejection = Optional.empty();
             } else if (!each.isClaimed) {
                 each.isClaimed = true;
                 claim.accept(endpoint, each.addresses);
@@ -70,16 +70,16 @@ final class HeldAddresses {
     }
 
     /** Records that the managers have rejected an address claim. */
-    synchronized void refused(Endpoint endpoint, List<Address> addresses, String reason) {
+    synchronized void onRejected(Endpoint endpoint, List<Address> addresses, String reason) {
         Held each = held.get(endpoint);
         if (each != null && each.addresses.equals(addresses)) {
-            each.refusal = Optional.of("the swarm's managers have revoked the address: " + reason);
+            each.rejection = Optional.of("the swarm's managers have revoked the address: " + reason);
         }
     }
 
     /** Returns why the endpoint must release its addresses, or empty if it may keep them. */
-    synchronized Optional<String> refusal(Endpoint endpoint) {
+    synchronized Optional<String> rejection(Endpoint endpoint) {
         Held each = held.get(endpoint);
-        return each == null ? Optional.empty() : each.refusal;
+        return each == null ? Optional.empty() : each.rejection;
     }
 }

@@ -3,7 +3,7 @@ package io.dunlin.swarm.overlay;
 import io.dunlin.cluster.manager.Assignments;
 import io.dunlin.cluster.manager.ClusterMember;
 import io.dunlin.cluster.manager.Host;
-import io.dunlin.cluster.rpc.Refused;
+import io.dunlin.cluster.rpc.RejectedException;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.NetworkEntry;
@@ -65,7 +65,7 @@ final class ManagedAddresses implements AddressAuthority {
         this.membership = membership;
         this.isUnderlayIpv4 = dataPath.isIpv4();
         this.knowsCluster = knowsCluster;
-        this.requests = new AddressRequestQueue(membership.node(), membership, host, held::refused);
+        this.requests = new AddressRequestQueue(membership.node(), membership, host, held::onRejected);
         membership.addListener(listener);
         this.cleaner = Thread.ofVirtual()
                 .name("dunlin-tidier-" + membership.node())
@@ -208,7 +208,7 @@ final class ManagedAddresses implements AddressAuthority {
         List<Address> claimed = wanted.stream().map(IpamAddresses::address).toList();
         held.remove(endpoint);
         try {
-            requests.drop(endpoint);
+            requests.cancel(endpoint);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IOException("the node is shutting down", e);
@@ -231,8 +231,8 @@ final class ManagedAddresses implements AddressAuthority {
         } catch (IOException e) {
             throw new IOException("endpoint \"" + endpoint.name() + "\" has no address: " + e.getMessage(), e);
         }
-        if (outcome instanceof Outcome.Refused refused) {
-            throw new IllegalStateException(refused.text());
+        if (outcome instanceof Outcome.Rejected refused) {
+            throw new IllegalStateException(refused.message());
         }
     }
 
@@ -248,7 +248,7 @@ final class ManagedAddresses implements AddressAuthority {
     @Override
     public Optional<String> refusal(String network, String name) {
         NetworkEntry entry = open.get(network);
-        return entry == null ? Optional.empty() : held.refusal(new AddressRequestQueue.Endpoint(entry.id(), name));
+        return entry == null ? Optional.empty() : held.rejection(new AddressRequestQueue.Endpoint(entry.id(), name));
     }
 
     @Override
@@ -292,7 +292,7 @@ final class ManagedAddresses implements AddressAuthority {
     public PoolsStatus status() {
         try {
             return membership.requireManager().read(state -> new PoolsStatus(state.usage(), networks(state)));
-        } catch (Refused e) { // a worker knows only the networks that it has joined
+        } catch (RejectedException e) { // a worker knows only the networks that it has joined
             return new PoolsStatus(
                     List.of(),
                     view().stream()

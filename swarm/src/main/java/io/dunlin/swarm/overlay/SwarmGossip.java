@@ -29,21 +29,23 @@ public final class SwarmGossip implements AutoCloseable {
 
     /** Starts tracking the gossip keys. The node must already have received its assignments. */
     public static SwarmGossip of(ClusterMember membership) {
-        List<byte[]> now = membership.assignments().orElseThrow().gossipKeys();
+        List<byte[]> currentKeys = membership.assignments().orElseThrow().gossipKeys();
         var gossip = new SwarmGossip(
                 membership,
-                KeyRing.of(now.getFirst(), now.subList(1, now.size()).toArray(byte[][]::new)));
+                KeyRing.of(
+                        currentKeys.getFirst(),
+                        currentKeys.subList(1, currentKeys.size()).toArray(byte[][]::new)));
         membership.addListener(gossip.listener);
         return gossip;
     }
 
     private void onAssignments(Assignments assignments) {
-        List<byte[]> now = assignments.gossipKeys();
-        now.reversed().forEach(keys::install);
-        var _ = keys.use(now.getFirst());
+        List<byte[]> currentKeys = assignments.gossipKeys();
+        currentKeys.reversed().forEach(keys::install);
+        var _ = keys.use(currentKeys.getFirst());
         for (KeyRing.Key each : keys.keys()) {
             byte[] key = each.getEncoded();
-            if (key != null && now.stream().noneMatch(other -> Arrays.equals(other, key))) {
+            if (key != null && currentKeys.stream().noneMatch(other -> Arrays.equals(other, key))) {
                 var _ = keys.remove(key);
             }
         }

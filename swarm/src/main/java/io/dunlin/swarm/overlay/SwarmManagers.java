@@ -41,9 +41,12 @@ public final class SwarmManagers implements Managers {
 
     @Override
     public AddressAuthority addresses(IpAddress dataPath, AddressCluster cluster, LongSupplier nanoClock) {
-        long settled = nanoClock.getAsLong() + DISCOVERY_TIME.toNanos();
+        long discoveryDeadline = nanoClock.getAsLong() + DISCOVERY_TIME.toNanos();
         var started = new ManagedAddresses(
-                membership, host, dataPath, () -> cluster.others() > 0 || nanoClock.getAsLong() - settled > 0);
+                membership,
+                host,
+                dataPath,
+                () -> cluster.others() > 0 || nanoClock.getAsLong() - discoveryDeadline > 0);
         addresses = started;
         return started;
     }

@@ -28,7 +28,7 @@ public final class SwarmServices implements AutoCloseable {
 
     private static final String APPLY_FAILED = "cannot apply the swarm's services on this node";
 
-    private final ClusterMember part;
+    private final ClusterMember membership;
     private final Consumer<Map<String, List<OfferedService>>> offer;
     private final FailureLog failures;
     private final FailureLog unreadable;
@@ -42,13 +42,14 @@ public final class SwarmServices implements AutoCloseable {
      * @param offer receives all services, keyed by network name; if it throws, it is called again later
      * @param log receives a log line for each failure
      */
-    public SwarmServices(ClusterMember part, Consumer<Map<String, List<OfferedService>>> offer, Consumer<String> log) {
-        this.part = part;
+    public SwarmServices(
+            ClusterMember membership, Consumer<Map<String, List<OfferedService>>> offer, Consumer<String> log) {
+        this.membership = membership;
         this.offer = offer;
         this.failures = new FailureLog(log);
         this.unreadable = new FailureLog(log);
         this.thread = Thread.ofVirtual().name("dunlin-swarm-services").start(this::run);
-        part.addListener(listener);
+        membership.addListener(listener);
     }
 
     private void onAssignments(Assignments assignments) {
@@ -62,7 +63,7 @@ public final class SwarmServices implements AutoCloseable {
                 Assignments assignments = failures.all().isEmpty()
                         ? latest.take()
                         : latest.poll(RETRY_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
-                Optional.ofNullable(assignments).or(part::assignments).ifPresent(this::apply);
+                Optional.ofNullable(assignments).or(membership::assignments).ifPresent(this::apply);
             }
         } catch (InterruptedException e) {
             // The node is shutting down.
@@ -92,7 +93,7 @@ public final class SwarmServices implements AutoCloseable {
 
     /** Returns the current services, keyed by network name. */
     public Map<String, List<OfferedService>> current() {
-        return services(part.assignments().orElseThrow().view(), new HashMap<>());
+        return services(membership.assignments().orElseThrow().view(), new HashMap<>());
     }
 
     /** @param skipped receives the reason for each service that cannot be read */
@@ -122,7 +123,7 @@ public final class SwarmServices implements AutoCloseable {
 
     @Override
     public void close() {
-        part.removeListener(listener);
+        membership.removeListener(listener);
         thread.interrupt();
     }
 }

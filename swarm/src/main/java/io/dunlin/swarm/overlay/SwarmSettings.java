@@ -44,13 +44,13 @@ public final class SwarmSettings {
     /**
      * Returns the node's configuration with the node name and gossip settings assigned by the swarm.
      *
-     * @param part the node's membership, which must have received its assignments. The assigned name has a suffix if
+     * @param membership the node's membership, which must have received its assignments. The assigned name has a suffix if
      *     another node already had the configured name
      * @param gossip the swarm's gossip configuration
      */
-    public static NodeConfig complete(NodeConfig config, ClusterMember part, GossipConfig gossip) {
+    public static NodeConfig complete(NodeConfig config, ClusterMember membership, GossipConfig gossip) {
         return new NodeConfig(
-                part.assignments().orElseThrow().view().name(),
+                membership.assignments().orElseThrow().view().name(),
                 config.dataPath(),
                 config.port(),
                 config.underlayMtu(),

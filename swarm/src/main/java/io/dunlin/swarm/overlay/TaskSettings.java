@@ -51,13 +51,16 @@ public final class TaskSettings {
         for (String key : tasks.spread()) {
             replicas = replicas.spread(key);
         }
-        ServiceTasks.UpdateConfig renewal = tasks.updateConfig();
+        ServiceTasks.UpdateConfig updateConfig = tasks.updateConfig();
         return replicas.reserve(
                         (double) tasks.reserved().milliCpus() / MILLI,
                         tasks.reserved().memoryBytes())
                 .mostOnNode(tasks.maxPerNode())
                 .exchange(new Replicas.Exchange(
-                        renewal.parallelism(), renewal.delay(), renewal.isStartFirst(), renewal.isRollbackOnFailure()));
+                        updateConfig.parallelism(),
+                        updateConfig.delay(),
+                        updateConfig.isStartFirst(),
+                        updateConfig.isRollbackOnFailure()));
     }
 
     private static String write(TaskSpec spec) {

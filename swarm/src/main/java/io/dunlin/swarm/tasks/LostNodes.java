@@ -60,7 +60,7 @@ final class LostNodes implements AutoCloseable {
 
     private int failures; // confined to the detector's thread
 
-    private record Probe(long at, int misses) {}
+    private record Probe(long timeNanos, int misses) {}
 
     /**
      * Creates the detector, which does nothing until {@link #start} is called.
@@ -80,7 +80,7 @@ final class LostNodes implements AutoCloseable {
     }
 
     /** Returns the IDs of the lost nodes. */
-    Set<String> now() {
+    Set<String> current() {
         return lost;
     }
 
@@ -146,7 +146,9 @@ final class LostNodes implements AutoCloseable {
      */
     private boolean isDue(String id, long now) {
         Probe probe = probes.get(id);
-        return probe == null || probe.misses() > 0 && probe.misses() < MAX_MISSES || now - probe.at() > REPROBE_NANOS;
+        return probe == null
+                || probe.misses() > 0 && probe.misses() < MAX_MISSES
+                || now - probe.timeNanos() > REPROBE_NANOS;
     }
 
     @Override

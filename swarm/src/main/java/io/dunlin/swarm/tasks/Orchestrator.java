@@ -91,8 +91,8 @@ public final class Orchestrator implements AutoCloseable {
     private final Thread thread;
 
     // The following fields are confined to the orchestrator's thread.
-    private TaskTimers watch;
-    private PlanInputs seen = PlanInputs.UNKNOWN;
+    private TaskTimers timers;
+    private PlanInputs lastInputs = PlanInputs.UNKNOWN;
     private long nextPlanAt = Long.MAX_VALUE;
     private long activeSince;
     private long lastSuccess;
@@ -127,7 +127,7 @@ public final class Orchestrator implements AutoCloseable {
         this.serviceErrors = new FailureLog(log);
         this.lost = new LostNodes(member, host, gossipMembers, schedulerErrors);
         this.lastSuccess = host.nanoClock().getAsLong();
-        this.watch = new TaskTimers(host.nanoClock());
+        this.timers = new TaskTimers(host.nanoClock());
         this.thread = Thread.ofVirtual().name("dunlin-task-leader").unstarted(this::run);
     }
 
@@ -171,8 +171,8 @@ public final class Orchestrator implements AutoCloseable {
                     .filter(member.node()::equals)
                     .isPresent();
             if (!isLeading || !manager.get().read(ClusterState::runsTasks)) {
-                seen = PlanInputs.UNKNOWN;
-                watch = new TaskTimers(host.nanoClock());
+                lastInputs = PlanInputs.UNKNOWN;
+                timers = new TaskTimers(host.nanoClock());
                 activeSince = host.nanoClock().getAsLong();
                 serviceErrors.replace(Map.of());
                 succeeded();
@@ -181,7 +181,7 @@ public final class Orchestrator implements AutoCloseable {
             schedule(manager.get());
             succeeded();
         } catch (IOException | RuntimeException | Error e) {
-            seen = PlanInputs.UNKNOWN;
+            lastInputs = PlanInputs.UNKNOWN;
             boolean isPersistent = host.nanoClock().getAsLong() - lastSuccess > ELECTION_GRACE.toNanos();
             if (!Thread.currentThread().isInterrupted() && (isPersistent || !(e instanceof IOException))) {
                 schedulerErrors.raise(SCHEDULING, e);
@@ -197,15 +197,15 @@ public final class Orchestrator implements AutoCloseable {
 
     private void schedule(ClusterStore manager) throws IOException {
         long changes = manager.read(ClusterState::changes);
-        if (changes != seen.changes()) {
-            watch.update(manager.read(state -> List.copyOf(state.tasks())));
+        if (changes != lastInputs.changes()) {
+            timers.update(manager.read(state -> List.copyOf(state.tasks())));
         }
-        var now = new PlanInputs(changes, lost.now(), watch.unresponsiveNodes());
+        var now = new PlanInputs(changes, lost.current(), timers.unresponsiveNodes());
         boolean isDue = nextPlanAt != Long.MAX_VALUE && host.nanoClock().getAsLong() - nextPlanAt >= 0;
-        if (now.equals(seen) && !isDue || !haveNodesReported(manager, now.lost())) {
+        if (now.equals(lastInputs) && !isDue || !haveNodesReported(manager, now.lost())) {
             return;
         }
-        var observed = new Observed(now.lost(), now.unresponsive(), watch.running());
+        var observed = new Observed(now.lost(), now.unresponsive(), timers.running());
         Step step = manager.read(state -> TaskPlanner.plan(
                 state,
                 observed,
@@ -214,13 +214,13 @@ public final class Orchestrator implements AutoCloseable {
         nextPlanAt = step.nextStepIn().equals(Step.NEVER)
                 ? Long.MAX_VALUE
                 : host.nanoClock().getAsLong() + step.nextStepIn().toNanos();
-        seen = now;
+        lastInputs = now;
         logPending(manager, step);
         var errors = new HashMap<>(step.errors());
         boolean hasTasks =
                 !step.command().started().isEmpty() || !step.command().stopped().isEmpty();
         if (hasTasks) {
-            seen = PlanInputs.UNKNOWN; // Forces another scheduling pass in the next round.
+            lastInputs = PlanInputs.UNKNOWN; // Forces another scheduling pass in the next round.
             commit(manager, step.command());
         }
         for (Map.Entry<String, String> failing : step.failing().entrySet()) {
@@ -245,8 +245,8 @@ public final class Orchestrator implements AutoCloseable {
      * meantime, and the next round works from the updated state.
      */
     private static void commit(ClusterStore manager, Command command) throws IOException {
-        if (manager.change(command) instanceof Outcome.Refused refused && refused.reason() != Outcome.Reason.STALE) {
-            throw new IllegalStateException(refused.text());
+        if (manager.change(command) instanceof Outcome.Rejected refused && refused.reason() != Outcome.Reason.STALE) {
+            throw new IllegalStateException(refused.message());
         }
     }
 

@@ -24,7 +24,7 @@ public record OutputRequest(String task, String position, int lines, int mostByt
         return JSON.readValue(bytes, OutputRequest.class);
     }
 
-    static byte[] answer(TaskOutput output) {
+    static byte[] response(TaskOutput output) {
         try {
             return JSON.writeValueAsBytes(output);
         } catch (JacksonException e) {
@@ -33,7 +33,7 @@ public record OutputRequest(String task, String position, int lines, int mostByt
     }
 
     /** Parses the node's response. */
-    public static TaskOutput answer(byte[] bytes) throws IOException {
+    public static TaskOutput response(byte[] bytes) throws IOException {
         return bytes.length == 0 ? TaskOutput.NOTHING : JSON.readValue(bytes, TaskOutput.class);
     }
 }

@@ -32,11 +32,11 @@ final class ReadyRunners {
     synchronized List<TaskRunner> poll() {
         var found = new ArrayList<TaskRunner>();
         for (TaskRunner runner : waiting) {
-            Optional<String> obstacle = runner.waitsFor();
-            if (obstacle.isEmpty()) {
+            Optional<String> waitReason = runner.waitsFor();
+            if (waitReason.isEmpty()) {
                 found.add(runner);
             } else if (logged.add(runner.kind())) {
-                log.accept("this node cannot run tasks of kind " + runner.kind() + " yet: " + obstacle.get());
+                log.accept("this node cannot run tasks of kind " + runner.kind() + " yet: " + waitReason.get());
             }
         }
         waiting.removeAll(found);

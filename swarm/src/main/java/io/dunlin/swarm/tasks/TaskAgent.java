@@ -79,7 +79,7 @@ public final class TaskAgent implements AutoCloseable {
      * The last start error of each task, keyed by task ID, so that each error is reported only once. Confined to the
      * agent's thread.
      */
-    private final Map<String, String> refused = new HashMap<>();
+    private final Map<String, String> startErrors = new HashMap<>();
 
     private final Map<String, TaskSupervisor> supervisors = new HashMap<>(); // keyed by task ID; guarded by this
     private final BlockingQueue<Assignments> latest = new ArrayBlockingQueue<>(1);
@@ -112,7 +112,7 @@ public final class TaskAgent implements AutoCloseable {
         this.failures = new FailureLog(log);
         this.reports = new TaskReports(member, host, failures);
         this.thread = Thread.ofVirtual().name("dunlin-task-keeper").start(this::run);
-        member.setQueryHandler(this::answer);
+        member.setQueryHandler(this::handleQuery);
         member.addListener(listener);
     }
 
@@ -125,24 +125,21 @@ public final class TaskAgent implements AutoCloseable {
     }
 
     /** Serves a manager's request for the output of a task. */
-    private byte[] answer(byte[] request) {
+    private byte[] handleQuery(byte[] request) {
         try {
-            OutputRequest question = OutputRequest.read(request);
+            OutputRequest query = OutputRequest.read(request);
             for (TaskRunner runner : ready.all()) {
                 TaskOutput output = runner.output(
-                        question.task(),
-                        question.position(),
-                        question.lines(),
-                        Math.min(question.mostBytes(), MAX_OUTPUT_BYTES));
+                        query.task(), query.position(), query.lines(), Math.min(query.mostBytes(), MAX_OUTPUT_BYTES));
                 if (!output.equals(TaskOutput.NOTHING)) {
-                    return OutputRequest.answer(output);
+                    return OutputRequest.response(output);
                 }
             }
         } catch (IOException | RuntimeException e) {
-            return OutputRequest.answer(
+            return OutputRequest.response(
                     new TaskOutput("(cannot read the task's output: " + e.getMessage() + ")\n", ""));
         }
-        return OutputRequest.answer(TaskOutput.NOTHING);
+        return OutputRequest.response(TaskOutput.NOTHING);
     }
 
     private void onAssignments(Assignments assignments) {
@@ -184,7 +181,7 @@ public final class TaskAgent implements AutoCloseable {
                 .filter(NodeView.Task::isWanted)
                 .map(NodeView.Task::id)
                 .collect(Collectors.toSet());
-        refused.keySet().retainAll(desired);
+        startErrors.keySet().retainAll(desired);
         unswept.addAll(ready.poll());
         unswept.removeIf(runner -> sweep(runner, desired));
         synchronized (this) {
@@ -281,7 +278,7 @@ public final class TaskAgent implements AutoCloseable {
             added.start();
         } catch (RuntimeException e) {
             String reason = FailureLog.describe(e);
-            if (!reason.equals(refused.put(task.id(), reason))) {
+            if (!reason.equals(startErrors.put(task.id(), reason))) {
                 reports.report(task.id(), TaskPhase.FAILED, reason);
             }
         }

@@ -65,9 +65,9 @@ final class TaskReports implements AutoCloseable {
         try {
             while (true) {
                 Command command = next();
-                boolean isHeard = isHeard(command);
-                completeSend(command, isHeard);
-                if (!isHeard) {
+                boolean isAccepted = isAccepted(command);
+                completeSend(command, isAccepted);
+                if (!isAccepted) {
                     host.pause(RETRY_INTERVAL);
                 }
             }
@@ -91,10 +91,10 @@ final class TaskReports implements AutoCloseable {
         return new Command.ReportTasks(member.node(), all);
     }
 
-    private boolean isHeard(Command command) {
+    private boolean isAccepted(Command command) {
         try {
-            if (member.change(command) instanceof Outcome.Refused refused) {
-                failures.raise(REPORTING, refused.text());
+            if (member.change(command) instanceof Outcome.Rejected refused) {
+                failures.raise(REPORTING, refused.message());
                 return false;
             }
             failures.clear(REPORTING);
@@ -109,10 +109,10 @@ final class TaskReports implements AutoCloseable {
     }
 
     /** Finishes a send attempt. A report that was not accepted is requeued, unless a newer report has replaced it. */
-    private synchronized void completeSend(Command command, boolean isHeard) {
+    private synchronized void completeSend(Command command, boolean isAccepted) {
         isSending = false;
         notifyAll();
-        if (isHeard) {
+        if (isAccepted) {
             return;
         }
         if (command instanceof Command.ReportCapacity(String _, NodeCapacity offered) && capacity == null) {

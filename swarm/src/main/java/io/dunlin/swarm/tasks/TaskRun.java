@@ -65,13 +65,13 @@ record TaskRun(
      * The result of one execution of a task.
      *
      * @param isFinal whether the task is finished and must not be restarted
-     * @param text a human-readable reason
+     * @param message a human-readable reason
      */
-    record Outcome(boolean isFinal, String text) {}
+    record Outcome(boolean isFinal, String message) {}
 
     /** Blocks until the task has exited, or has been drained and must be stopped. */
     Outcome watch() throws InterruptedException, IOException {
-        await(this::obstacle);
+        await(this::startupWaitReason);
         if (!isOver()) {
             registerBackend();
             long registeredAt = host.nanoClock().getAsLong();
@@ -107,15 +107,15 @@ record TaskRun(
         return stopRequested.isDone() || task.ended().isDone();
     }
 
-    private interface Obstacle {
+    private interface ReadinessCheck {
         /** Returns what the task is still waiting for; empty if it is ready. */
-        Optional<String> now() throws IOException;
+        Optional<String> waitReason() throws IOException;
     }
 
-    private void await(Obstacle obstacle) throws InterruptedException, IOException {
+    private void await(ReadinessCheck obstacle) throws InterruptedException, IOException {
         long begin = host.nanoClock().getAsLong();
         TaskPhase reported = TaskPhase.ASSIGNED;
-        for (Optional<String> now = obstacle.now(); !isOver() && now.isPresent(); now = obstacle.now()) {
+        for (Optional<String> now = obstacle.waitReason(); !isOver() && now.isPresent(); now = obstacle.waitReason()) {
             long elapsed = host.nanoClock().getAsLong() - begin;
             TaskPhase phase = elapsed > START_TIMEOUT.toNanos()
                     ? TaskPhase.FAILED
@@ -128,7 +128,7 @@ record TaskRun(
         }
     }
 
-    private Optional<String> obstacle() throws IOException {
+    private Optional<String> startupWaitReason() throws IOException {
         if (!isAttached(network.get())) {
             return Optional.of("waiting for the task to attach to its network");
         }

@@ -137,20 +137,20 @@ final class TaskSupervisor {
                     break;
                 }
                 if (outcome.isFinal()) {
-                    complete(outcome.text());
+                    complete(outcome.message());
                     stopRequested.get();
                     if (isShuttingDown()) {
                         return false;
                     }
                     break;
                 }
-                crashes.failed(Duration.ofNanos(host.nanoClock().getAsLong() - begin), outcome.text());
+                crashes.failed(Duration.ofNanos(host.nanoClock().getAsLong() - begin), outcome.message());
                 boolean wasStable = host.nanoClock().getAsLong() - begin > BACKOFF_RESET.toNanos();
                 backoff = wasStable ? INITIAL_BACKOFF : backoff;
                 reports.report(
                         assignment.id(),
                         TaskPhase.FAILED,
-                        outcome.text() + "; restarting in " + backoff.toMillis() + " ms");
+                        outcome.message() + "; restarting in " + backoff.toMillis() + " ms");
                 backOff(backoff);
                 Duration next = backoff.multipliedBy(2);
                 backoff = next.compareTo(MAX_BACKOFF) < 0 ? next : MAX_BACKOFF;

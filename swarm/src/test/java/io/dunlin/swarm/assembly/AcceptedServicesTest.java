@@ -41,11 +41,11 @@ class AcceptedServicesTest {
         assertThatThrownBy(() -> services.offer(wanted))
                 .hasMessage("service kept is skipped (it does not fit); service bad is skipped (it does not fit)");
         assertThat(onNode).isEqualTo(all(service("kept", 1), service("changed", 4), service("new", 5)));
-        assertThat(services.withoutRefused(wanted)).isEqualTo(onNode);
+        assertThat(services.withoutRejected(wanted)).isEqualTo(onNode);
 
         var mended = all(service("kept", 6), service("bad", 7));
         services.offer(mended);
         assertThat(onNode).isEqualTo(mended);
-        assertThat(services.withoutRefused(mended)).isEqualTo(mended);
+        assertThat(services.withoutRejected(mended)).isEqualTo(mended);
     }
 }

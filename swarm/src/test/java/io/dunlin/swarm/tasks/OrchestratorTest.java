@@ -222,7 +222,7 @@ class OrchestratorTest {
         gossipMembers.add("c");
         converge();
         assertThat(tasks()).containsExactly("v1 RUNNING", "v1 RUNNING", "v1 RUNNING");
-        assertThat(orchestrator.lostNodes().now()).isEmpty();
+        assertThat(orchestrator.lostNodes().current()).isEmpty();
     }
 
     @Test

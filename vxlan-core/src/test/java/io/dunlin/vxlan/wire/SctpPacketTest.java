@@ -32,9 +32,9 @@ class SctpPacketTest {
             assertThat(SctpPacket.isRight(ByteBuffer.wrap(INIT, 0, length))).isFalse();
         }
         for (int i = 0; i < INIT.length; i++) {
-            byte[] damaged = INIT.clone();
-            damaged[i] ^= 1;
-            assertThat(SctpPacket.isRight(ByteBuffer.wrap(damaged))).isFalse();
+            byte[] corrupt = INIT.clone();
+            corrupt[i] ^= 1;
+            assertThat(SctpPacket.isRight(ByteBuffer.wrap(corrupt))).isFalse();
         }
     }
 

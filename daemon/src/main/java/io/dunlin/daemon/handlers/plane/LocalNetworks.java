@@ -20,9 +20,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The networks and endpoints in this node's desired state.
  *
- * @param participation decides which networks the node joins and leaves as endpoints are attached and detached
+ * @param joinPolicy decides which networks the node joins and leaves as endpoints are attached and detached
  */
-public record LocalNetworks(NetworkReconciler reconciler, JoinPolicy participation) {
+public record LocalNetworks(NetworkReconciler reconciler, JoinPolicy joinPolicy) {
     /**
      * Returns {@code name}, or the name of the node's only network if {@code name} is null.
      *
@@ -53,13 +53,13 @@ public record LocalNetworks(NetworkReconciler reconciler, JoinPolicy participati
      */
     public void attach(String network, EndpointSpec spec, @Nullable Boolean gateway) throws IOException {
         reconciler.applyCommand(
-                desired -> participation.joined(desired, network).attach(network, spec, gateway),
-                desired -> participation.left(desired.detach(network, spec.name()), network));
+                desired -> joinPolicy.joinedNetwork(desired, network).attach(network, spec, gateway),
+                desired -> joinPolicy.left(desired.detach(network, spec.name()), network));
     }
 
     /** Removes an endpoint from the desired state. */
     public void detach(String network, String name) {
-        var _ = reconciler.change(desired -> participation.left(desired.detach(network, name), network));
+        var _ = reconciler.change(desired -> joinPolicy.left(desired.detach(network, name), network));
     }
 
     /** Returns the endpoint with the given name, or empty if it is not attached at the moment. */

@@ -3,7 +3,7 @@ package io.dunlin.cluster.rpc;
 import java.io.IOException;
 
 /** Thrown when the peer rejects a request. The message gives the reason, and retrying does not help. */
-public final class Refused extends IOException {
+public final class RejectedException extends IOException {
     private static final long serialVersionUID = 1;
 
     /**
@@ -12,13 +12,13 @@ public final class Refused extends IOException {
      */
     private static final String REMOVED = " was removed from this swarm";
 
-    public Refused(String message) {
+    public RejectedException(String message) {
         super(message);
     }
 
     /** Returns the exception that rejects a request from a removed node. */
-    public static Refused removed(String node) {
-        return new Refused("node " + node + REMOVED);
+    public static RejectedException removed(String node) {
+        return new RejectedException("node " + node + REMOVED);
     }
 
     /** Returns whether the caller has been removed from the swarm, so that all of its requests will be rejected. */

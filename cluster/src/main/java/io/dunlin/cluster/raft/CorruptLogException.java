@@ -6,7 +6,7 @@ import java.io.IOException;
  * Thrown when one of a manager's files is corrupt or has lost data that had been synced to disk. The manager must not
  * participate in Raft with that file, because it could contradict its earlier votes and acknowledgments.
  */
-public final class DamagedLog extends IOException {
+public final class CorruptLogException extends IOException {
     private static final long serialVersionUID = 1;
 
     private final String file;
@@ -17,7 +17,7 @@ public final class DamagedLog extends IOException {
      * @param file the name of the file in the manager's data directory; empty for the directory itself
      * @param finding the rest of the sentence, such as "is missing"
      */
-    public DamagedLog(String file, String finding) {
+    public CorruptLogException(String file, String finding) {
         super(file + " " + finding);
         this.file = file;
     }

@@ -13,7 +13,7 @@ import javax.crypto.spec.SecretKeySpec;
  * Authenticated encryption with AES-256-GCM (NIST SP 800-38D). The output is the nonce followed by the ciphertext, in
  * Base64.
  */
-public final class Seal {
+public final class AesGcmCipher {
     public static final int KEY_BYTES = 32;
     private static final int NONCE_BYTES = 12;
     private static final int TAG_BITS = 128;
@@ -25,7 +25,7 @@ public final class Seal {
      *
      * @param key a key from {@link #newKey}
      */
-    public Seal(byte[] key) {
+    public AesGcmCipher(byte[] key) {
         this.key = new SecretKeySpec(key, "AES");
     }
 
@@ -49,9 +49,9 @@ public final class Seal {
     public String encrypt(String label, byte[] plain, SecureRandom random) throws GeneralSecurityException {
         var nonce = new byte[NONCE_BYTES];
         random.nextBytes(nonce);
-        byte[] sealed = cipher(Cipher.ENCRYPT_MODE, nonce, label).doFinal(plain);
-        byte[] whole = Arrays.copyOf(nonce, NONCE_BYTES + sealed.length);
-        System.arraycopy(sealed, 0, whole, NONCE_BYTES, sealed.length);
+        byte[] ciphertext = cipher(Cipher.ENCRYPT_MODE, nonce, label).doFinal(plain);
+        byte[] whole = Arrays.copyOf(nonce, NONCE_BYTES + ciphertext.length);
+        System.arraycopy(ciphertext, 0, whole, NONCE_BYTES, ciphertext.length);
         return Base64.getEncoder().encodeToString(whole);
     }
 

@@ -4,10 +4,10 @@ package io.dunlin.cluster.bytes;
  * Thrown for bytes that are not a valid encoding. Decoding is strict, because a manager that skipped unknown fields
  * would diverge from the other replicas.
  */
-public final class MalformedBytes extends RuntimeException {
+public final class MalformedBytesException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
-    public MalformedBytes(String message) {
+    public MalformedBytesException(String message) {
         super(message);
     }
 }
