@@ -6,10 +6,10 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /**
- * The address pool of a Docker network. Docker requests the pool before it creates the network, and the request does
- * not identify the network. Unless the user specified a subnet, the pool therefore covers all addresses and has a
- * random placeholder gateway. Docker passes that gateway back when it creates the network, which links the network to
- * its pool.
+ * The IPAM address pool of a Docker network. Docker requests the pool before it creates the network, and the request
+ * does not identify the network. Unless the user specified a subnet, the pool therefore covers all addresses and has a
+ * random placeholder gateway. Docker passes that gateway back when it creates the network, so the driver can match the
+ * network to its pool.
  *
  * @param id the subnet, or the placeholder gateway address
  */

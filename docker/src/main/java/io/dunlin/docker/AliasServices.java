@@ -22,10 +22,7 @@ final class AliasServices {
         }
     }
 
-    /**
-     * A service and the local containers that use it. Containers are identified by the names of their address
-     * reservations.
-     */
+    /** A service and the local containers that use it. Each container is identified by its address reservation name. */
     private record ServiceUsage(OverlayService service, Set<String> users) {}
 
     // guarded by this

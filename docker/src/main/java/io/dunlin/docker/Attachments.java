@@ -35,8 +35,8 @@ final class Attachments {
     }
 
     /**
-     * Creates a Docker endpoint from an address reservation. The reservation is looked up by the given address, which
-     * is the only one of its addresses that Docker knows.
+     * Creates a Docker endpoint from an address reservation. A reservation may hold several addresses, but Docker knows
+     * only the given one, so it is used as the lookup key.
      */
     Attachment create(String network, String endpoint, IpAddress address) {
         Optional<Attachment> before = find(endpoint);

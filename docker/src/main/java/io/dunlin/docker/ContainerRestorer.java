@@ -96,8 +96,8 @@ final class ContainerRestorer {
     /**
      * Reattaches one container, retrying until that succeeds or the container has stopped.
      *
-     * @param attachments one attachment per network. The first one provides the default route, matching Docker's
-     *     choice: the network with the published ports, or else the first network by name
+     * @param attachments one attachment per network. The first one provides the default route. As in Docker, that is
+     *     the network with the published ports, or else the first network in name order
      */
     private void restore(List<Attachment> attachments) {
         var waiting = new ArrayList<>(attachments);

@@ -66,8 +66,8 @@ final class ContainerServices {
             }
         }
         List<String> serviceNames = services.stream().map(ServiceSpec::name).toList();
-        // Do not touch the service assignment of a container that has no aliases or ports, because it may be managed
-        // elsewhere.
+        // If the container has no aliases or ports, leave its service assignment unchanged, because another component
+        // may manage the assignment.
         if (!serviceNames.isEmpty() || !before.services().isEmpty()) {
             network.services().assign(container.name(), serviceNames);
         }

@@ -18,9 +18,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
 /**
- * Tracks the containers that are attached to overlay networks. The Docker daemon moves, renames and configures their
- * interfaces. Details that Docker does not pass to drivers are queried from the Engine API after a container has
- * started. Thread-safe.
+ * Tracks the containers that are attached to overlay networks. The Docker daemon moves, renames and configures the
+ * containers' network interfaces. Docker does not pass all container details to drivers, so the rest are queried from
+ * the Engine API after a container has started. Thread-safe.
  */
 final class Containers {
     private static final int SHORT_ID = 8;
@@ -85,8 +85,8 @@ final class Containers {
     }
 
     /**
-     * Returns the container's name in the overlay network: its Docker name if that is valid and unused, or otherwise a
-     * derived name. A renamed container keeps the name with which it started.
+     * Returns the container's name in the overlay network. This is its Docker name if that is valid and unused, and a
+     * derived name otherwise. A container that is renamed while running keeps its original name in the network.
      */
     private String nameInNetwork(String container, Attachment created, Map<String, Engine.Attached> known)
             throws IOException {
@@ -122,7 +122,10 @@ final class Containers {
                 .substring(0, Math.min(SHORT_ID, created.endpoint().length()));
     }
 
-    /** Returns the specification of a container's endpoint in the namespace that Docker created for it. */
+    /**
+     * Returns the endpoint specification for a container. The endpoint is placed in the network namespace that Docker
+     * created for the container.
+     */
     static EndpointSpec spec(Attachment joined) {
         EndpointSpec spec = EndpointSpec.named(joined.name()).namespace(joined.sandbox());
         for (IpAddress address : joined.addresses()) {
@@ -172,8 +175,8 @@ final class Containers {
     }
 
     /**
-     * Retries incomplete container setups. A setup may have failed because the node that allocates the network's
-     * addresses or the Docker daemon did not respond.
+     * Retries incomplete container setups. A setup can fail when the Docker daemon does not respond, or when the node
+     * responsible for address allocation is unreachable.
      */
     void retryIncomplete() {
         dns.retry();
@@ -186,7 +189,7 @@ final class Containers {
         });
     }
 
-    /** Returns the current problems of the attached containers. */
+    /** Returns one message for each unresolved problem with an attached container. */
     List<String> failures() {
         var failures = new ArrayList<>(dns.failures());
         incomplete.forEach((reservation, setup) -> {
@@ -198,14 +201,14 @@ final class Containers {
     }
 
     /**
-     * Starts the container's DNS proxy if its network namespace already exists. Docker waits for the driver during this
-     * call, so the proxy starts before the container's process.
+     * Starts the container's DNS proxy if its network namespace already exists. Docker blocks until this driver call
+     * returns, so the proxy starts before the container's process does.
      */
     void prepare(Attachment joined) {
         dns.prepare(joined.sandbox());
     }
 
-    /** Registers a container as a backend of the services for its aliases and published ports. */
+    /** Registers a container as a backend of its alias services and published-port services. */
     private void updateServices(String reservation) throws IOException {
         Optional<Attachment> current = state.find(each -> each.reservation().equals(reservation));
         if (current.isPresent() && current.get().isJoined()) {
@@ -258,8 +261,7 @@ final class Containers {
     /**
      * Reattaches a container that kept running while its network was unavailable.
      *
-     * @param place the endpoint specification from {@link #spec}, whose network namespace may be identified by a
-     *     process ID
+     * @param place the endpoint specification from {@link #spec}. It may identify the network namespace by process ID
      */
     void reattach(Attachment joined, EndpointSpec place) throws IOException {
         OverlayNetwork overlay = networks.overlay(joined.network());

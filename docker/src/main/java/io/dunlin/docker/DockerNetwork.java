@@ -8,11 +8,11 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
  * A Docker network on this host.
  *
  * @param id Docker's network ID
- * @param pool the ID of its {@link AddressPool}
- * @param name the name of the corresponding overlay network, or empty if not yet known. Docker reveals the name only
- *     after it has created the network
- * @param isMesh whether the ports that its containers publish are opened on all hosts (routing mesh)
- * @param mtu the MTU of the overlay in bytes, or 0 to derive it from the underlay
+ * @param pool the ID of the network's {@link AddressPool}
+ * @param name the name of the corresponding overlay network, or empty if not yet known. The name is available from
+ *     Docker only after the network has been created
+ * @param isMesh whether published container ports are opened on all hosts (routing mesh)
+ * @param mtu the overlay MTU in bytes, or 0 to derive it from the underlay
  */
 record DockerNetwork(
         String id, String pool, String name, boolean isEncrypted, boolean isInternal, boolean isMesh, int mtu) {

@@ -18,8 +18,8 @@ import java.util.function.Consumer;
  */
 final class DockerNetworks {
     /**
-     * The interval between queries for a new network's name. The daemon lists a network a few milliseconds after the
-     * driver has created it.
+     * The interval for polling the Docker daemon for a new network's name. The daemon lists a network a few
+     * milliseconds after the driver has created it.
      */
     private static final Duration NAME_POLL_INTERVAL = Duration.ofMillis(20);
 
@@ -31,7 +31,7 @@ final class DockerNetworks {
     private final Participation participation;
     private final Consumer<String> log;
 
-    /** The networks whose routing mesh ports this node keeps open, keyed by Docker network ID. */
+    /** The networks for which this node keeps routing mesh ports open, keyed by Docker network ID. */
     private final Map<String, OverlayNetwork> mesh = new ConcurrentHashMap<>();
 
     private volatile boolean isClosed;
@@ -66,8 +66,9 @@ final class DockerNetworks {
     }
 
     /**
-     * Joins a network before it has containers, so that problems are reported early. A routing mesh network is rejoined
-     * periodically until it is removed, because this host must open its ports even without a local container.
+     * Joins an overlay network before any container uses it, so that problems are reported early. A routing mesh
+     * network is rejoined periodically until it is removed, because this host must open the published ports even if it
+     * runs no container.
      */
     private void keepJoined(DockerNetwork network) {
         String error = join(network, "");
@@ -100,7 +101,10 @@ final class DockerNetworks {
         }
     }
 
-    /** Waits, for a limited time, until the daemon can report the name of a network whose name is still unknown. */
+    /**
+     * Polls the Docker daemon until it lists a new network, so that the network's name can be queried. Gives up after a
+     * limited time, and returns immediately if the name is already known.
+     */
     private void awaitName(String id) throws IOException {
         for (int i = 0; i < MAX_NAME_POLLS; i++) {
             boolean isNameless = state.network(id)
@@ -126,8 +130,8 @@ final class DockerNetworks {
     }
 
     /**
-     * Removes a network, and leaves its overlay network unless another Docker network uses it. Does nothing if there is
-     * no such network.
+     * Removes a Docker network. The node also leaves the corresponding overlay network, unless another Docker network
+     * uses it. Does nothing if the ID is unknown.
      */
     void delete(String id) throws IOException {
         Optional<DockerNetwork> network = state.network(id);
@@ -196,7 +200,7 @@ final class DockerNetworks {
         String name = engine.network(network.id())
                 .orElseThrow(
                         () -> new IOException(
-                                "the Docker daemon does not know its network " + network.id()
+                                "the Docker daemon has no network with ID " + network.id()
                                         + ": check that the socket and the plugin directory belong to the same daemon (\"docker\" in the configuration file)"))
                 .name();
         DockerNetwork named = network.named(name);

@@ -89,9 +89,8 @@ public final class DockerPlugin implements AutoCloseable {
     }
 
     /**
-     * Returns the current container problems, as one human-readable line each. An example is a container that cannot
-     * resolve the DNS names of containers on other hosts; its line includes the remedy. Resolved problems are not
-     * listed. Thread-safe; does not block.
+     * Returns one human-readable line for each unresolved container problem. For example, if a container cannot resolve
+     * the DNS names of containers on other hosts, the line says so and gives the remedy. Thread-safe; does not block.
      */
     public List<String> troubles() {
         return Stream.concat(containers.failures().stream(), cleaner.lastError().stream())

@@ -107,14 +107,14 @@ final class DockerState {
         return attachments.values().stream().filter(filter).findFirst();
     }
 
-    /** Stops writing the file, so that it is preserved for the next start of the node. */
+    /** Disables further writes to the state file, so that its contents are preserved for the node's next start. */
     synchronized void close() {
         isClosed = true;
     }
 
     /**
-     * Writes the state file. Attachments that are not yet connected to a container are omitted, because Docker repeats
-     * their setup from the beginning if the node stops at that point.
+     * Writes the state file. Attachments that are not yet connected to a container are omitted: if the node stops at
+     * that stage, Docker restarts their setup from the beginning.
      */
     synchronized void save() throws IOException {
         if (isClosed) {

@@ -20,17 +20,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The routing mesh of a network: a port that a container publishes is opened on every host. Each published port is
- * represented by a service whose name encodes the port, so every node learns of it through service discovery and opens
- * the port. Containers that publish the same port are the backends of that service.
+ * Implements a network's routing mesh, which opens each published container port on every host. Each published port is
+ * represented by a service whose name encodes the port. Every node learns of that service through service discovery,
+ * and opens the port. Containers that publish the same port become the service's backends.
  */
 final class MeshPorts {
     private static final Pattern NAME = Pattern.compile("published-(\\d{1,5})-(tcp|udp)");
 
-    /**
-     * The interval in seconds between attempts to open a port that is in use. The other program may release the port in
-     * the meantime.
-     */
+    /** The retry interval, in seconds, for opening a port that is in use by another program. */
     private static final long RETRY_SECONDS = 5;
 
     private final OverlayNetwork network;

@@ -13,9 +13,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Periodically reconciles changes for which Docker sends no notification. It reattaches containers that have lost their
- * network, and releases networks and addresses that Docker leaked, for example because its daemon was killed during a
- * request. A resource is released only if it is unknown to the daemon in two consecutive passes, because during the
+ * Periodically reconciles changes that Docker does not report. It reattaches containers that have lost their network.
+ * It also releases networks and addresses that Docker leaked, for example because the Docker daemon was killed during a
+ * request. A resource is released only if the daemon does not list it in two consecutive passes, because during the
  * first pass Docker may still have been creating it.
  */
 final class OrphanCleaner {

@@ -24,8 +24,8 @@ public interface Participation {
     void leave(String network) throws IOException;
 
     /**
-     * Returns an implementation that creates networks directly on the given node, for nodes whose networks are not
-     * managed by another component. This implementation never leaves a network.
+     * Returns an implementation that creates networks directly on the given node and never leaves them. Use it when no
+     * other component manages the node's networks.
      */
     static Participation of(OverlayNode node) {
         return new Participation() {

@@ -10,7 +10,8 @@ import java.util.concurrent.CountDownLatch;
 
 /**
  * Runs a node whose endpoint is a TUN device in the host's network namespace, so that every program on the host can
- * reach the overlay. Run it as root on two or more hosts. On all but the first, append the first host's address:
+ * reach the overlay. Run it as root on two or more hosts. On every host except the first, pass the first
+ * host's address as the last argument:
  * <pre>{@code
  * java --enable-native-access=ALL-UNNAMED -cp overlay-node.jar io.dunlin.examples.NodeWithTun 192.168.39.1 10.0.0.2
  * java --enable-native-access=ALL-UNNAMED -cp overlay-node.jar io.dunlin.examples.NodeWithTun 192.168.39.2 10.0.0.3 192.168.39.1

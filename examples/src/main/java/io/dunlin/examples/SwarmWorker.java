@@ -12,7 +12,8 @@ import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 
 /**
- * Joins a swarm of {@code overlay-node} hosts as an embedded worker node that serves the published ports and runs program and container tasks. Run it as root:
+ * Embeds a worker node and joins it to a swarm of {@code overlay-node} hosts. The worker serves the published ports,
+ * and runs program and container tasks. Run it as root:
  *
  * <pre>{@code
  * # on the manager, 192.168.39.1

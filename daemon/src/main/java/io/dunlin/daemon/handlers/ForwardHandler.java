@@ -17,7 +17,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /** Forwards a host port to a workload through a temporary endpoint, which exists for as long as the client stays connected. */
 final class ForwardHandler {
-    /** The number of failure messages that are queued for a slow client; further ones are dropped. */
+    /** The maximum number of error messages queued for a slow client. Further messages are dropped. */
     private static final int MAX_QUEUED_FAILURES = 64;
 
     private final LocalNetworks networks;

@@ -5,7 +5,7 @@ import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.node.OverlayNode;
 
 /**
- * Handles the control API requests for the keys of encrypted networks.
+ * Handles the control API requests for network encryption keys.
  *
  * @param mayReveal whether clients may read the keys
  */

@@ -21,9 +21,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Handles the control API requests for the nodes of a swarm.
+ * Handles the control API requests that list, update and remove swarm nodes.
  *
- * @param problems supplies the health report of this node
+ * @param problems supplies this node's health report
  */
 record MemberHandler(Supplier<Swarm> swarm, Supplier<List<Problem>> problems) {
     NodesReply list(ListNodes request) throws IOException {

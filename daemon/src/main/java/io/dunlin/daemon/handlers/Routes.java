@@ -60,7 +60,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** The route table of the control API: every request, and the handler that executes it. */
+/** The control API's route table, which maps each request type to its handler. */
 public final class Routes {
     private Routes() {}
 
@@ -89,7 +89,8 @@ public final class Routes {
     }
 
     /**
-     * Returns the routes of a running node. Also registers the node's pending resources with its health report.
+     * Returns the control API routes of a running node. Also adds the resources that are still waiting to start to the
+     * node's health report.
      *
      * @param reload reloads the node's configuration file
      * @param mayReveal whether clients may read encryption keys

@@ -15,16 +15,17 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Runs a callback whenever a file changes. It watches the file's directory, because many editors save by renaming a new
- * file, and also the directory of a symbolic link's target. Writes in quick succession count as one change.
+ * Runs a callback whenever a file changes. The parent directory is watched, because many editors save by renaming a new
+ * file over the old one. If the file is a symbolic link, the target's directory is watched too. Writes in quick
+ * succession count as one change.
  */
 public final class FileWatcher implements AutoCloseable {
     /** The debounce interval: a change is reported once no further write has occurred for this long. */
     private static final Duration DEBOUNCE = Duration.ofMillis(200);
 
     /**
-     * The fallback poll interval, for changes that produce no event, such as those made by other hosts on a network
-     * file system.
+     * The fallback poll interval. Polling detects changes that raise no file system event, such as writes by another
+     * host to a network file system.
      */
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(5);
 
@@ -82,8 +83,8 @@ public final class FileWatcher implements AutoCloseable {
     }
 
     /**
-     * Watches the directories of the file and of its current symbolic link target. If registration fails, polling every
-     * {@link #POLL_INTERVAL} still detects changes.
+     * Watches the file's directory and, for a symbolic link, the current target's directory. If registration fails,
+     * changes are still detected by polling every {@link #POLL_INTERVAL}.
      */
     private void followLink() {
         try {

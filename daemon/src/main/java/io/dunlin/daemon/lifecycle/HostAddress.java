@@ -32,11 +32,11 @@ public record HostAddress(IpAddress address, Optional<String> device, Readiness.
     }
 
     /**
-     * Runs the action, and retries it for as long as the data-path address is not assigned to the host.
+     * Runs a startup action, and retries it until the data-path address is assigned to the host.
      *
      * @param log receives a log line if the address is missing
      * @return the action's result, or empty if the interface's address has changed in the meantime
-     * @throws IOException if the action fails although the host has the address
+     * @throws IOException if the action fails even though the address is assigned
      */
     <T> Optional<T> await(StartAction<T> start, Consumer<String> log) throws IOException {
         boolean isLogged = false;
@@ -62,9 +62,9 @@ public record HostAddress(IpAddress address, Optional<String> device, Readiness.
     }
 
     /**
-     * Waits until an interface has an address, and returns it.
+     * Waits until a network interface has an IP address, and returns the address.
      *
-     * @param log receives a log line if it has none yet
+     * @param log receives a log line if the interface has no address yet
      */
     public static IpAddress ofInterface(String name, Readiness.Sleeper sleeper, Consumer<String> log) {
         Optional<IpAddress> found = InterfaceAddress.find(name);

@@ -9,8 +9,8 @@ import java.util.regex.Pattern;
 import java.util.stream.LongStream;
 
 /**
- * Waits for idle CPU time before low-priority work. At boot everything on a host starts at once, and a node's warm-up
- * would delay other processes, including other nodes.
+ * Defers low-priority work until the CPUs have idle capacity. At boot, all services on a host start at once, and a
+ * node's JIT warm-up would delay other processes, including other nodes.
  *
  * @param statistics reads {@code /proc/stat}, or returns empty if it is not available
  */
@@ -49,7 +49,10 @@ record IdleCpuWait(Statistics statistics, Readiness.Sleeper sleeper) {
         }
     }
 
-    /** Waits up to 15 seconds for idle CPU time. Returns immediately if no CPU statistics are available. */
+    /**
+     * Waits up to 15 seconds for the CPUs to have idle capacity. Returns immediately if no CPU statistics are
+     * available.
+     */
     void await() throws InterruptedException {
         Optional<Ticks> before = ticks();
         for (int i = 0; i < MAX_POLLS && before.isPresent(); i++) {

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** The read-only HTTP ports of {@code overlay-node run}: metrics and the web page. */
+/** The read-only HTTP listeners of {@code overlay-node run}: the metrics endpoint and the web UI. */
 public final class MonitoringPorts implements AutoCloseable {
     private final Optional<HostPort> metrics;
     private final Optional<HostPort> ui;
@@ -37,7 +37,7 @@ public final class MonitoringPorts implements AutoCloseable {
     /**
      * Opens the configured ports.
      *
-     * @throws io.dunlin.daemon.errors.BadInput if the host does not have an address, or a port is in use
+     * @throws io.dunlin.daemon.errors.BadInput if a listen address is not local, or a port is in use
      */
     public synchronized void open(ControlSocket controlSocket, Consumer<String> log) throws IOException {
         if (metrics.isPresent()) {
@@ -57,8 +57,8 @@ public final class MonitoringPorts implements AutoCloseable {
     }
 
     /**
-     * Returns a copy of the configuration whose gateway rules block the monitoring ports. Otherwise, workloads could
-     * use these ports to read details of every network.
+     * Returns a copy of the configuration with gateway rules that block the monitoring ports. Otherwise, workloads
+     * could use these ports to read details of every network.
      */
     synchronized NodePlan blockForWorkloads(NodePlan plan) {
         GatewayRules rules = plan.options().gateway();

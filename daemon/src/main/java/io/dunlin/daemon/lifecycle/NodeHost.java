@@ -19,8 +19,8 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The top-level object of {@code overlay-node run}. It holds the host's swarm membership and the node, which starts
- * once a configuration file or a swarm provides its settings.
+ * The top-level object of the daemon ({@code overlay-node run}). It owns the host's swarm membership and the overlay
+ * node. The node starts once its settings are available, from either a configuration file or a swarm.
  */
 public final class NodeHost implements SwarmHost.Node, AutoCloseable {
     private static final String IDLE =
@@ -40,13 +40,13 @@ public final class NodeHost implements SwarmHost.Node, AutoCloseable {
     /**
      * Creates the host. Nothing runs until {@link #start} is called.
      *
-     * @param name the name of the node
-     * @param file reads the configuration file; if empty, the node runs only in a swarm
-     * @param applyOptions applies command-line options to the plan of a node without a file
-     * @param directory the directory for the swarm state
-     * @param control the path of the control socket
-     * @param mayRevealKeys whether clients of the control socket may read keys
-     * @param log receives log lines, on any thread
+     * @param name the node name
+     * @param file reads the configuration file; if empty, the node runs only as a swarm member
+     * @param applyOptions applies the command-line options to the node's settings when there is no configuration file
+     * @param directory the swarm state directory
+     * @param control the control socket path
+     * @param mayRevealKeys whether control socket clients may read encryption keys
+     * @param log receives log lines; may be called from any thread
      */
     public NodeHost(
             String name,
@@ -72,16 +72,17 @@ public final class NodeHost implements SwarmHost.Node, AutoCloseable {
 
     /** Opens the read-only metrics and web ports. They stay open across node restarts. */
     public void open(MonitoringPorts ports) throws IOException {
-        // assigned before opening, so that close() releases the first port if binding the second fails
+        // Assign the field before opening the ports, so that close() releases the first port if binding the second
+        // fails.
         monitoringPorts = ports;
         ports.open(controlSocket, log);
     }
 
     /**
-     * Resumes the host's swarm membership, if any, and starts its node.
+     * Restores the host's stored swarm membership, if any, and starts the node.
      *
      * @param read the parsed configuration file, if there is one
-     * @return the node, which is not ready yet, or empty if the host has neither a swarm nor a file
+     * @return the node, which is not ready yet, or empty if the host is not in a swarm and has no configuration file
      * @throws BadInput if the configuration cannot be applied on this host
      */
     public Optional<NodeSupervisor> start(Optional<NodePlan> read) throws IOException {
@@ -161,8 +162,8 @@ public final class NodeHost implements SwarmHost.Node, AutoCloseable {
         IdleCpuWait.ofThisMachine().await();
         try {
             if (started.running().warmUp()) {
-                // Collect the packet batches allocated by the warm-up. The data path allocates nothing, so it would
-                // never trigger a garbage collection itself.
+                // Garbage-collect the packet batches left over from the warm-up. The data path does not allocate, so it
+                // would never trigger a collection itself.
                 System.gc();
                 log.accept("node " + name + " is warm");
             }
@@ -174,7 +175,7 @@ public final class NodeHost implements SwarmHost.Node, AutoCloseable {
     /**
      * Reloads the configuration file and returns the outcome.
      *
-     * @throws BadInput if the file is invalid; nothing has changed then
+     * @throws BadInput if the file is invalid, in which case nothing is changed
      * @throws IllegalStateException if no node is running
      */
     public FileReload.Outcome reload() throws InterruptedException {

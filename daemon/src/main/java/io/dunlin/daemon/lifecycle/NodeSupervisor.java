@@ -22,9 +22,9 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Supervises the node of {@code overlay-node run}. If the configuration names an interface and that interface's address
+ * Supervises the daemon's node. If the configuration specifies a network interface and that interface's address
  * changes, even during startup, the node is restarted on the new address. The desired state is preserved, including
- * networks and endpoints created by commands, and workloads keep their addresses.
+ * networks and endpoints created from the command line, and workloads keep their addresses.
  */
 public final class NodeSupervisor implements AutoCloseable {
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
@@ -58,7 +58,7 @@ public final class NodeSupervisor implements AutoCloseable {
      * Starts the node.
      *
      * @param file rereads the configuration file
-     * @param gossip returns a plan's gossip configuration, or empty if gossip is disabled
+     * @param gossip extracts the gossip settings from a node configuration, or returns empty if gossip is disabled
      */
     NodeSupervisor(
             NodePlan plan,
@@ -93,7 +93,9 @@ public final class NodeSupervisor implements AutoCloseable {
         return started.get();
     }
 
-    /** Starts monitoring the interface's address, if the configuration names an interface. */
+    /**
+     * Starts monitoring for address changes, if the configuration specifies the data-path address by interface name.
+     */
     void startMonitoring() {
         awaitReady(running);
         addressMonitor.start();
@@ -116,7 +118,7 @@ public final class NodeSupervisor implements AutoCloseable {
     }
 
     /**
-     * Waits until the node is ready, even if it changes its address in the meantime.
+     * Waits until the node is ready. The wait continues if the node restarts on a new address.
      *
      * @throws BadInput see {@link RunningNode#awaitReady}
      */
@@ -156,8 +158,9 @@ public final class NodeSupervisor implements AutoCloseable {
     }
 
     /**
-     * Waits for any address change in progress and returns the node, or empty if it has not yet restarted on its new
-     * address. In that case no reload is needed, because the restart rereads the configuration file.
+     * Waits for any address change in progress to finish, and returns the node. Returns empty if the node has not yet
+     * restarted on its new address. In that case no reload is needed, because the restart rereads the configuration
+     * file.
      */
     synchronized Optional<RunningNode> runningUnlessDown() {
         return isDown ? Optional.empty() : Optional.of(running);
@@ -231,8 +234,8 @@ public final class NodeSupervisor implements AutoCloseable {
     }
 
     /**
-     * Joins the cluster briefly from the new address to announce that the node has left. Peers reject a known node name
-     * at a different address until they learn that the node has left or failed.
+     * Briefly joins the gossip cluster from the new address, only to announce that the node has left. Until peers learn
+     * that a node has left or failed, they reject its name at any other address.
      */
     private static void leave(GossipConfig config) throws InterruptedException {
         try (var gossip = Gossip.start(config)) {

@@ -7,8 +7,8 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * Waits until a node has discovered its peers and established keys with them, so that the node can carry traffic when
- * it logs "is ready". A long wait is logged.
+ * Waits until a node has discovered its peers and established encryption keys with them. This ensures that the node can
+ * forward traffic by the time it logs "is ready". A long wait is logged.
  *
  * @param pending returns the conditions that the node is still waiting for
  * @param nanoClock a monotonic clock in nanoseconds
@@ -19,7 +19,10 @@ public record Readiness(Supplier<List<String>> pending, LongSupplier nanoClock, 
     /** The delay before the pending conditions are logged. Most nodes become ready sooner. */
     private static final Duration LOG_DELAY = Duration.ofMillis(1500);
 
-    /** The maximum wait, so that one unresponsive peer cannot block readiness. Gossip detects a dead peer sooner. */
+    /**
+     * The readiness timeout, which keeps one unresponsive peer from blocking startup. Gossip detects a dead peer before
+     * this timeout expires.
+     */
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     /** Sleeps for a given time. Tests replace it with virtual time. */

@@ -150,10 +150,10 @@ public final class RunningNode implements AutoCloseable {
     }
 
     /**
-     * Waits until every resource that can start has started, and logs that the node is ready. Pending conditions are
-     * logged in the meantime.
+     * Waits until every resource that is able to start has started, and then logs that the node is ready. While
+     * waiting, logs the conditions that are still pending.
      *
-     * @return false if the node was closed first
+     * @return false if the node was closed before it became ready
      * @throws BadInput if a resource fails permanently, for example because of an invalid address or a missing
      *     privilege
      */
@@ -172,9 +172,9 @@ public final class RunningNode implements AutoCloseable {
     }
 
     /**
-     * Reloads the configuration file and logs the changes. An invalid file changes nothing.
+     * Reloads the configuration file and logs the changes. If the file is invalid, nothing is changed.
      *
-     * @param reason the reason for the reload, which starts each log line
+     * @param reason the reason for the reload, used as the prefix of each log line
      */
     void reload(String reason) {
         try {
@@ -192,8 +192,8 @@ public final class RunningNode implements AutoCloseable {
     }
 
     /**
-     * Returns the given configuration merged with the networks, endpoints and services that commands have created on
-     * this node.
+     * Returns the given configuration merged with the networks, endpoints and services that were created on this node
+     * from the command line.
      */
     NodePlan withCommands(NodePlan file) {
         return file.networks(reload.rules()
@@ -210,8 +210,8 @@ public final class RunningNode implements AutoCloseable {
     }
 
     /**
-     * Runs a startup step, and rethrows a failure as a {@link BadInput} prefixed with the given location in the
-     * configuration file.
+     * Runs a startup step. A failure is rethrown as a {@link BadInput} whose message starts with the given
+     * configuration file location.
      */
     private static <T> T runStep(String location, Step<T> step) {
         try {

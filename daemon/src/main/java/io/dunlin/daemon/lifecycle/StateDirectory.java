@@ -11,10 +11,10 @@ public final class StateDirectory {
     private StateDirectory() {}
 
     /**
-     * Returns the directory of the node {@code name}: {@code /var/lib/dunlin/NAME} for root, and
+     * Returns the state directory for the named node: {@code /var/lib/dunlin/NAME} for root, and
      * {@code ${XDG_STATE_HOME:-~/.local/state}/dunlin/NAME} for other users.
      *
-     * @param user the name of the user who runs the node
+     * @param user the user that the node runs as
      */
     public static Path of(String name, String user, Map<String, String> environment, Path home) {
         String given = environment.getOrDefault("XDG_STATE_HOME", "");
@@ -26,7 +26,7 @@ public final class StateDirectory {
         return state.resolve("dunlin").resolve(name);
     }
 
-    /** Returns the directory of the node {@code name} for the user who runs this JVM. */
+    /** Returns the state directory for the named node and the current user. */
     public static Path ofThisUser(String name) {
         return of(name, System.getProperty("user.name"), System.getenv(), Path.of(System.getProperty("user.home")));
     }

@@ -46,19 +46,19 @@ public interface ClusterMode {
     NodePlan initialPlan(NodePlan plan);
 
     /**
-     * Starts this mode's background work for a node, such as applying the swarm's state and joining the networks that
-     * {@link #initialPlan} omitted.
+     * Starts this mode's background tasks for a node. Examples are applying the swarm's cluster state, and joining the
+     * networks omitted by {@link #initialPlan}.
      *
      * @param log receives a log line for each change
      */
     Session startSession(OverlayNode node, NetworkReconciler networks, NodePlan plan, Consumer<String> log);
 
-    /** Returns this mode combined with an integration. */
+    /** Returns this cluster mode extended with an integration, such as the Docker network driver. */
     default ClusterMode with(Integration integration) {
         return new IntegratedMode(this, integration);
     }
 
-    /** The background work of a mode for one running node. Closing it stops the work. */
+    /** The background tasks that a cluster mode runs for one node. Closing the session stops them. */
     interface Session extends AutoCloseable {
         /** Returns this session's control API routes, which extend or override the standard routes of a node. */
         List<Route> routes();

@@ -6,7 +6,7 @@ import io.dunlin.node.reconcile.NetworkReconciler;
 import java.io.IOException;
 import java.util.function.Consumer;
 
-/** Connects a node to other software on the host, such as a container engine. */
+/** Integrates a node with other software on the host, such as a container engine. */
 public interface Integration {
     /** Adds the settings that the integration needs to the node's configuration, before the node starts. */
     default NodePlan configure(NodePlan plan) throws IOException {
@@ -14,7 +14,7 @@ public interface Integration {
     }
 
     /**
-     * Starts the integration. The returned object's network join policy is ignored.
+     * Starts the integration and returns its session. The session's own {@code joinPolicy()} is ignored.
      *
      * @param joinPolicy the policy for joining and leaving networks as endpoints are attached and detached
      * @param log receives a log line for each change

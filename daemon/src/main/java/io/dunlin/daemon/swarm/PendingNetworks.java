@@ -11,7 +11,10 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
-/** Waits for configured networks that the swarm does not have yet, and joins each one when it is created. */
+/**
+ * Waits for networks that are in the configuration file but do not exist in the swarm yet. The node joins each network
+ * once it has been created.
+ */
 final class PendingNetworks implements AutoCloseable {
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
 

@@ -19,14 +19,16 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The addresses with which a host joined its swarm. They are stored as {@value #FILE} in the swarm's state directory.
+ * The address settings that a host used to join its swarm. They are stored as {@value #FILE} in the swarm state
+ * directory.
  *
- * @param version the version of the file format
- * @param advertise the address at which other nodes reach this host
- * @param device the interface that had the advertised address, or null if the address is not local, as with NAT
+ * @param version the file format version
+ * @param advertise the address advertised to other nodes
+ * @param device the interface that had the advertised address, or null if the address is not local, for example behind
+ *     NAT
  * @param listen the address to listen on while the node is a manager
  * @param dataPath the local underlay address or interface, or null to use the advertised address
- * @param dataPathPort the UDP port of the data path, or 0 to use the swarm's port
+ * @param dataPathPort the data path's UDP port, or 0 to use the swarm's port
  */
 public record SwarmAddresses(
         int version,
@@ -141,8 +143,8 @@ public record SwarmAddresses(
     }
 
     /**
-     * Returns the manager's listen address. If the stored listen address equals the advertised address, the result
-     * tracks changes to the advertised address.
+     * Returns the manager's listen address. If it was stored with the same IP address as the advertised address, the
+     * current advertised address is substituted.
      */
     HostPort currentListenAddress() {
         HostPort given = HostPort.parse(listen, PORT);

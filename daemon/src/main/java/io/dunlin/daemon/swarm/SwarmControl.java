@@ -7,7 +7,7 @@ import io.dunlin.swarm.assembly.SwarmAgent;
 import java.util.function.BooleanSupplier;
 
 /**
- * The operations of a running swarm node that are available to the control API. Valid until the overlay node stops.
+ * Exposes the operations of a running swarm node to the control API. An instance is valid until the overlay node stops.
  * Thread-safe.
  */
 public final class SwarmControl {
@@ -19,7 +19,7 @@ public final class SwarmControl {
         this.isManager = isManager;
     }
 
-    /** Returns the swarm's networks, services, tasks, secrets and nodes. */
+    /** Returns the API for managing the swarm's networks, services, tasks, secrets and nodes. */
     public Swarm swarm() {
         return swarm;
     }

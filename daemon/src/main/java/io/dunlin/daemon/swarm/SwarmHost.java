@@ -64,8 +64,8 @@ public final class SwarmHost implements AutoCloseable {
     }
 
     /**
-     * Returns the configuration of a node that has no configuration file. It is built from the options given when the
-     * host joined its swarm.
+     * Returns the node configuration to use when there is no configuration file. It is built from the options given
+     * when the host joined its swarm.
      */
     public Optional<NodePlan> plan() {
         return Optional.ofNullable(swarm).map(current -> SwarmPlan.of(name, current));
@@ -76,7 +76,7 @@ public final class SwarmHost implements AutoCloseable {
                 name, directory, addresses.currentListenAddress(), addresses.currentAdvertiseAddress(), log);
     }
 
-    /** Resumes the membership that is stored in the state directory, if there is one. */
+    /** Restores the swarm membership saved in the state directory, if there is one. */
     public synchronized void resume() throws IOException {
         if (SwarmMembership.exists(directory)) {
             SwarmAddresses addresses = SwarmAddresses.read(directory);
@@ -178,7 +178,7 @@ public final class SwarmHost implements AutoCloseable {
         }
         if (hasMoved || haveManagersMoved) {
             // A restart is needed because gossip reads its seeds only at startup.
-            node.restart("its swarm has new addresses");
+            node.restart("the swarm addresses have changed");
         }
     }
 

@@ -23,8 +23,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the daemon's node in a swarm. Gossip, networks and addresses come from the managers, and the corresponding settings of the configuration file are
- * ignored. Thread-safe.
+ * Runs the daemon's node as a swarm member. The managers supply the gossip, network and address settings, so the
+ * corresponding settings in the configuration file are ignored. Thread-safe.
  */
 final class SwarmMode implements ClusterMode {
     private final SwarmMembership membership;

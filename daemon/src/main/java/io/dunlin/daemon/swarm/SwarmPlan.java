@@ -12,8 +12,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Builds the configuration of a swarm node that has no configuration file, using the options given when the host joined
- * the swarm.
+ * Builds a swarm node's configuration when there is no configuration file. The settings come from the options given
+ * when the host joined the swarm.
  */
 final class SwarmPlan {
     private SwarmPlan() {}

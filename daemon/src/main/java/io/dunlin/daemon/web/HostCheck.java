@@ -5,8 +5,9 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Validates the Host header to prevent DNS rebinding. A malicious site can point its own name at this host and then
- * read the responses, but it cannot make the browser send an IP address or localhost as the host.
+ * Validates the Host header to prevent DNS rebinding. In that attack, a malicious site resolves its own domain name to
+ * this host in order to read the responses. The site cannot make the browser send an IP address or localhost in the
+ * Host header, so those values are safe.
  */
 final class HostCheck {
     private static final String LOCALHOST = "localhost";
@@ -16,7 +17,8 @@ final class HostCheck {
     /**
      * Creates the check.
      *
-     * @param configuredHost the host in the server's listen address, which is allowed in addition to localhost and IP addresses
+     * @param configuredHost the host part of the server's listen address. It is allowed in addition to localhost and IP
+     *     addresses
      */
     HostCheck(String configuredHost) {
         this.configuredHost = configuredHost.toLowerCase(Locale.ROOT);

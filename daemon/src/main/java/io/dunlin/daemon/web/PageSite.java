@@ -17,8 +17,8 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * Serves the read-only web UI for {@code run --ui}: a page about the node, and the {@code status} and {@code stats}
- * responses that it displays. Security headers restrict the page to its own scripts and origin, and prevent other sites
+ * Serves the read-only web UI for {@code run --ui}: a node status page, and the {@code status} and {@code stats} data
+ * that the page displays. Security headers restrict the page to its own scripts and origin, and prevent other sites
  * from reading it.
  */
 public final class PageSite implements WebServer.Site {

@@ -20,7 +20,10 @@ public final class WebServer implements AutoCloseable {
     /** The maximum number of concurrent connections, enough for several browsers that open six connections each. */
     static final int MAX_CONNECTIONS = 64;
 
-    /** The maximum length of a header line, in bytes. It allows for cookies that a browser holds for the same host. */
+    /**
+     * The maximum length of a header line, in bytes. The limit is generous because a browser also sends any cookies
+     * that it has stored for the same host.
+     */
     private static final int MAX_LINE_BYTES = 16 << 10;
 
     /** The timeout for a complete request and response. */

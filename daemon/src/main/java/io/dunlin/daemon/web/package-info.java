@@ -1,6 +1,6 @@
 /**
- * The HTTP endpoints for browsers and scrapers: the web UI and metrics. Both get their data from the same control API
- * queries as the commands.
+ * The HTTP endpoints for the web UI and for metrics scraping. Both use the same control API queries as the command
+ * line.
  */
 @NullMarked
 package io.dunlin.daemon.web;

@@ -93,8 +93,8 @@ public final class ContainerDns {
     }
 
     /**
-     * Starts a container's DNS proxy if its network namespace already exists. If this is called while Docker is waiting
-     * for the driver, the proxy starts before the container's process.
+     * Starts a container's DNS proxy if its network namespace already exists. If this is called while Docker is blocked
+     * in a driver call, the proxy starts before the container's process does.
      */
     public void prepare(String path) {
         Sandbox sandbox = sandboxes.get(path);
@@ -207,7 +207,7 @@ public final class ContainerDns {
         }
     }
 
-    /** Stops all proxies. Containers that keep running query Docker's resolver directly again. */
+    /** Stops all DNS proxies. Any containers that are still running revert to querying Docker's resolver directly. */
     public void close() {
         synchronized (this) {
             isClosed = true;

@@ -29,8 +29,8 @@ import java.util.function.LongSupplier;
  */
 final class DnsProxy implements Closeable {
     /**
-     * The proxy's listen address. The port is fixed, so that the connection tracking entries of clients that keep their
-     * socket stay valid across a restart of the node. It lies above Linux's ephemeral port range.
+     * The proxy's listen address. The port is fixed and lies above Linux's ephemeral port range. A fixed port keeps
+     * conntrack entries valid across a node restart, which matters for clients that reuse their socket.
      */
     static final InetSocketAddress ADDRESS = new InetSocketAddress(InetAddress.ofLiteral("127.0.0.12"), 61_053);
 
@@ -38,11 +38,11 @@ final class DnsProxy implements Closeable {
     private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration RETRY_DELAY = Duration.ofMillis(100);
 
-    /** The concurrency limit per container, in semaphore permits. A pending UDP query takes one permit. */
+    /** The concurrency limit per container, in semaphore permits. A pending UDP query holds one permit. */
     private static final int PERMITS = 256;
 
     /**
-     * The number of semaphore permits that a TCP connection takes. This is more than for a UDP query, because DNS
+     * The number of semaphore permits held by one TCP connection. A connection costs more than a UDP query, because DNS
      * messages over TCP may be larger.
      */
     private static final int PERMITS_PER_CONNECTION = 8;
@@ -55,9 +55,9 @@ final class DnsProxy implements Closeable {
     }
 
     /**
-     * The resources shared by all proxies of a node.
+     * The resources shared by all DNS proxies on a node.
      *
-     * @param permits limits the pending queries and connections of all containers together
+     * @param permits limits the total number of pending queries and connections across all containers
      */
     record Shared(Semaphore permits, LongSupplier nanoClock) {}
 
@@ -72,9 +72,9 @@ final class DnsProxy implements Closeable {
     private final PortRedirect redirect;
 
     /**
-     * Starts the proxy, and redirects the container's queries to it.
+     * Starts the proxy, and redirects the container's DNS queries to it.
      *
-     * @param errors receives failures that affect single queries
+     * @param errors receives errors that affect individual queries
      */
     DnsProxy(NetworkNamespace namespace, Names names, Shared shared, Consumer<String> errors) throws IOException {
         this.names = names;
@@ -175,8 +175,8 @@ final class DnsProxy implements Closeable {
     }
 
     /**
-     * Runs an I/O operation on a new virtual thread. Returns false if that would exceed the concurrency limit of the
-     * container or of the node.
+     * Runs an I/O operation on a new virtual thread. Returns false if that would exceed the per-container or per-node
+     * concurrency limit.
      */
     private boolean spawn(int cost, Step step) {
         if (!permits.tryAcquire(cost)) {

@@ -8,8 +8,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * Determines from which network namespace Docker's resolver forwards a container's queries. Queries that leave through
- * the container's interface reach the node without a proxy.
+ * Determines which network namespace Docker's embedded resolver uses to forward a container's DNS queries. Queries
+ * forwarded from the container's own namespace leave through its interface, so they reach the node without a DNS proxy.
  *
  * @param resolvConf the path of the host's resolv.conf
  */

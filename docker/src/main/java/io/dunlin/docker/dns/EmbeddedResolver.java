@@ -17,9 +17,11 @@ import java.util.Arrays;
 import java.util.function.LongSupplier;
 
 /**
- * A client of the DNS server that Docker runs in a container's network namespace. Thread-safe; all methods block.
+ * A client for Docker's embedded DNS server, which listens in a container's network namespace. Thread-safe; all methods
+ * block.
  *
- * @param source the source address for queries, which is exempt from the nftables redirect to the DNS proxy
+ * @param source the source address for queries. Traffic from this address is exempt from the nftables redirect to the
+ *     DNS proxy
  */
 record EmbeddedResolver(NetworkNamespace namespace, InetAddress source, LongSupplier nanoClock) {
     static final InetSocketAddress ADDRESS = new InetSocketAddress(InetAddress.ofLiteral("127.0.0.11"), 53);

@@ -69,8 +69,8 @@ final class Lookup {
     private static Source source(Memory response, Predicate<String> isLocal) {
         return switch (DnsHeader.rcode(response, 0)) {
             case Rcode.NOERROR -> isLocal.test(name(response)) ? Source.DOCKER_FIRST : Source.OVERLAY;
-            // An internal network offers no recursion and returns NXDOMAIN for all unknown names, even those that
-            // Docker knows.
+            // An internal network does not support recursion. It returns NXDOMAIN for every name outside the overlay's
+            // records, even if Docker could resolve the name.
             case Rcode.NXDOMAIN ->
                 (DnsHeader.flags(response, 0) & DnsHeader.RECURSION_AVAILABLE) == 0
                         ? Source.DOCKER_FIRST

@@ -42,8 +42,8 @@ final class Sandbox {
     }
 
     /**
-     * Starts the DNS proxy as soon as the network namespace exists. Docker 27 and older create the namespace after
-     * their last call to the driver. Mounting it raises no inotify event, so the path is polled.
+     * Starts the DNS proxy as soon as the network namespace exists. Docker 27 and older create the namespace only after
+     * the last driver call. Mounting the namespace raises no inotify event, so its path is polled.
      */
     void watch() {
         if (!poll()) {

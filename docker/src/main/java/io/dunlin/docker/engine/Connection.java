@@ -12,8 +12,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * One connection to the Docker daemon, which is closed when its timeout expires. Exception messages include the path of
- * the daemon's socket. Not thread-safe.
+ * A single connection to the Docker daemon. The connection is closed when its timeout expires. Exception messages
+ * include the daemon's socket path. Not thread-safe.
  */
 final class Connection extends InputStream {
     private final Path socket;

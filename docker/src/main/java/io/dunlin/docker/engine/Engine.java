@@ -12,8 +12,8 @@ import java.util.stream.StreamSupport;
 /** Queries the Docker daemon for networks and containers. Thread-safe; all methods block. */
 public record Engine(EngineClient client) {
     /**
-     * The timeout for queries that the daemon answers from memory. While it waits for the driver, the daemon may hold a
-     * lock that the query needs, so the driver must not wait indefinitely.
+     * The timeout for queries that the Docker daemon answers from memory. It prevents a deadlock: while the daemon
+     * waits for the driver, it may hold a lock that the driver's query needs.
      */
     private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(5);
 
@@ -78,8 +78,8 @@ public record Engine(EngineClient client) {
     /**
      * A container that has been started.
      *
-     * @param pid the ID of its first process, or 0 if it has exited
-     * @param aliases its aliases, keyed by network ID
+     * @param pid the PID of the container's main process, or 0 if it has exited
+     * @param aliases the container's network aliases, keyed by network ID
      */
     public record Container(long pid, Map<String, List<String>> aliases) {}
 

@@ -41,7 +41,10 @@ public sealed interface ControlPlane permits StandaloneControlPlane, SwarmContro
             @Nullable String network, ServiceSpec spec, List<PublishedPort> published, @Nullable TaskChange tasks)
             throws IOException;
 
-    /** Changes the published ports of a service, then rolls its tasks back if requested, then changes its tasks. Returns the updated service. */
+    /**
+     * Updates a service and returns the result. The changes are applied in this order: the published ports, the
+     * rollback if requested, and the task settings.
+     */
     ServicesReply.Service updateService(
             @Nullable String network, String name, PublishedChange ports, @Nullable TaskChange tasks, boolean rollback)
             throws IOException;

@@ -48,8 +48,8 @@ public record LocalNetworks(NetworkReconciler reconciler, JoinPolicy joinPolicy)
     /**
      * Adds an endpoint to the desired state, and rolls the change back if attaching the endpoint fails permanently.
      *
-     * @param gateway whether the endpoint reaches external addresses through the node, or null to inherit the network's
-     *     setting
+     * @param gateway whether the endpoint uses the node as its gateway to external addresses, or null to inherit the
+     *     network's setting
      */
     public void attach(String network, EndpointSpec spec, @Nullable Boolean gateway) throws IOException {
         reconciler.applyCommand(
@@ -67,7 +67,7 @@ public record LocalNetworks(NetworkReconciler reconciler, JoinPolicy joinPolicy)
         return attached(network).filter(each -> each.spec().name().equals(name)).findFirst();
     }
 
-    /** Describes the network with the given name, or if the name is null, all networks in order of creation. */
+    /** Describes the network with the given name. If the name is null, describes all networks in creation order. */
     NetworksReply describe(@Nullable String name) {
         return new NetworksReply(desired(name)
                 .flatMap(network -> reconciler.network(network.name()).stream()
@@ -99,8 +99,8 @@ public record LocalNetworks(NetworkReconciler reconciler, JoinPolicy joinPolicy)
     }
 
     /**
-     * Describes the attached endpoints that are not in the desired state, such as those of Docker containers. The
-     * node's internal endpoints, which have no network namespace, are omitted.
+     * Describes the endpoints that are attached but are not in the desired state, such as Docker container endpoints.
+     * The node's internal endpoints, which have no network namespace, are omitted.
      */
     private Stream<EndpointsReply.Endpoint> containers(DesiredNetwork network) {
         Set<String> desired =

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The local load balancer's view of the services in the networks that this node is attached to. */
+/** The services in this node's networks, as seen by the local load balancer. */
 public record LocalServices(OverlayNode node, NetworkReconciler reconciler) {
     /**
      * Returns the network with the given name, or the node's only network if the name is null.
@@ -72,8 +72,8 @@ public record LocalServices(OverlayNode node, NetworkReconciler reconciler) {
     }
 
     /**
-     * Replaces each published port that has no fixed host port with the host ports that this node has assigned to it,
-     * one per backend.
+     * Resolves dynamically assigned host ports. Each published port without a fixed host port is replaced by the host
+     * ports that this node has assigned, one per backend.
      */
     List<PublishedPort> withAssignedPorts(String network, String service, List<PublishedPort> published) {
         return published.stream()

@@ -57,7 +57,9 @@ public record StandaloneControlPlane(
         return localServices.describe(localServices.network(network), name);
     }
 
-    /** Creates a service, or starts announcing an identical one that another node has created. */
+    /**
+     * Creates a service. If another node has already created an identical service, this node starts announcing it too.
+     */
     @Override
     public ServicesReply.Service createService(
             @Nullable String network, ServiceSpec spec, List<PublishedPort> published, @Nullable TaskChange tasks)

@@ -1,4 +1,7 @@
-/** The networks and services that control requests act on: those of the node itself, or those of its swarm. */
+/**
+ * The control plane behind the control API. It manages networks and services, either locally on a standalone node or
+ * through the swarm managers.
+ */
 @NullMarked
 package io.dunlin.daemon.handlers.plane;
 
