@@ -1,5 +1,5 @@
 /**
- * A node's metrics: {@link io.dunlin.metrics.Exposition} renders them as text for Prometheus, and
+ * Exports a node's metrics. {@link io.dunlin.metrics.Exposition} renders them in the Prometheus text format, and
  * {@link io.dunlin.metrics.DunlinMetrics} binds them to Micrometer.
  */
 @SuppressWarnings({"requires-automatic", "requires-transitive-automatic"}) // Micrometer is an automatic module

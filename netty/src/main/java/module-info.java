@@ -1,6 +1,6 @@
 /**
- * Netty channels over an endpoint's TCP stack: {@link io.dunlin.netty.OverlaySocketChannel} connects, and
- * {@link io.dunlin.netty.OverlayServerSocketChannel} listens.
+ * Provides Netty channels on top of an endpoint's TCP stack. Use {@link io.dunlin.netty.OverlaySocketChannel} for
+ * clients and {@link io.dunlin.netty.OverlayServerSocketChannel} for servers.
  */
 module io.dunlin.netty {
     requires transitive io.dunlin.tcp;

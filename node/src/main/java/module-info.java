@@ -1,5 +1,5 @@
 /** Embeds an overlay node in an application. Start with {@link io.dunlin.node.OverlayNode}. */
-@SuppressWarnings("module") // the qualified exports name modules that are compiled later
+@SuppressWarnings("module") // the qualified exports refer to modules that are compiled after this one
 module io.dunlin.node {
     requires transitive io.dunlin.gossip;
     requires transitive io.dunlin.ipam;

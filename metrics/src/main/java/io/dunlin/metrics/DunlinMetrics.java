@@ -23,12 +23,12 @@ import java.util.function.LongSupplier;
  * <p>Every meter has the tag {@code node}. In a Prometheus registry, the meters have the same names as in
  * {@link Exposition}.
  *
- * <p>Values are cached for one second. The first read after that queries the node, and adds or removes meters for
- * networks and services. A new network therefore appears in the second scrape after its creation.
+ * <p>Values are cached for one second. The first read after the cache expires queries the node, and adds or removes
+ * meters for networks and services. A new network therefore appears in the second scrape after its creation.
  *
- * <p>Close this object together with the node if the application keeps running, especially if it starts another node
- * with the same name. Registries keep a meter until it is removed, and do not accept a second one with the same name
- * and tags.
+ * <p>If the application outlives the node, close this binder when closing the node. This is especially important before
+ * starting another node with the same name: a registry keeps each meter until it is removed, and does not accept a
+ * second meter with the same name and tags.
  */
 public final class DunlinMetrics implements MeterBinder, AutoCloseable {
     /**
@@ -115,9 +115,9 @@ public final class DunlinMetrics implements MeterBinder, AutoCloseable {
     }
 
     /**
-     * Registers a time series with a Micrometer registry. Micrometer holds a meter's state object only weakly, but its
-     * value function strongly. The function therefore captures this binder, which keeps the binder from being
-     * garbage-collected while its meters are registered.
+     * Registers a time series with a Micrometer registry. Micrometer keeps a weak reference to a meter's state object,
+     * but a strong reference to its value function. The function therefore captures this binder, so that the binder is
+     * not garbage-collected while its meters are registered.
      */
     private io.micrometer.core.instrument.Meter register(Series series, MeterRegistry registry) {
         Meter<NodeSnapshot> meter = series.meter();
@@ -137,7 +137,7 @@ public final class DunlinMetrics implements MeterBinder, AutoCloseable {
                 .register(registry);
     }
 
-    /** Converts a name to Micrometer's dotted convention. */
+    /** Converts a metric name to Micrometer's dot-separated naming convention. */
     private static String dotted(String name) {
         return name.replace('_', '.');
     }

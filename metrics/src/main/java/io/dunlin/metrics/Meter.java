@@ -33,7 +33,7 @@ record Meter<T>(String name, Kind kind, String unit, String help, List<String> l
             return text;
         }
 
-        /** Returns the suffix of the series names. */
+        /** Returns the suffix that this metric type appends to a series name, such as {@code _total}. */
         String suffix() {
             return suffix;
         }

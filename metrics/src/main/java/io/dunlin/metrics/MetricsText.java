@@ -17,8 +17,8 @@ final class MetricsText {
     }
 
     /**
-     * Returns a sink for a metric's values. Its metadata is written with the first value, so a metric without values is
-     * omitted.
+     * Returns a sink for a metric's values. The metric's metadata lines are written together with its first value, so a
+     * metric without values is omitted entirely.
      */
     Meter.Series begin(Meter<?> meter) {
         return new Meter.Series() {
@@ -76,7 +76,7 @@ final class MetricsText {
         }
     }
 
-    /** Appends a value, omitting the fraction of a whole number for readability. */
+    /** Appends a sample value. For readability, integers are written without a decimal point. */
     private void append(double value) {
         long whole = (long) value;
         if (whole == value && whole != Long.MAX_VALUE) {

@@ -23,9 +23,9 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
 /**
- * The definitions of all node metrics. Series are labelled by network, service, state or reason, never by endpoint, so
- * their cardinality depends on the configuration and not on the load. Series for all values of a state or reason label
- * are exported from startup, initially as 0, so that monitoring systems see their first increase.
+ * Defines all node metrics. Series are labelled by network, service, state or reason, but never by endpoint, so their
+ * cardinality depends on the configuration and not on the load. Every state and reason has a series from startup,
+ * initialized to 0, so that monitoring systems can detect the first increase.
  */
 final class NodeMeters {
     private static final List<String> NONE = List.of();
@@ -61,7 +61,7 @@ final class NodeMeters {
                 Meter.gauge(
                         "dunlin_awaited",
                         "",
-                        "Prerequisites (peer state, encryption keys) that the node still needs before it can reach its peers.",
+                        "Unmet prerequisites for reaching peers, such as peer state or encryption keys.",
                         NONE,
                         (snapshot, series) ->
                                 series.add(snapshot.node().waitsFor().size())),
@@ -129,7 +129,7 @@ final class NodeMeters {
         meters.add(Meter.counter(
                 "dunlin_dropped_packets",
                 "",
-                "Packets that were not forwarded.",
+                "Packets dropped instead of being forwarded, by reason.",
                 List.of("reason"),
                 (snapshot, series) -> {
                     for (DropReason reason : DropReason.values()) {
@@ -167,7 +167,7 @@ final class NodeMeters {
                 Meter.gauge(
                         "dunlin_peer_paths",
                         "",
-                        "Other nodes, by the state of the data path to them: whether packets get through in both directions.",
+                        "Peer nodes, by data path state (whether packets get through in both directions).",
                         List.of("state"),
                         (snapshot, series) -> addAll(
                                 PeerPath.State.values(),
@@ -184,7 +184,7 @@ final class NodeMeters {
                 Meter.counter(
                         "dunlin_refused_records",
                         "",
-                        "Gossip records from other nodes that this node rejected.",
+                        "Gossip records received from peers and rejected, by reason.",
                         List.of("reason"),
                         (snapshot, series) -> snapshot.cluster().ifPresent(cluster -> {
                             for (ClusterStats.Refusal reason : ClusterStats.Refusal.values()) {
@@ -198,29 +198,21 @@ final class NodeMeters {
                 Meter.gauge(
                         "dunlin_network_endpoints",
                         "",
-                        "Endpoints on this node (here), on other nodes (elsewhere), and statically configured (by-hand).",
+                        "Endpoints, by location: local (here), on other nodes (elsewhere) or statically configured (by-hand).",
                         List.of("network", "place"),
                         (snapshot, series) -> snapshot.networks().forEach(network -> {
                             series.add(network.localEndpoints(), network.name(), "here");
                             series.add(network.peerEndpoints(), network.name(), "elsewhere");
                             series.add(network.staticEndpoints(), network.name(), "by-hand");
                         })),
-                traffic("sent_packets", "", "Packets that this node's workloads sent.", Traffic::sentPackets),
-                traffic("sent_bytes", "bytes", "Bytes that this node's workloads sent.", Traffic::sentBytes),
-                traffic(
-                        "received_packets",
-                        "",
-                        "Packets that this node's workloads received.",
-                        Traffic::receivedPackets),
-                traffic(
-                        "received_bytes",
-                        "bytes",
-                        "Bytes that this node's workloads received.",
-                        Traffic::receivedBytes),
+                traffic("sent_packets", "", "Packets sent by this node's workloads.", Traffic::sentPackets),
+                traffic("sent_bytes", "bytes", "Bytes sent by this node's workloads.", Traffic::sentBytes),
+                traffic("received_packets", "", "Packets received by this node's workloads.", Traffic::receivedPackets),
+                traffic("received_bytes", "bytes", "Bytes received by this node's workloads.", Traffic::receivedBytes),
                 Meter.gauge(
                         "dunlin_network_addresses",
                         "",
-                        "Addresses in the subnets from which this node allocates.",
+                        "IP addresses in this node's allocation subnets, by state.",
                         List.of("network", "subnet", "state"),
                         (snapshot, series) ->
                                 snapshot.pools().networks().forEach(network -> addresses(network, series))));
@@ -245,7 +237,9 @@ final class NodeMeters {
         }
     }
 
-    /** Converts an unsigned count. IPv6 subnets have more addresses than a signed long can hold. */
+    /**
+     * Converts an unsigned 64-bit count to a double. The address count of an IPv6 subnet can overflow a signed long.
+     */
     private static double unsigned(long count) {
         return count >= 0 ? count : 0x1p64 + count;
     }
@@ -323,8 +317,8 @@ final class NodeMeters {
     }
 
     /**
-     * Adds one time series per enum constant, whose value is the number of list elements in that state. States that do
-     * not occur are reported as 0.
+     * Counts the list elements by state, and adds one time series per state. States that do not occur are reported as
+     * 0.
      */
     private static <S extends Enum<S>, T> void addAll(
             S[] states, List<T> items, Function<T, S> stateOf, Meter.Series series) {
@@ -334,7 +328,7 @@ final class NodeMeters {
         }
     }
 
-    /** Converts an enum constant to a label value in lowercase with hyphens, as the command line displays it. */
+    /** Converts an enum constant to a lowercase, hyphenated label value, which matches the CLI output. */
     private static String labelValue(Enum<?> value) {
         return value.name().toLowerCase(Locale.ROOT).replace('_', '-');
     }

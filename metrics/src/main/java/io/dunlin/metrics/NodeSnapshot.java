@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A snapshot of everything that the node metrics need, taken once per scrape. Per-endpoint data is aggregated here, so
- * that a cluster with thousands of endpoints needs only one pass.
+ * A snapshot of the node state from which metrics are computed, taken once per scrape. Per-endpoint data is aggregated
+ * here, so that the endpoints, which may number in the thousands, are iterated only once.
  *
  * @param nowMillis the time of the snapshot, in milliseconds since the epoch
  */

@@ -9,13 +9,16 @@ import java.util.List;
 import java.util.function.ToLongFunction;
 
 /**
- * Process and JVM metrics, mostly named as in the Prometheus and Micrometer client libraries. They are not bound to
- * Micrometer, which has its own binders for them.
+ * Defines the process and JVM metrics. Most names follow the Prometheus and Micrometer client libraries. These metrics
+ * are not bound to Micrometer, which provides its own binders for them.
  */
 final class ProcessMeters {
     private static final List<String> NONE = List.of();
 
-    /** A placeholder source. These metrics are read directly from the platform MXBeans. */
+    /**
+     * A placeholder for the source argument of the metric readers. The readers ignore it and query the platform MXBeans
+     * directly.
+     */
     static final Object SOURCE = new Object();
 
     static final List<Meter<Object>> ALL = List.of(
@@ -54,7 +57,7 @@ final class ProcessMeters {
                     "process_cpu_seconds",
                     Meter.Kind.COUNTER,
                     "seconds",
-                    "CPU time of the process.",
+                    "Total CPU time used by the process.",
                     system -> system.getProcessCpuTime() / 1e9),
             system(
                     "process_open_fds",

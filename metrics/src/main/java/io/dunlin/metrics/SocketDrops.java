@@ -12,8 +12,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Reads the number of datagrams that Linux dropped because a UDP socket's buffer was full. These never reach the data
- * path, so the node's own counters miss them. The kernel reports them in the last column of {@code /proc/net/udp}.
+ * Reads the number of datagrams that Linux dropped because a UDP socket's buffer was full. These datagrams never reach
+ * the data path, so the node's own counters do not include them. The kernel reports the count in the last column of
+ * {@code /proc/net/udp}.
  */
 final class SocketDrops {
     private static final Pattern WHITESPACE = Pattern.compile("\\s+");
@@ -22,8 +23,8 @@ final class SocketDrops {
     private SocketDrops() {}
 
     /**
-     * Returns the total drops of all sockets bound to an address and port. Returns empty if the system does not report
-     * them, or the sockets are in another network namespace than the process.
+     * Returns the total drop count for all sockets bound to the given address and port. The result is empty if the
+     * operating system does not report drops, or if the sockets are outside the process's network namespace.
      */
     static OptionalLong of(IpAddress address, int port) {
         try (Stream<String> lines = Files.lines(Path.of("/proc/self/net/" + (address.isIpv4() ? "udp" : "udp6")))) {

@@ -1,4 +1,4 @@
-/** A node's metrics for monitoring systems. {@code NodeMeters} defines all of them. */
+/** Exports a node's metrics to monitoring systems. The node metrics are defined in {@code NodeMeters}. */
 @NullMarked
 package io.dunlin.metrics;
 

@@ -17,8 +17,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A channel's connection attempt, including name resolution, which counts toward the connect timeout. Confined to the
- * channel's event loop.
+ * A channel's pending connection attempt. The attempt includes name resolution, so resolution time counts toward the
+ * connect timeout. Confined to the channel's event loop.
  */
 final class ConnectAttempt {
     private final Channel channel;
@@ -81,8 +81,8 @@ final class ConnectAttempt {
     }
 
     /**
-     * Schedules a check that fails the connection attempt if it is still pending and the destination address is not
-     * assigned to any endpoint. The check may block, so it runs outside the event loop.
+     * Schedules a delayed reachability check. If the connection attempt is still pending by then and no endpoint has
+     * the destination address, the attempt fails. The check may block, so it runs outside the event loop.
      */
     void watchNeighbor(SocketHost host, InetSocketAddress address, Consumer<Throwable> onFailure) {
         Promise<Boolean> assigned = channel.eventLoop().newPromise();
@@ -106,7 +106,7 @@ final class ConnectAttempt {
                         TimeUnit.NANOSECONDS);
     }
 
-    /** Completes the attempt. Returns false if the application has already cancelled it. */
+    /** Marks the connection attempt as successful. Returns false if the application has already cancelled it. */
     boolean succeed() {
         cancelTimers();
         return promise.trySuccess();

@@ -49,10 +49,10 @@ final class LockedConnection implements WritableByteChannel {
     }
 
     /**
-     * Starts connecting.
+     * Initiates a TCP connection without waiting for the handshake.
      *
-     * @param local the local address, or null for any address and port
-     * @param listener the callback described at {@link #setChangeListener}
+     * @param local the local address to bind, or null for any address and port
+     * @param listener the state change callback; see {@link #setChangeListener}
      */
     static LockedConnection connect(
             SocketHost host,
@@ -77,8 +77,8 @@ final class LockedConnection implements WritableByteChannel {
     }
 
     /**
-     * Sets the callback that is invoked, with the socket stack's lock held, whenever the event loop should call
-     * {@link #refresh}.
+     * Sets the state change callback, which signals that the event loop should call {@link #refresh}. The callback is
+     * invoked with the socket stack's lock held.
      */
     void setChangeListener(Runnable listener) {
         runLocked(() -> tcp.onChange(() -> {
@@ -121,8 +121,8 @@ final class LockedConnection implements WritableByteChannel {
     // ------------------------------------------------------------------ state
 
     /**
-     * Refreshes the cached connection state. Notifications are edge-triggered, so the caller must handle every
-     * condition that it finds.
+     * Refreshes the cached connection state. Notifications are edge-triggered, so the caller must handle all pending
+     * conditions after each refresh.
      */
     void refresh() {
         runLocked(() -> {
@@ -137,14 +137,17 @@ final class LockedConnection implements WritableByteChannel {
         return isConnected;
     }
 
-    /** Returns whether {@link #read} has a result: data, end of stream or a failure. */
+    /**
+     * Returns whether the connection is readable, meaning that {@link #read} would return data, signal end of stream or
+     * throw.
+     */
     boolean hasInput() {
         return hasInput;
     }
 
     /**
-     * Returns whether the send buffer has enough free space to resume writing, or {@link #write} would report a
-     * failure.
+     * Returns whether the connection is writable. This is true if the send buffer has enough free space to resume
+     * writing, or if {@link #write} would throw because the connection has failed.
      */
     boolean isWritable() {
         return isWritable;
@@ -183,7 +186,9 @@ final class LockedConnection implements WritableByteChannel {
         return (int) write(new ByteBuffer[] {from}, 1);
     }
 
-    /** Writes as many bytes of several buffers as fit in the send buffer, and transmits them together. */
+    /**
+     * Performs a gathering write. Copies as many bytes as fit into the send buffer, and then transmits them together.
+     */
     long write(ByteBuffer[] from, int count) throws IOException {
         long transferred = host.withTcp(_ -> {
             long bytes = 0;

@@ -8,7 +8,7 @@ import io.netty.channel.IoRegistration;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** A channel's registration with an event loop that runs an {@link OverlayIoHandler}. Thread-safe. */
+/** Tracks a channel's registration with its event loop, which must use an {@link OverlayIoHandler}. Thread-safe. */
 final class LoopRegistration {
     /** The current registration, or null if the channel is not registered. */
     private volatile @Nullable IoRegistration registration;

@@ -14,8 +14,8 @@ import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * A stub socket implementation that only stores options. Netty's default channel configuration stores its options in a
- * {@link Socket}, so this stub allows that configuration class to be reused without opening a kernel socket.
+ * A stub socket implementation that only stores socket options. Netty's default channel configuration class keeps its
+ * options in a {@link Socket}. This stub makes it possible to reuse that class without opening a kernel socket.
  */
 final class OptionsOnlySocket extends SocketImpl {
     private static final int BUFFER = 1 << 17;

@@ -7,8 +7,8 @@ import io.netty.channel.IoOps;
 /** The handle through which this package's channels register with an {@link OverlayIoHandler}. */
 interface OverlayIoHandle extends IoHandle {
     /**
-     * The event that makes a channel check its TCP state, either because the state changed or because the channel
-     * requested a check. The event carries no details.
+     * The I/O event that prompts a channel to check its TCP state. It is fired when the state changes or when the
+     * channel requests a check, and carries no payload.
      */
     enum Change implements IoOps, IoEvent {
         ANY

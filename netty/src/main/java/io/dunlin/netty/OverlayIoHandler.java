@@ -36,7 +36,7 @@ public final class OverlayIoHandler implements IoHandler {
     /** The registered channels. Confined to the event loop, as is {@link #round}. */
     private final Set<Registration> registrations = new HashSet<>();
 
-    /** The channels with a pending event. Any thread adds to the queue, and the event loop drains it. */
+    /** The channels with a pending event. Any thread may add to this queue, but only the event loop drains it. */
     private final Queue<Registration> changed = new ConcurrentLinkedQueue<>();
 
     /**
@@ -53,8 +53,8 @@ public final class OverlayIoHandler implements IoHandler {
     }
 
     /**
-     * Returns a handler factory for an event loop group whose channels connect and listen through the given socket
-     * stack.
+     * Returns an I/O handler factory for creating an event loop group. The group's channels connect and listen through
+     * the given socket stack.
      */
     public static IoHandlerFactory newFactory(SocketHost host) {
         return loop -> new OverlayIoHandler(host, loop);
@@ -80,8 +80,8 @@ public final class OverlayIoHandler implements IoHandler {
     }
 
     /**
-     * Delivers at most one event to each channel whose state has changed. If a channel changes again, its next event is
-     * delivered after the event loop has run its pending tasks.
+     * Delivers at most one event to each channel whose state has changed. If a channel's state changes again in the
+     * meantime, that event is deferred until the event loop has run its pending tasks.
      */
     private int handleChanged() {
         round++;

@@ -21,9 +21,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A server channel that listens on a TCP port of an endpoint, for event loops with an {@link OverlayIoHandler}. It
- * behaves like Netty's {@code NioServerSocketChannel}. It can be bound to one of the endpoint's addresses or to all of
- * them.
+ * A server channel that listens on an overlay endpoint's TCP port. It requires an event loop that uses an
+ * {@link OverlayIoHandler}, and behaves like Netty's {@code NioServerSocketChannel}. It can be bound to one of the
+ * endpoint's addresses or to all of them.
  */
 public final class OverlayServerSocketChannel extends AbstractServerChannel implements ServerSocketChannel {
     /** An open TCP listener, together with its socket stack and bound address. */

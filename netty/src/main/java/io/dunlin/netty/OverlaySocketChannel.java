@@ -34,11 +34,11 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A TCP connection on the overlay, for event loops with an {@link OverlayIoHandler}. It behaves like Netty's
- * {@code NioSocketChannel}.
+ * A channel for a TCP connection on the overlay network. It requires an event loop that uses an
+ * {@link OverlayIoHandler}, and behaves like Netty's {@code NioSocketChannel}.
  *
- * <p>Unresolved addresses are resolved through the overlay's DNS without blocking the event loop. Call
- * {@code disableResolver()} on the bootstrap, which would otherwise try the host's resolver first.
+ * <p>Host names are resolved through the overlay's DNS without blocking the event loop. Call {@code disableResolver()}
+ * on the bootstrap; otherwise Netty tries the host's resolver first.
  *
  * <p>The options {@code SO_SNDBUF}, {@code SO_RCVBUF}, {@code IP_TOS} and {@code SO_REUSEADDR} are stored but have no
  * effect.
@@ -51,7 +51,7 @@ public final class OverlaySocketChannel extends AbstractChannel implements Socke
     private final SocketChannelConfig config;
     private final LoopRegistration loopRegistration = new LoopRegistration();
 
-    /** The connection, or null until connecting starts. Written by the event loop. */
+    /** The TCP connection, or null until one is initiated. Written by the event loop. */
     private volatile @Nullable LockedConnection connection;
 
     private volatile boolean isConnected;
@@ -215,7 +215,7 @@ public final class OverlaySocketChannel extends AbstractChannel implements Socke
         }
     }
 
-    /** Returns whether a read has a result: data, end of stream or a failure. */
+    /** Returns whether the channel is readable, meaning that a read would yield data, end of stream or an error. */
     private boolean hasInput(LockedConnection current) {
         return isInputShutdown ? config.isAllowHalfClosure() && !isEofReported : current.hasInput();
     }
@@ -390,7 +390,10 @@ public final class OverlaySocketChannel extends AbstractChannel implements Socke
             }
         }
 
-        /** Moves a blocking close (positive SO_LINGER) off the event loop. */
+        /**
+         * Returns an executor that closes the channel outside the event loop if closing would block (positive
+         * SO_LINGER), or null otherwise.
+         */
         @Override
         protected @Nullable Executor prepareToClose() {
             return isActive() && config.getSoLinger() > 0 ? Thread::startVirtualThread : null;

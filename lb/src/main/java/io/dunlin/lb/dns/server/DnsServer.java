@@ -24,8 +24,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A DNS server for one network that listens on a host address, over UDP and TCP. One platform thread processes
- * datagrams sequentially. Each TCP connection has a virtual thread, which answers its queries in order (RFC 7766).
+ * A DNS server that serves one overlay network's names. It listens on a host address, over UDP and TCP. One platform
+ * thread processes datagrams sequentially. Each TCP connection has a virtual thread, which answers its queries in order
+ * (RFC 7766).
  */
 public final class DnsServer implements AutoCloseable {
     /**
@@ -121,7 +122,7 @@ public final class DnsServer implements AutoCloseable {
             } catch (AsynchronousCloseException e) {
                 return;
             } catch (IOException e) {
-                // The failure affects only one datagram, whose response could not be sent.
+                // Sending one response failed. Other queries are not affected, so keep serving.
             }
         }
     }

@@ -1,6 +1,6 @@
 /**
- * A socket-based DNS server for a network's names, for clients that have no endpoint in the network and for tests with
- * third-party programs.
+ * A DNS server that serves an overlay network's names over kernel sockets. It is intended for clients that have no
+ * endpoint in the network, and for tests with third-party programs.
  */
 @NullMarked
 package io.dunlin.lb.dns.server;

@@ -8,9 +8,9 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Caches upstream responses by question. Entries are retained for a day after they expire, to be served stale if no
- * server responds (RFC 8767). When the cache is full, rarely used entries are evicted first, so a flood of unique names
- * does not displace popular ones. Thread-safe, and starts no threads.
+ * Caches upstream DNS responses, keyed by question. Expired entries are retained for a day, so that they can be served
+ * stale if no server responds (RFC 8767). When the cache is full, rarely used entries are evicted first, so a flood of
+ * unique names does not displace popular ones. Thread-safe, and starts no threads.
  */
 final class AnswerCache {
     /** The maximum total size of the entries in bytes, which is enough for about ten thousand names. */

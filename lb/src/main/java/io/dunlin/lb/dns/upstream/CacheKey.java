@@ -8,8 +8,9 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The parts of a query that determine its response: the name ignoring case (RFC 4343), the type, the class, the header
- * flags RD, AD (RFC 6840 section 5.7) and CD (RFC 4035), and the EDNS flag DO (RFC 3225).
+ * The DNS cache key, which consists of the parts of a query that determine its response. These are the case-insensitive
+ * name (RFC 4343), the type, the class and four flags: the header flags RD, AD (RFC 6840 section 5.7) and CD (RFC
+ * 4035), and the EDNS flag DO (RFC 3225).
  */
 final class CacheKey {
     private static final int AUTHENTIC_DATA = 0x0020;
@@ -28,7 +29,7 @@ final class CacheKey {
         this.hash = Arrays.hashCode(bytes);
     }
 
-    /** Returns the key of a query, or null if its response is specific to the client or otherwise not cacheable. */
+    /** Returns the cache key for a query, or null if the response would be client-specific or otherwise uncacheable. */
     static @Nullable CacheKey of(byte[] query) {
         int end = new Records(query).end();
         if (end <= DnsHeader.LENGTH || end > query.length) {
@@ -44,7 +45,8 @@ final class CacheKey {
         }
         byte[] bytes = Arrays.copyOfRange(query, DnsHeader.LENGTH, end + 2);
         int name = bytes.length - 6;
-        // Convert to lower case. Label length bytes are unaffected, because they are below any ASCII letter.
+        // Convert the name to lowercase. Label length bytes are unaffected, because their values are lower than any
+        // ASCII letter.
         for (int i = 0; i < name; i++) {
             bytes[i] = bytes[i] >= 'A' && bytes[i] <= 'Z' ? (byte) (bytes[i] | 0x20) : bytes[i];
         }

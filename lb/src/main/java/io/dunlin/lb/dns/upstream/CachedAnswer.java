@@ -12,8 +12,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A cached upstream response. It is fresh for the lowest TTL of its records, or for the time given by its SOA record if
- * it is negative (RFC 2308 section 5). Thread-safe.
+ * A cached upstream DNS response. It expires after the lowest TTL among its records. A negative response takes its TTL
+ * from the SOA record (RFC 2308 section 5). Thread-safe.
  */
 final class CachedAnswer {
     private static final int CNAME = 5;
@@ -29,7 +29,7 @@ final class CachedAnswer {
     private static final int MAX_SECONDS = 86_400;
     /** The TTL cap for negative responses. RFC 2308 section 5 reports that one to three hours work well. */
     private static final int MAX_NEGATIVE_SECONDS = 10_800;
-    /** The TTL of records that are served stale (RFC 8767 section 4). */
+    /** The TTL, in seconds, that is set on the records of a stale response (RFC 8767 section 4). */
     private static final int STALE_SECONDS = 30;
 
     private static final long NANOS = 1_000_000_000L;
@@ -105,8 +105,8 @@ final class CachedAnswer {
     }
 
     /**
-     * Counts a cache hit, and returns whether the entry should be prefetched because it is popular and in the last
-     * tenth of its TTL.
+     * Records a cache hit, and returns whether the entry should be prefetched. An entry is prefetched if it has at
+     * least {@code minHits} hits and at most 10% of its TTL remains.
      */
     boolean isWorthRefreshing(int minHits, long nowNanos) {
         return hits.incrementAndGet() >= minHits && nowNanos - sinceNanos >= seconds * (NANOS - NANOS / 10);
@@ -122,10 +122,10 @@ final class CachedAnswer {
     }
 
     /**
-     * Builds the response to a query with the same question. It has the query's ID and letter case, an OPT record if
-     * the query has one, and the remaining TTL of each record.
+     * Builds a response to the query from this cache entry. The response echoes the query's ID and the letter case of
+     * its name, and reports each record's remaining TTL. It includes an OPT record if the query does.
      *
-     * @param isStream whether the query came over TCP, so that no UDP size limit applies
+     * @param isStream whether the query arrived over TCP, in which case no UDP size limit applies
      */
     byte[] answer(byte[] query, boolean isStream, long nowNanos) {
         boolean hasEdns = Edns.isPresent(query);

@@ -30,8 +30,8 @@ final class CachingResolver {
     static final long STALE_TIMEOUT_NANOS = 1_800_000_000L;
 
     /**
-     * After all upstream servers have failed, the period during which stale responses are served without waiting for
-     * the servers. Also the minimum interval between refreshes of a cache entry (RFC 8767 section 5).
+     * The failure recheck interval (RFC 8767 section 5). After all upstream servers have failed, stale responses are
+     * served immediately for this long. This is also the minimum interval between refreshes of a cache entry.
      */
     static final long RECHECK_NANOS = 30_000_000_000L;
 
@@ -41,7 +41,7 @@ final class CachingResolver {
     /** The minimum number of cache hits for an entry to be refreshed before it expires. */
     static final int PREFETCH_MIN_HITS = 3;
 
-    /** Runs a task on a thread that may block, or discards it if too many tasks are in flight. */
+    /** An executor for background tasks that may block. It discards a task if too many are already in flight. */
     interface Background {
         void run(Runnable task);
     }
@@ -55,7 +55,9 @@ final class CachingResolver {
     private final Background background;
     private final LongSupplier nanoClock;
     private final AnswerCache cache;
-    /** The upstream queries in flight. Each future completes with whether a server responded. */
+    /**
+     * The upstream queries in flight. Each future completes with true if a server responded, and with false otherwise.
+     */
     private final Map<InFlightKey, CompletableFuture<Boolean>> inFlight = new ConcurrentHashMap<>();
 
     private volatile Upstream last = new Upstream(List.of(), List.of());
@@ -115,8 +117,8 @@ final class CachingResolver {
             if (answer != null) {
                 return answer.answer(query, isStream, nanoClock.getAsLong());
             }
-            // The concurrent identical query left no cached response, so query the servers again unless that query got
-            // no response.
+            // The identical query that this thread waited for left nothing in the cache. If it received a response,
+            // query the servers again; otherwise fail too.
             return isAnswered ? search.resolve(query, isStream, Long.MAX_VALUE) : null;
         }
         byte[] answer = null;
@@ -137,7 +139,7 @@ final class CachingResolver {
             return answer;
         }
         long now = nanoClock.getAsLong();
-        // The servers may only be slow, so keep trying in the background.
+        // The servers may just be slow, so retry the query in the background.
         if (answer == null && old.beginRefresh(RECHECK_NANOS, now)) {
             background.run(() -> refresh(question, query, isStream));
         }

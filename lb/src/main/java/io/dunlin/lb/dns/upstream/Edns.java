@@ -7,15 +7,16 @@ import io.dunlin.vxlan.wire.Memory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads and edits the EDNS OPT record, with which a client and a server advertise capabilities beyond RFC 1035 (RFC
- * 6891).
+ * Reads and modifies the EDNS OPT record of a DNS message (RFC 6891). Clients and servers use this record to advertise
+ * support for extensions to RFC 1035.
  */
 final class Edns {
     /** The maximum size of a UDP response without EDNS, in bytes. */
     static final int MIN_UDP_SIZE = 512;
 
     /**
-     * The largest UDP response accepted, in bytes, which is the starting value that RFC 6891 section 6.2.5 recommends.
+     * The maximum accepted size of a UDP response, in bytes. RFC 6891 section 6.2.5 recommends this value as a starting
+     * point.
      */
     static final int MAX_UDP_SIZE = 4096;
 
@@ -47,7 +48,7 @@ final class Edns {
         return edns == null ? MIN_UDP_SIZE : Math.clamp(edns.recordClass(), MIN_UDP_SIZE, MAX_UDP_SIZE);
     }
 
-    /** Caps the UDP payload size that the query advertises at 4,096 bytes. */
+    /** Limits the query's advertised UDP payload size to 4,096 bytes. */
     static void limitUdpSize(byte[] query) {
         Records edns = find(query);
         if (edns != null && edns.recordClass() > MAX_UDP_SIZE) {
@@ -61,7 +62,9 @@ final class Edns {
         return edns != null && (Memory.of(query).u16(edns.ttlAt() + 2) & DNSSEC_OK) != 0;
     }
 
-    /** Returns whether the query has a Client Subnet option, so that the response may differ between clients. */
+    /**
+     * Returns whether the query has an EDNS Client Subnet option. If it does, the response may differ between clients.
+     */
     static boolean hasClientSubnet(byte[] query) {
         Records edns = find(query);
         if (edns == null) {

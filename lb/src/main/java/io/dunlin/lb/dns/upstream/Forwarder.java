@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Forwarder implements AutoCloseable {
     /**
-     * The client key used for background cache refreshes, so that they are subject to the per-client concurrency limit.
+     * The client key for background cache refreshes. All refreshes count as one client, so the per-client concurrency
+     * limit applies to them.
      */
     private static final Object BACKGROUND_CLIENT = new Object();
 
@@ -34,7 +35,8 @@ public final class Forwarder implements AutoCloseable {
     }
 
     /**
-     * Creates a forwarder that retries unresolved single-label names in the given search domains.
+     * Creates a forwarder with search domains. If a single-label name does not resolve, it is retried with each search
+     * domain appended.
      *
      * @param search supplies the current search domains, in order
      */
@@ -73,12 +75,13 @@ public final class Forwarder implements AutoCloseable {
     }
 
     /**
-     * Resolves a query asynchronously. If the query is accepted, the callback is always invoked on another thread, with
-     * null if no server responded.
+     * Resolves a query asynchronously. If the query is accepted, the callback is guaranteed to be invoked, on another
+     * thread. It receives the response, or null if no server responded.
      *
      * @param asker identifies the client, such as an endpoint or an address, for the per-client limit
-     * @param isStream whether the query came over TCP
-     * @return false if a limit is reached or the forwarder is closed; the callback is then not invoked
+     * @param isStream whether the query arrived over TCP
+     * @return false if a concurrency limit is reached or the forwarder is closed, in which case the callback is not
+     *     invoked
      */
     public boolean forward(Object asker, byte[] query, boolean isStream, Consumer<byte @Nullable []> answered) {
         if (!tryAcquire(asker)) {
@@ -123,7 +126,10 @@ public final class Forwarder implements AutoCloseable {
         return inFlight.get();
     }
 
-    /** Closes the forwarder. Queries in flight are aborted, and their callbacks are invoked as for a failure. */
+    /**
+     * Closes the forwarder. Queries in flight are aborted, and their callbacks are invoked as if the queries had
+     * failed.
+     */
     @Override
     public void close() {
         threads.shutdownNow();

@@ -24,12 +24,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class QueryRace implements AutoCloseable {
     /**
-     * The maximum number of concurrent attempts, which equals the number of name servers that the C library reads from
-     * resolv.conf (MAXNS).
+     * The maximum number of concurrent attempts. It matches the C library's limit on name servers in resolv.conf
+     * (MAXNS).
      */
     static final int MAX_OPEN = 3;
 
-    /** How long to wait for one server before polling the next, when several attempts are open. */
+    /** The polling time slice. When several attempts are pending, each server is polled for this long in turn. */
     private static final long SLICE_NANOS = 50_000_000;
 
     private static final int ID_BOUND = 0x10000;
@@ -130,7 +130,8 @@ final class QueryRace implements AutoCloseable {
     /**
      * Waits for a response from any server.
      *
-     * @param latest a server whose error response or failure ends the wait early, or null to wait for all servers
+     * @param latest the most recently queried server; the wait ends early if it fails or returns an error. If null, the
+     *     method waits for all servers
      * @return the response, or null if no usable response arrived in time
      */
     byte @Nullable [] await(long nanos, @Nullable InetSocketAddress latest) {
@@ -198,7 +199,7 @@ final class QueryRace implements AutoCloseable {
         };
     }
 
-    /** Returns whether the response is an error that a lack of EDNS support could have caused. */
+    /** Returns whether the response is FORMERR or NOTIMP, which may mean that the server does not support EDNS. */
     private static boolean mayBeEdnsError(byte[] received) {
         int rcode = DnsHeader.rcode(Memory.of(received), 0);
         return rcode == Rcode.FORMERR || rcode == Rcode.NOTIMP;

@@ -31,7 +31,7 @@ public record ResolvConf(List<IpAddress> nameservers, List<String> search) {
     private static final int DEFAULT_SECONDS = 5;
 
     private static final int DEFAULT_ATTEMPTS = 2;
-    /** The C library's maximums for the timeout (RES_MAXRETRANS) and the number of attempts (RES_MAXRETRY). */
+    /** The C library's upper limits for the timeout (RES_MAXRETRANS) and the number of attempts (RES_MAXRETRY). */
     private static final int MAX_SECONDS = 30;
 
     private static final int MAX_ATTEMPTS = 5;
@@ -44,10 +44,10 @@ public record ResolvConf(List<IpAddress> nameservers, List<String> search) {
     }
 
     /**
-     * Parses the contents of resolv.conf. Like the C library, this skips lines that it does not understand, because
-     * other software owns the file.
+     * Parses the contents of resolv.conf. Unrecognized lines are skipped, as in the C library, because the file is
+     * managed by other software.
      *
-     * @param leftOut receives each {@code nameserver} line that is invalid or exceeds the limit
+     * @param leftOut receives each {@code nameserver} line that is invalid or exceeds the name server limit
      */
     public static ResolvConf parse(String text, Consumer<String> leftOut) {
         var nameservers = new ArrayList<IpAddress>();
@@ -69,12 +69,12 @@ public record ResolvConf(List<IpAddress> nameservers, List<String> search) {
     }
 
     /**
-     * Parses the servers, timeout and attempts that the C library would use for the given resolv.conf. Without a
-     * {@code nameserver} line, the server is the local host.
+     * Parses resolv.conf into an upstream configuration, with the name servers, timeout and number of attempts that the
+     * C library would use. If there is no {@code nameserver} line, the server defaults to localhost.
      *
-     * @param interfaces maps an interface name to its index, or to 0 if it does not exist, for addresses such as
-     *     {@code fe80::1%eth0}
-     * @param leftOut receives skipped lines, as for {@link #parse}
+     * @param interfaces maps an interface name to its index, or to 0 if the interface does not exist; used for scoped
+     *     addresses such as {@code fe80::1%eth0}
+     * @param leftOut receives skipped lines, as in {@link #parse}
      */
     public static UpstreamConfig upstream(String text, ToIntFunction<String> interfaces, Consumer<String> leftOut) {
         var servers = new LinkedHashMap<

@@ -13,11 +13,12 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Retries an unresolved single-label name, such as {@code intranet}, in the host's search domains. This is needed for
- * musl, which skips the search domains when resolv.conf has {@code ndots:0} ({@code name_from_dns_search} in
- * lookup_name.c). Glibc tries them itself.
+ * Applies the host's DNS search domains to single-label names, such as {@code intranet}, that do not resolve on their
+ * own. This is needed for musl, which skips the search domains when resolv.conf has {@code ndots:0}
+ * ({@code name_from_dns_search} in lookup_name.c). Glibc tries them itself.
  *
- * <p>The response contains a CNAME record from the short name to the qualified name. Calls block the calling thread.
+ * <p>The response contains a CNAME record that maps the short name to the fully qualified name. Calls block the calling
+ * thread.
  */
 final class SearchDomains {
     private static final int CNAME = 5;
@@ -31,7 +32,7 @@ final class SearchDomains {
     private final Supplier<List<String>> domains;
 
     /**
-     * Creates a resolver on top of the given servers.
+     * Creates a resolver that queries the given upstream servers.
      *
      * @param domains supplies the current search domains
      */
@@ -99,8 +100,8 @@ final class SearchDomains {
     }
 
     /**
-     * Converts the response for the qualified name into a response for the short name. Names are decompressed, because
-     * their offsets change.
+     * Converts the response for the fully qualified name into a response for the short name. DNS name compression is
+     * removed, because the names move to different offsets in the new message.
      */
     private static byte[] aliasResponse(byte[] query, byte[] found) {
         var message = new ByteArrayOutputStream();
@@ -132,13 +133,13 @@ final class SearchDomains {
         Memory answer = Memory.of(bytes);
         answer.i32(alias + 6, answers + authorities == 1 ? 0 : shortest);
         DnsHeader.setId(answer, 0, DnsHeader.id(Memory.of(query), 0));
-        // The synthesized CNAME is not authenticated.
+        // Clear the AD flag, because the synthesized CNAME record is not authenticated by DNSSEC.
         DnsHeader.setFlags(answer, 0, DnsHeader.flags(answer, 0) & ~AUTHENTIC_DATA);
         DnsHeader.setCounts(answer, 0, 1, answers, authorities, 0);
         return bytes;
     }
 
-    /** Returns the data of the current record, or an empty array if the record should be omitted. */
+    /** Returns the RDATA of the current record, or an empty array if the record should be omitted from the response. */
     private static byte[] data(byte[] found, Records records) {
         boolean isAnswer = records.section() == Records.ANSWER;
         int type = records.type();
@@ -149,7 +150,7 @@ final class SearchDomains {
             return records.nameAt(records.dataAt());
         }
         if (records.section() == Records.AUTHORITY && type == RecordType.SOA) {
-            // Clients ignore the server and mailbox names of the SOA record, so both are set to the root.
+            // Clients ignore the SOA record's MNAME and RNAME fields, so both are set to the root domain.
             byte[] data = new byte[2 + SOA_NUMBERS];
             System.arraycopy(found, records.end() - SOA_NUMBERS, data, 2, SOA_NUMBERS);
             return data;

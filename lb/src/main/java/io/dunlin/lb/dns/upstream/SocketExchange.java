@@ -16,9 +16,9 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A DNS transport that opens one host socket per query, so that each query has its own source port. The socket is
- * connected, so the kernel filters out other senders and reports ICMP port unreachable errors. A pending UDP receive
- * holds a buffer of the query's EDNS payload size, at most 4 KiB.
+ * A DNS transport that opens one kernel socket per query, so that each query has its own source port. The socket is
+ * connected, so the kernel filters out other senders and reports ICMP port unreachable errors. While waiting for a UDP
+ * response, each query holds a receive buffer. The buffer is sized to the query's EDNS payload size, at most 4 KiB.
  */
 public final class SocketExchange implements Exchange {
     private static final int NANOS_PER_MILLI = 1_000_000;
@@ -128,7 +128,7 @@ public final class SocketExchange implements Exchange {
                 try {
                     socket.close();
                 } catch (IOException e) {
-                    // The socket is being discarded, so the failure does not matter.
+                    // Ignore the failure to close, because the socket is being discarded.
                 }
             }
         };

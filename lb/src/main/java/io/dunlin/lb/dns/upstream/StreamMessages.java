@@ -10,8 +10,8 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The framing of DNS messages over TCP, where each has a two-byte length prefix (RFC 1035 section 4.2.2, RFC 7766
- * section 8).
+ * Implements DNS message framing over TCP. Each message is preceded by a two-byte length (RFC 1035 section 4.2.2, RFC
+ * 7766 section 8).
  */
 public final class StreamMessages {
     /** The size of the length prefix, in bytes. */

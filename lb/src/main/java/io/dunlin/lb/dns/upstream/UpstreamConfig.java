@@ -6,15 +6,16 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * The upstream servers and limits for resolving external names. Immutable; the modifier methods return a copy.
+ * The upstream DNS servers and limits for resolving external names. Immutable; the methods that change a setting return
+ * a copy.
  *
- * @param servers the servers, in the order in which they are queried; if empty, external names fail to resolve
- * @param timeout the timeout per server, from 100 ms to 30 s. The next server is also queried after 1.5 s, so a long
- *     timeout matters only if no server responds. The C library's default is 5 s, after which a workload's resolver
- *     retries
- * @param rounds the number of passes over the servers before a query fails, from 1 to 5
- * @param maxInFlight the maximum number of concurrent queries, from 1 to 65,536. Each uses one socket per pending
- *     server, at most three
+ * @param servers the servers, in query order; if empty, external names fail to resolve
+ * @param timeout the timeout per server, from 100 ms to 30 s. After 1.5 s the next server is queried in parallel, so a
+ *     long timeout matters only if no server responds. For comparison, a workload's C library resolver retries after 5
+ *     s by default
+ * @param rounds the number of times the server list is tried before a query fails, from 1 to 5
+ * @param maxInFlight the maximum number of concurrent queries, from 1 to 65,536. A query uses up to three sockets, one
+ *     for each server that it is waiting for
  * @param maxPerAsker the maximum number of concurrent queries per client, so that one client cannot starve the others
  */
 public record UpstreamConfig(

@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  * question match (RFC 5452 section 9.1). The rest of the message passes through unchanged in both directions, including
  * EDNS if the server supports it.
  *
- * <p>A server that did not respond is temporarily tried last. A server whose address is one of this node's gateway
- * addresses is skipped, because it would cause a forwarding loop.
+ * <p>An unresponsive server is temporarily moved to the end of the list. A server is skipped if its address is one of
+ * this node's gateway addresses, because querying it would cause a forwarding loop.
  *
  * <p>Thread-safe. {@link #ask} blocks the calling thread.
  */
@@ -39,10 +39,10 @@ public final class Upstreams {
     private final Map<InetSocketAddress, Long> unresponsiveUntil = new ConcurrentHashMap<>();
 
     /**
-     * Creates a client for the upstream servers.
+     * Creates a client for the upstream DNS servers.
      *
-     * @param configs supplies the current configuration; called for each query on the querying thread, so the servers
-     *     may change
+     * @param configs supplies the current configuration. It is called on the querying thread for each query, so the
+     *     server list can change at run time
      * @param isOwnGateway tests whether an address is currently one of this node's gateway addresses
      * @param random a thread-safe, unpredictable source of query IDs
      * @param nanoClock a monotonic clock, in nanoseconds
@@ -63,8 +63,8 @@ public final class Upstreams {
     /**
      * Resolves a query, and blocks until it is answered or times out.
      *
-     * @param query a complete message with one question
-     * @param isStream whether the query came over TCP, so that the response may be long
+     * @param query a complete DNS message with one question
+     * @param isStream whether the query arrived over TCP, in which case no UDP size limit applies to the response
      * @return the response, or null if no server responded
      */
     public byte @Nullable [] ask(byte[] query, boolean isStream) {
@@ -120,8 +120,8 @@ public final class Upstreams {
     }
 
     /**
-     * Returns whether all servers have recently failed to respond. Queries then fail early, before the client's own
-     * timeout.
+     * Returns whether all servers have recently failed to respond. In that case a shorter timeout is used, so that
+     * queries fail before the client times out.
      */
     private boolean areAllUnresponsive(UpstreamConfig config) {
         long now = nanoClock.getAsLong();
