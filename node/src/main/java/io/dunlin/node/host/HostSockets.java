@@ -39,7 +39,7 @@ public final class HostSockets implements Runnable, AutoCloseable {
     /** The maximum number of bytes of queued datagrams. Further datagrams are dropped. */
     private static final int MAX_QUEUED_BYTES = 4 << 20;
 
-    /** The overhead charged for each queued datagram, in bytes. */
+    /** The per-datagram overhead that counts toward the queue's byte limit, in bytes. */
     private static final int DATAGRAM_OVERHEAD = 64;
 
     /** The maximum number of bytes to read or write at once. */
@@ -116,7 +116,7 @@ public final class HostSockets implements Runnable, AutoCloseable {
         var thread = Thread.ofPlatform().name("dunlin-host-" + node).daemon().unstarted(sockets);
         sockets.thread = thread;
         return namespace.call(() -> {
-            thread.start(); // the thread inherits the namespace in which its sockets must be opened
+            thread.start(); // The new thread inherits the node's network namespace, so its sockets are opened there.
             return sockets;
         });
     }
@@ -143,7 +143,8 @@ public final class HostSockets implements Runnable, AutoCloseable {
     }
 
     /**
-     * Submits a task that holds a datagram of the given size. Thread-safe.
+     * Submits a task that processes a datagram. The datagram's size counts toward the queue's byte limit until the task
+     * runs. Thread-safe.
      *
      * @return false if too many bytes are already queued
      */
@@ -194,8 +195,8 @@ public final class HostSockets implements Runnable, AutoCloseable {
     }
 
     /**
-     * Registers a socket for which the JDK has no channel, until it is {@linkplain #release released}. Must be called
-     * on the event loop's thread.
+     * Registers a native socket that has no JDK channel. The socket is polled until it is {@linkplain #release
+     * released}. Must be called on the event loop's thread.
      */
     public void register(Pollable socket, Handler handler) throws IOException {
         DescriptorWatch watch = descriptors;
@@ -207,7 +208,7 @@ public final class HostSockets implements Runnable, AutoCloseable {
     }
 
     /**
-     * Unregisters a socket for which the JDK has no channel, and then closes it. Must be called on the event loop's
+     * Unregisters a native socket that has no JDK channel, and then closes it. Must be called on the event loop's
      * thread.
      */
     public void release(Pollable socket, Runnable close) {

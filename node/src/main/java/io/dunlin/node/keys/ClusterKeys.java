@@ -64,17 +64,17 @@ public final class ClusterKeys {
     public static final String GOSSIP = "gossip";
 
     /**
-     * The maximum number of messages that all members together may encrypt with one gossip key, because nonces are
-     * random (NIST SP 800-38D section 8.3). Reaching it triggers an early rotation.
+     * The cluster-wide limit on the number of messages encrypted with one gossip key. The limit is required because
+     * nonces are random (NIST SP 800-38D section 8.3). Reaching it triggers an early key rotation.
      */
     private static final long MAX_MESSAGES_PER_GOSSIP_KEY = 1L << 32;
 
-    /** The parts of a node that key rotation needs. */
+    /** The node operations that key rotation depends on. */
     public interface Node {
-        /** Returns the gossip table rows in which the live nodes announce themselves. */
+        /** Returns the gossip table rows that hold the node records of all live nodes. */
         List<Row> nodes();
 
-        /** Returns whether the list of nodes is presumed complete. */
+        /** Returns whether this node is presumed to have discovered all other nodes in the cluster. */
         boolean knowsAllNodes();
 
         /**
@@ -90,7 +90,10 @@ public final class ClusterKeys {
         /** Sends an encrypted message to a member. The message may be lost. */
         void send(String name, Bytes message);
 
-        /** Installs the rotated gossip encryption keys. Gossip uses them only with members that have the same keys. */
+        /**
+         * Installs the rotated gossip encryption keys. A rotated key is used only for messages to members that also
+         * have it.
+         */
         void installGossipKeys(List<byte[]> newestFirst);
 
         /** Returns the number of messages that gossip has encrypted with the newest key. */
@@ -252,8 +255,8 @@ public final class ClusterKeys {
 
     /**
      * Detects whether the machine was restored from a snapshot, and if so renegotiates the security associations. The
-     * hypervisor's VM generation ID is not used. Instead, a restore is inferred from a clock jump, or from peers that
-     * know of state that this node has lost.
+     * hypervisor's VM generation ID is not used. Instead, a restore is inferred from a clock jump, or when a peer
+     * reports key exchange state that this node has lost.
      */
     private void detectRollback() {
         long now = nanoClock.getAsLong();
@@ -324,8 +327,8 @@ public final class ClusterKeys {
     }
 
     /**
-     * Writes the key ring to its file. A failed write is retried on the next tick, because the file still contains
-     * retired keys.
+     * Writes the key ring to its file. A failed write is retried on the next tick, because retired keys remain on disk
+     * until the write succeeds.
      */
     private void saveRing(KeyRing ring) {
         if (file != null) {

@@ -75,7 +75,9 @@ public final class NodeEncryption {
         return isNeeded.getAsBoolean() ? configured.and(derived) : configured;
     }
 
-    /** Returns the associations in use, including their keys, as rows of Wireshark's ESP SA table. */
+    /**
+     * Returns the active security associations, including their keys, formatted as rows of Wireshark's ESP SA table.
+     */
     public List<String> reveal(IpAddress dataPath) {
         return EspTable.lines(dataPath, associations());
     }
@@ -87,7 +89,7 @@ public final class NodeEncryption {
     }
 
     /**
-     * Returns the node's engine, loading it on first use.
+     * Returns the node's AES-GCM engine, loading it on first use.
      *
      * @throws IllegalArgumentException if the configured engine is not available on this machine
      */

@@ -20,7 +20,7 @@ final class Connections {
     private final SequencedSet<Wait> stalled = new LinkedHashSet<>();
     private boolean isClosed;
 
-    /** A period during which the server is blocked on I/O with a connection's client. */
+    /** A period during which the server is blocked reading from or writing to a client. */
     final class Wait {
         private final SocketChannel connection;
         private boolean isOver; // guarded by the enclosing instance

@@ -21,7 +21,7 @@ public record HttpRequest(String method, String target, Map<String, String> head
 
     /**
      * The maximum total length of the headers in characters, several times what browsers and metrics scrapers send.
-     * Without this limit, the headers of one connection could use a hundred times as much memory.
+     * Without this limit, one connection could use a hundred times as much memory for headers.
      */
     private static final int MAX_HEADER_CHARS = 1 << 16;
 
@@ -35,13 +35,14 @@ public record HttpRequest(String method, String target, Map<String, String> head
     }
 
     /**
-     * Reads a request.
+     * Reads an HTTP request.
      *
-     * @param first the first line of the connection
-     * @param lines the rest of the connection, with a line limit large enough for the body
+     * @param first the request line, which the caller has already read
+     * @param lines the channel to read the headers and body from; its line length limit must be large enough for the
+     *     body
      * @param maxBodyLength the maximum body length, in bytes
-     * @throws IllegalArgumentException if the request is malformed or unsupported. An oversized body has been consumed
-     *     completely by then
+     * @throws IllegalArgumentException if the request is malformed or unsupported. An oversized body is read and
+     *     discarded before the exception is thrown
      */
     public static HttpRequest read(String first, LineChannel lines, int maxBodyLength) throws IOException {
         Matcher line = REQUEST_LINE.matcher(first);

@@ -30,8 +30,8 @@ public final class LocalServer implements AutoCloseable {
     private static final Duration ACCEPT_BACKOFF = Duration.ofMillis(100);
 
     /**
-     * The time after which a connection that is blocked on its client is considered stalled. A healthy client responds
-     * faster than this, even on a busy host.
+     * How long the server may be blocked on I/O with a client before the connection is considered stalled. A healthy
+     * client responds faster than this, even on a busy host.
      */
     private static final Duration STALL_THRESHOLD = Duration.ofSeconds(1);
 
@@ -209,8 +209,8 @@ public final class LocalServer implements AutoCloseable {
     }
 
     /**
-     * Closes a connection if its current operation has been blocked on the client for at least a second. Use this when
-     * a slow client is holding up other clients.
+     * Closes a connection if its current read or write has been blocked for at least a second. Use this when a slow
+     * client is delaying other clients.
      */
     public void closeIfStalled(SocketChannel connection) throws IOException {
         if (connections.isStalled(connection)) {

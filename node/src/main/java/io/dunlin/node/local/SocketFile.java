@@ -18,16 +18,16 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The file of a Unix socket that only its owner can access, from the moment it is created.
+ * A Unix socket file that is accessible only to its owner from the moment it is created.
  *
  * <p>bind(2) applies the process's umask, and changing the mode afterwards leaves a window in which anyone can connect.
- * The socket is therefore bound inside a new directory with mode 0700, given its mode there, and then renamed into
- * place. The rename also replaces a crashed node's stale socket atomically.
+ * The socket is therefore bound inside a new directory with mode 0700. Its permissions are set there, and it is then
+ * renamed into place. The rename also atomically replaces any stale socket left by a crashed node.
  */
 public final class SocketFile implements AutoCloseable {
     /**
-     * The maximum number of bytes by which the temporary socket path (ending in "/.12345678/s") can be longer than the
-     * final socket path (ending in a file name of at least one character, such as "/a").
+     * The extra length to reserve in a socket path, in bytes. The socket is first bound at a temporary path that ends
+     * in "/.12345678/s", whereas the final path may end in a name as short as "/a".
      */
     public static final int TEMPORARY_PATH_OVERHEAD = 10;
 
@@ -49,14 +49,15 @@ public final class SocketFile implements AutoCloseable {
      *
      * @param name the socket's role, such as "control socket"
      * @param setting the name of the setting that changes the socket's location
-     * @param another a phrase that names what a second node must be configured with to avoid a path conflict
+     * @param another the text that completes the hint "stop it, or give this one ...", shown when another node is
+     *     already listening at the path
      */
     public record Purpose(String name, String setting, String another) {}
 
     /**
-     * Binds a socket at a path where no process is listening.
+     * Binds a Unix socket to the given path, which must not be in use.
      *
-     * @param random the source of a unique name for the temporary directory
+     * @param random the random source for the name of the temporary directory
      * @throws SocketTakenException if a process is listening at {@code path}, a file that is not a socket exists there,
      *     or the directory is not writable
      */

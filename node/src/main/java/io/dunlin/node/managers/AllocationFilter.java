@@ -122,7 +122,7 @@ final class AllocationFilter {
 
     /**
      * Reports each announcement that is still rejected after the grace period, by passing the announcing node and the
-     * reason to {@code refused}. Each rejection is reported only once.
+     * reason to {@code onRejected}. Each rejection is reported only once.
      */
     void report(long nowNanos, BiConsumer<String, String> onRejected) {
         unreported.entrySet().removeIf(each -> {
@@ -171,8 +171,8 @@ final class AllocationFilter {
     }
 
     /**
-     * Checks a gossip table row against the managers' allocations. A malformed row is passed through, so that the node
-     * itself rejects it and counts it as malformed.
+     * Checks a gossip table row against the managers' allocations. A malformed row passes this filter, because the node
+     * rejects and counts malformed rows later.
      */
     private Verdict check(Row row) {
         return (row.table().equals(EndpointRecord.TABLE)
@@ -203,8 +203,8 @@ final class AllocationFilter {
         if (allowed.size() == claimed.size()) {
             return new Verdict(row, "");
         }
-        // The address is allocated to the announcing node, so keep the endpoint reachable, but remove it from the
-        // services that it may not be a backend of.
+        // The address is allocated to the announcing node, so keep the endpoint reachable. Remove only its unauthorized
+        // service memberships.
         return new Verdict(
                 new Row(
                         row.table(),

@@ -5,8 +5,8 @@ import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Vni;
 
 /**
- * An immutable snapshot of what a swarm's managers allow each node to announce. Everything is allowed in a network
- * whose allocations this node has not received.
+ * An immutable snapshot of the addresses and services that the swarm managers allow each node to announce. If this node
+ * has not received the allocations for a network, all announcements in that network are allowed.
  */
 public interface Allocations {
     /** Returns whether the address is allocated to an endpoint of the given node. */

@@ -6,12 +6,12 @@ import io.dunlin.vxlan.wire.IpAddress;
 import java.util.function.LongSupplier;
 
 /**
- * A node's interface to the managers of its swarm. The managers make the decisions, such as address allocation, that
- * nodes outside a swarm coordinate through gossip. Thread-safe.
+ * A node's interface to the swarm managers. In a swarm, the managers make cluster-wide decisions such as address
+ * allocation. Outside a swarm, nodes coordinate those decisions through gossip. Thread-safe.
  */
 public interface Managers {
     /**
-     * Returns the allocator for the VNIs and subnets of networks, and the addresses of endpoints.
+     * Returns the allocator for VNIs, subnets and endpoint addresses.
      *
      * @param dataPath the node's own address on the underlay
      * @param cluster the view of the gossip cluster
@@ -33,8 +33,8 @@ public interface Managers {
     boolean isRemoved(String node);
 
     /**
-     * Registers the callback to run when the swarm requires an immediate key rotation and this node is responsible for
-     * starting it.
+     * Registers a callback for key rotation requests. The callback runs when the swarm requires an immediate rotation
+     * and this node is responsible for starting it.
      */
     void onKeyRotationRequested(Runnable rotate);
 

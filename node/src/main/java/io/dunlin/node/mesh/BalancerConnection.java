@@ -10,8 +10,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A connection from a trusted load balancer whose PROXY protocol header has not been read completely. The connection is
- * reset if the header is malformed or late. Confined to the {@link HostSockets} thread.
+ * A connection from a trusted load balancer, in the phase where its PROXY protocol header is being read. The connection
+ * is reset if the header is malformed or the read times out. Confined to the {@link HostSockets} thread.
  */
 final class BalancerConnection implements HostSockets.Handler {
     /** The maximum heap usage of one instance including its channel, in bytes. */

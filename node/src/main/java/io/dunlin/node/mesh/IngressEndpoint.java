@@ -9,7 +9,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The node's ingress endpoint in a network, from which it connects to backends on behalf of external clients.
+ * The node's ingress endpoint in an overlay network. The node uses this endpoint to connect to backends on behalf of
+ * external clients.
  *
  * @param overlay the endpoint's user-space socket stack
  * @param subnets the network's subnets, whose addresses are reserved for its endpoints
@@ -20,8 +21,8 @@ public record IngressEndpoint(SocketHost overlay, List<Cidr> subnets) {
     }
 
     /**
-     * Returns whether the client's address can be preserved as the source address, so that the backend's replies can be
-     * routed back to it.
+     * Returns whether the client's address can be preserved as the source address. This requires that the backend's
+     * replies to that address can be routed back through the overlay.
      */
     boolean canPreserveSource(InetSocketAddress client, Target target) {
         IpAddress address = IpAddress.of(client.getAddress());
@@ -34,8 +35,8 @@ public record IngressEndpoint(SocketHost overlay, List<Cidr> subnets) {
     }
 
     /**
-     * Connects to the target from the client's own address and port. Returns empty if an earlier connection with the
-     * same four-tuple is still open.
+     * Connects to the target, using the client's address and port as the source. Returns empty if an earlier connection
+     * with the same four-tuple is still open.
      */
     Optional<TcpConnection> connectAs(InetSocketAddress client, Target target) {
         IpAddress address = IpAddress.of(client.getAddress());

@@ -51,7 +51,7 @@ public final class MeshWarmUp implements AutoCloseable {
     private static final int REQUESTS_PER_CONNECTION = 16;
 
     /**
-     * The number of round trips, the same as in the data path's warm-up. With fewer, the code would not be compiled by
+     * The number of warm-up round trips, the same as in the data path's warm-up. Fewer round trips would not trigger
      * the optimizing JIT compiler.
      */
     private static final int ROUNDS = 20_000;
@@ -144,7 +144,8 @@ public final class MeshWarmUp implements AutoCloseable {
     }
 
     /**
-     * Makes a client read a response and send its next request. Returns 1 if the client made progress, and otherwise 0.
+     * Reads a synthetic client's response and sends its next request. Returns 1 if the client made progress, and 0
+     * otherwise.
      */
     private int request(int client) throws IOException {
         SocketChannel open = clients[client];

@@ -9,7 +9,9 @@ import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** The socket of a UDP or SCTP port on one address of the host. Confined to the {@link HostSockets} thread. */
+/**
+ * The socket for a published UDP or SCTP port, bound to one host address. Confined to the {@link HostSockets} thread.
+ */
 interface PortSocket {
     /**
      * Opens a socket and registers a handler to be called when data arrives.
@@ -41,8 +43,8 @@ interface PortSocket {
     void send(ByteBuffer data, InetSocketAddress client) throws IOException;
 
     /**
-     * Returns whether a backend's reply indicates an established flow, as opposed to a packet whose source address may
-     * have been spoofed.
+     * Returns whether a backend's reply shows that the flow is established. Otherwise, the backend may only be
+     * responding to a packet with a spoofed source address.
      */
     boolean indicatesEstablished(ByteBuffer reply);
 

@@ -28,9 +28,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads and writes PROXY protocol headers, versions 1 and 2, with which a load balancer passes on the client's address
- * (HAProxy's doc/proxy-protocol.txt). An instance reads one header, which may arrive in pieces. Version 2 TLVs are
- * ignored. Not thread-safe.
+ * Reads and writes PROXY protocol headers, versions 1 and 2 (HAProxy's doc/proxy-protocol.txt). A load balancer sends
+ * this header to convey the original client's address. An instance reads one header, which may span several reads.
+ * Version 2 TLVs are ignored. Not thread-safe.
  */
 final class ProxyHeader {
     /** The maximum length of a version 1 header, including the line terminator. */
@@ -40,8 +40,8 @@ final class ProxyHeader {
     static final int MAX_LENGTH = 4096;
 
     /**
-     * The header length in bytes that Netty's decoder allows in addition to the TLVs: the 16-byte fixed part plus the
-     * largest address block, which is the one for Unix domain sockets.
+     * The maximum length of a version 2 header without its TLVs, in bytes: the 16-byte fixed part plus the largest
+     * address block (for Unix domain sockets). Netty's decoder adds this length to its TLV limit.
      */
     private static final int ADDRESSES = 16 + 216;
 
@@ -128,8 +128,8 @@ final class ProxyHeader {
     }
 
     /**
-     * Returns the addresses from the complete header. Returns empty if the load balancer connected on its own behalf,
-     * as for a health check, or for a client without an IP address.
+     * Returns the client addresses from the decoded header. Returns empty if the load balancer connected on its own
+     * behalf (for example, for a health check), or if the client has no IP address.
      */
     Optional<ClientAddresses> caller() {
         return Optional.ofNullable(addresses);
@@ -163,8 +163,8 @@ final class ProxyHeader {
     }
 
     /**
-     * Formats an address. Both addresses of a header must have the same IP version, so an IPv4 address next to an IPv6
-     * address is written in IPv4-mapped form.
+     * Formats an address for a PROXY protocol header. The source and destination must have the same IP version, so if
+     * only one of them is IPv4, it is written as an IPv4-mapped IPv6 address.
      */
     private static String format(InetAddress address, boolean isIpv4) {
         String literal = IpAddress.of(address).toString();

@@ -13,8 +13,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A raw socket that forwards the SCTP packets of clients. The host does not terminate the associations, which run end
- * to end between client and backend. Corrupt packets are dropped before a backend is selected for them.
+ * A raw socket that forwards SCTP packets between clients and backends. The host does not terminate the associations,
+ * which run end to end. Corrupt packets are dropped before a backend is selected for them.
  */
 final class SctpPortSocket implements PortSocket {
     /** The maximum number of corrupt packets to skip in one call. */

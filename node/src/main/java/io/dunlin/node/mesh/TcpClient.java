@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class TcpClient implements HostSockets.Handler {
     /**
-     * How long to wait for a backend to accept a connection that uses the client's address as its source. The backend
-     * may never respond if its node runs an earlier release, or if that address is assigned to the backend's host.
+     * The connect timeout for a backend connection that preserves the client's source address. The backend may never
+     * respond if its node runs an earlier release, or if the client's address is assigned to the backend's host.
      */
     private static final Duration CONNECT_FALLBACK_TIMEOUT = Duration.ofSeconds(1);
 
@@ -76,8 +76,8 @@ final class TcpClient implements HostSockets.Handler {
     }
 
     /**
-     * Schedules a fallback: if the backend does not accept the connection from the client's address in time, reconnects
-     * from the ingress endpoint's own address.
+     * Schedules a fallback to source NAT. If the connection attempt from the client's address times out, it is retried
+     * from the ingress endpoint's address.
      */
     void reconnectOnTimeout(IngressEndpoint ingress, Target target) {
         var retry = new ReconnectTask();
@@ -96,8 +96,8 @@ final class TcpClient implements HostSockets.Handler {
     }
 
     /**
-     * A timer task whose reference to the client connection can be cleared. Most connections close before the task
-     * runs, and the timer must not retain their memory, which is no longer charged to the memory budget.
+     * A timer task with a clearable reference to the client connection. Most connections close before the task runs.
+     * Clearing the reference keeps the timer from retaining memory that has already been returned to the memory budget.
      */
     private static final class ReconnectTask implements Runnable {
         private @Nullable Runnable action;

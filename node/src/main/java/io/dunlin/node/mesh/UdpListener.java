@@ -14,11 +14,12 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A UDP or SCTP port on one address of the host, and the flows of its clients. Confined to the {@link HostSockets}
- * thread.
+ * Listens on a published UDP or SCTP port at one host address, and tracks the client flows. Confined to the
+ * {@link HostSockets} thread.
  */
 final class UdpListener implements HostSockets.Handler {
-    // The idle timeouts of Linux's NAT: nf_conntrack_udp_timeout, and nf_conntrack_udp_timeout_stream after a reply.
+    // These idle timeouts match Linux conntrack: nf_conntrack_udp_timeout for unreplied flows, and
+    // nf_conntrack_udp_timeout_stream after a reply.
     private static final long UNREPLIED_TIMEOUT = Duration.ofSeconds(30).toNanos();
     private static final long REPLIED_TIMEOUT = Duration.ofMinutes(2).toNanos();
 
@@ -68,7 +69,7 @@ final class UdpListener implements HostSockets.Handler {
         return opened;
     }
 
-    /** Delegates to {@link PortSocket#check}. */
+    /** Checks that the host's configuration still allows the socket to serve clients. See {@link PortSocket#check}. */
     void check() throws IOException {
         if (socket != null) {
             socket.check();

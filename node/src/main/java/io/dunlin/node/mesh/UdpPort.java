@@ -13,14 +13,17 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * A published UDP or SCTP port. It opens one socket for each address of the host, so that on a multihomed host a reply
- * leaves from the address that the client sent to.
+ * A published UDP or SCTP port. It opens one socket per host address, so that on a multihomed host the source address
+ * of a reply matches the destination address of the request.
  */
 final class UdpPort extends HostPort {
     /** How often the port checks for added and removed host addresses. */
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(5);
 
-    /** The number of attempts to bind an ephemeral port, which may be free on one address but in use on another. */
+    /**
+     * The maximum number of attempts to bind an ephemeral port. Retries are needed because a port that is free on one
+     * host address may be in use on another.
+     */
     private static final int BIND_ATTEMPTS = 16;
 
     private final Map<InetAddress, UdpListener> listeners = new HashMap<>();

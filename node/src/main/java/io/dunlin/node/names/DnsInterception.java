@@ -11,9 +11,9 @@ import io.dunlin.vxlan.wire.Vni;
 import java.util.List;
 
 /**
- * The workloads whose DNS queries the node intercepts, whichever server they are sent to. These workloads use a
- * container engine's resolver, which queries the host's servers and does not know the gateway address. Modified under
- * the node's lock, and read by the workers.
+ * Tracks the workloads whose DNS queries the node intercepts, regardless of the destination server. These workloads use
+ * a container engine's resolver, which queries the host's DNS servers instead of the gateway. Modified under the node's
+ * lock, and read by the worker threads.
  */
 public final class DnsInterception {
     /**

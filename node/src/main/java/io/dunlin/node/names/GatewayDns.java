@@ -20,9 +20,9 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One worker's DNS server at the gateway address, over UDP and TCP. A query for a service or endpoint name in the
- * network is overwritten in place with its response. Other queries are forwarded to an upstream server, and their
- * responses are injected later, between two packet batches.
+ * A per-worker DNS server that listens on the gateway address, over UDP and TCP. Queries for the network's service and
+ * endpoint names are answered in place, in the query's packet buffer. Other queries are forwarded to an upstream
+ * server, and their responses are injected later, between two packet batches.
  *
  * <p>Confined to the worker's thread. Allocates only for forwarded queries and TCP connections.
  */
@@ -92,8 +92,8 @@ public final class GatewayDns {
     /**
      * Processes a validated packet to a gateway address, if it is DNS traffic.
      *
-     * @param endpoint the identity of the sending endpoint, which is the same for all its addresses and is used to
-     *     limit its share of pending queries
+     * @param endpoint an object that identifies the sending endpoint across all its addresses; used to limit the number
+     *     of pending queries per endpoint
      */
     public Outcome answer(
             PacketBatch batch, int index, Object endpoint, ForwardingTable.Network network, long nowNanos) {

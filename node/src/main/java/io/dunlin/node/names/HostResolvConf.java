@@ -43,7 +43,7 @@ final class HostResolvConf {
     private record Snapshot(@Nullable Stamp stamp, String text, UpstreamConfig upstream, List<String> search) {}
 
     /**
-     * Reads the file for the first time.
+     * Loads the host's resolv.conf.
      *
      * @param node the node's name, for log messages
      */

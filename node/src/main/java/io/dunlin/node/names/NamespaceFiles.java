@@ -60,8 +60,8 @@ final class NamespaceFiles {
     }
 
     /**
-     * Moves aside the resolv.conf files left behind by killed nodes. Running programs keep seeing those files until an
-     * endpoint is attached to their namespace again.
+     * Moves aside the stale resolv.conf files left behind by killed nodes. Programs that are already running in a
+     * namespace continue to see the stale file until an endpoint is attached to that namespace again.
      */
     synchronized void setAsideAbandoned() {
         try {
@@ -72,8 +72,8 @@ final class NamespaceFiles {
     }
 
     /**
-     * Stops retrying failed writes, and removes the resolv.conf files that killed nodes left behind in namespaces where
-     * no endpoint has been attached since.
+     * Stops retrying failed writes, and removes the stale resolv.conf files left behind by killed nodes. A namespace is
+     * skipped if an endpoint has since been attached to it.
      */
     synchronized void close() {
         retries.shutdownNow();

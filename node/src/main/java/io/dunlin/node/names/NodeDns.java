@@ -46,8 +46,8 @@ public final class NodeDns implements AutoCloseable {
     private final DnsInterception interception = new DnsInterception();
 
     /**
-     * The gateway addresses of all networks, which must never be used as upstream servers. Also read by the upstream
-     * threads.
+     * The gateway addresses of all networks. These addresses must never be used as upstream DNS servers. The threads
+     * that forward upstream queries also read this map.
      */
     private final Map<Vni, List<IpAddress>> gateways = new ConcurrentHashMap<>();
 

@@ -22,14 +22,14 @@ public final class WorkloadNetworks {
     private final Map<EndpointSpec.Place, List<Attached>> byPlace = new HashMap<>();
 
     /**
-     * The other networks of each multi-network workload, keyed by VNI and IP address. The map is an immutable snapshot
-     * that is replaced on each change.
+     * Maps each VNI and IP address of a multi-network workload to the other networks that the workload is attached to.
+     * The map is an immutable snapshot that is replaced on each change.
      */
     private volatile AddressMap<OtherNetworks> others = AddressMap.empty();
 
     /**
-     * A workload's other networks, and the merged DNS zone of all its networks. The zone is cached until the service
-     * directory changes.
+     * The additional networks that a workload is attached to, and a DNS zone that merges the names of all its networks.
+     * The zone is cached until the service directory changes.
      */
     private static final class OtherNetworks {
         private final List<Vni> networks;
@@ -100,7 +100,10 @@ public final class WorkloadNetworks {
         return others.size() == 0;
     }
 
-    /** Returns the other networks of the workload with this address, in attachment order. Thread-safe. */
+    /**
+     * Looks up a workload by network and address, and returns the other networks that it is attached to, in attachment
+     * order. Thread-safe.
+     */
     List<Vni> otherNetworks(Vni network, IpAddress address) {
         OtherNetworks additional = others.get(network.value(), address.high(), address.low());
         return additional == null ? List.of() : additional.networks;

@@ -6,13 +6,12 @@ import io.dunlin.vxlan.wire.TcpHeader;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the ingress VTEP of each flow from an external client to a backend on this node, so that replies return
- * through the same VTEP. A flow stays bound to its VTEP until it ends, even if another VTEP sends packets with the same
- * addresses and ports.
+ * Tracks flows from external clients to backends on this node. Each flow records its ingress VTEP, so that replies
+ * return through the same VTEP. A flow stays bound to its VTEP until it ends, even if another VTEP sends packets with
+ * the same addresses and ports.
  *
  * <p>The table is bounded, and allocates nothing before the first flow. Each slot takes 56 bytes, and at least a
- * quarter of the slots stay free. Thread-safe: each of the {@value #SHARDS} shards is locked for the duration of a
- * lookup.
+ * quarter of the slots stay free. Thread-safe: the table has {@value #SHARDS} shards, and a lookup locks one of them.
  */
 final class ClientFlows {
     private static final int SHARDS = 16;
@@ -44,7 +43,9 @@ final class ClientFlows {
     private static final int CLOSED_TIMEOUT = 10;
     private static final int UDP_TIMEOUT = 300;
 
-    /** The idle timeout of SCTP, whose peers send a heartbeat every 30 seconds (RFC 9260 section 16). */
+    /**
+     * The idle timeout of SCTP flows, in seconds. SCTP peers send a heartbeat every 30 seconds (RFC 9260 section 16).
+     */
     private static final int SCTP_TIMEOUT = 300;
 
     /**

@@ -11,7 +11,9 @@ import org.jspecify.annotations.Nullable;
 final class ClientFragments {
     private static final int SLOTS = 1024;
 
-    /** The reassembly timeout of a host (RFC 8200 section 4.5), in seconds. */
+    /**
+     * The lifetime of a fragment table entry, in seconds. It equals the IPv6 reassembly timeout (RFC 8200 section 4.5).
+     */
     private static final int LIFETIME = 60;
 
     private final long seed;

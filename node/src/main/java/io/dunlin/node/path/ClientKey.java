@@ -24,8 +24,8 @@ final class ClientKey {
     }
 
     /**
-     * Sets the IP identification, which takes the place of the ports for fragments. The direction is part of the key,
-     * because each side numbers its packets independently.
+     * Stores the IP identification field in place of the ports, to form the key of a fragmented packet. The key
+     * includes the direction, because the client and the backend choose their identification values independently.
      */
     void fragment(long identification, boolean isReply, int vni) {
         ports = identification << 32 | (isReply ? 1 << 24 : 0) | vni;
@@ -73,8 +73,8 @@ final class ClientKey {
 
     int hash(long seed) {
         long hash = mix(mix(mix(mix(mix(seed, clientHigh), clientLow), backendHigh), backendLow), ports);
-        // A multiplication carries bits only upward, and the client's port is in the top bits of the last word. One
-        // more mixing round spreads the port over the low bits, which select the hash table slot.
+        // Multiplication propagates bits only toward the high end, and the client's port is in the top bits of the last
+        // word. An extra mixing round spreads the port over the low bits, which select the hash table slot.
         return (int) (mix(hash, 0) >>> 32);
     }
 

@@ -16,9 +16,9 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The data path stage for addresses that are not assigned in the network, and may therefore belong to an
- * {@linkplain ExternalClients external client}. It is used by both the inbound and the outbound path. Each worker has
- * its own instance. Does not allocate.
+ * The data path stage for packets to or from {@linkplain ExternalClients external clients}. Any address that is not
+ * assigned in the overlay network may belong to such a client. Both the inbound and the outbound path use this stage.
+ * Each worker has its own instance. Does not allocate.
  */
 final class ClientStage {
     private static final long NANOS_PER_SECOND = 1_000_000_000L;
@@ -42,14 +42,17 @@ final class ClientStage {
         this.services = services;
     }
 
-    /** Delegates to {@link ExternalClients#ingress}. */
+    /**
+     * Returns the route to the network's local ingress endpoint, or null if it has none. See
+     * {@link ExternalClients#ingress}.
+     */
     Route.@Nullable Local ingress(int vni) {
         return clients.ingress(vni);
     }
 
     /**
-     * Returns whether an underlay packet with an unassigned source address is a valid client packet for a local
-     * backend. The sending VTEP must be attached to the network.
+     * Returns whether a packet from the underlay is a valid packet from an external client to a local backend. Called
+     * when the source address is not assigned to any endpoint. The sending VTEP must be attached to the network.
      */
     boolean isFromClient(PacketBatch batch, int index, int vni, ForwardingTable table, long nowNanos) {
         Route.Remote route = table.vtep(vni, batch.peerHigh(index), batch.peerLow(index));
@@ -153,8 +156,8 @@ final class ClientStage {
     }
 
     /**
-     * Returns the TCP flags or their equivalent. An SCTP packet that belongs to no association counts as a reset, so
-     * its flow expires unless more packets follow soon.
+     * Returns the packet's TCP flags, or equivalent flags for other protocols. An SCTP packet that belongs to no
+     * association is treated as a TCP RST, so its flow expires unless more packets follow soon.
      */
     private static int flags(Memory memory, int transport, int protocol) {
         return switch (protocol) {

@@ -31,8 +31,8 @@ final class Egress {
 
     /**
      * The destination endpoint of each packet, or null for the underlay. The array holds routes rather than devices,
-     * because every store into an array of an interface type is type-checked. The C2 compiler mispredicts that check,
-     * and then has to recompile the whole data path.
+     * because the JVM type-checks every store into an array of an interface type. The C2 compiler speculates
+     * incorrectly on that check, and then has to recompile the whole data path.
      */
     private final Route.@Nullable Local[] destination;
 
@@ -117,7 +117,7 @@ final class Egress {
         return disposition[index] == CONSUMED;
     }
 
-    /** Sends all packets that were not dropped, and counts all packets. */
+    /** Sends all packets that were not dropped, and updates the packet and drop counters. */
     void flush(PacketBatch batch) {
         int count = batch.count();
         int from = 0;

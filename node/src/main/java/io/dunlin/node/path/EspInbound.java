@@ -14,15 +14,15 @@ import io.dunlin.vxlan.wire.VxlanHeader;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The stage that decrypts ESP packets in place and strips the inner UDP header. ESP and VXLAN share one UDP port, and
- * are distinguished by the first bit, which is set in Dunlin's SPIs and clear in a VXLAN header. Confined to the
+ * The stage that decrypts ESP packets in place and strips the inner UDP header. ESP and VXLAN share one UDP port. The
+ * first payload bit distinguishes them: it is set in Dunlin's SPIs and clear in a VXLAN header. Confined to the
  * worker's thread. Does not allocate, except possibly in the AEAD engine.
  */
 final class EspInbound {
     /** The bit in the first payload byte that distinguishes an ESP packet from a VXLAN packet. */
     private static final int ESP = 0x80;
 
-    /** The single byte of a NAT keepalive (RFC 3948 section 2.3). */
+    /** The one-byte payload of a NAT keepalive packet (RFC 3948 section 2.3). */
     private static final int KEEPALIVE = 0xff;
 
     private final EspContexts contexts;

@@ -34,8 +34,8 @@ final class EspOutbound {
     }
 
     /**
-     * Encrypts a packet that starts with its VXLAN header, or all segments of a segmented GSO packet, for the
-     * destination VTEP.
+     * Encrypts a VXLAN packet for its destination VTEP. If the packet is a segmented GSO packet, each segment is
+     * encrypted.
      *
      * @return false if the packet was queued because there is no security association yet; the caller must then neither
      *     send it nor count it as dropped

@@ -45,8 +45,8 @@ public final class ExternalClients {
         private final Cidr[] subnets;
 
         /**
-         * The backend's services, as resolved from the most recently used service table. Any worker may replace this
-         * cached value.
+         * A cache of the backend's services, looked up in the most recently used service table. Any worker may replace
+         * it.
          */
         private volatile CachedServices cached = new CachedServices(null, List.of());
 
@@ -59,7 +59,8 @@ public final class ExternalClients {
         }
 
         /**
-         * Returns whether the address is in one of the network's subnets, and so cannot belong to an external client.
+         * Returns whether the address is in one of the network's subnets. Such an address cannot belong to an external
+         * client.
          */
         boolean isInside(long high, long low) {
             for (Cidr subnet : subnets) {

@@ -53,7 +53,10 @@ public final class HeldPackets {
 
     private Memory memory = NONE;
 
-    /** The offset for the next packet, unless the buffer has to wrap around to 0. */
+    /**
+     * The buffer offset at which the next packet is written. If the packet does not fit there, the ring buffer wraps
+     * around to offset 0.
+     */
     private int end;
 
     public boolean isEmpty() {
@@ -144,8 +147,8 @@ public final class HeldPackets {
     }
 
     /**
-     * Moves the queued packets whose VTEP now has a security association into the batch, in arrival order, until the
-     * batch is full.
+     * Moves queued packets into the batch if a security association now exists for their destination VTEP. Packets are
+     * moved in arrival order until the batch is full.
      */
     void drainTo(PacketBatch into, EspContexts contexts) {
         for (int i = 0; i < count && !into.isFull(); i++) {

@@ -65,8 +65,8 @@ public final class InboundPath {
     private boolean runHasServices;
 
     /**
-     * The batch indexes of the packets that need load balancing (those for local devices in networks with services),
-     * and the VNI of each.
+     * The batch index and VNI of each packet that must pass through the load balancer. These are the packets addressed
+     * to local devices in networks that have services.
      */
     private final int[] toBalance;
 

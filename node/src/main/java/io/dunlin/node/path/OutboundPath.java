@@ -50,8 +50,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class OutboundPath {
     /**
-     * The range of inner UDP source ports for data-path probes. The inner port determines the outer source port. The
-     * ports are ephemeral (RFC 7881), and there is one for each outer source port that the underlay sockets may use.
+     * The range of inner UDP source ports for data-path probes. These are ephemeral ports (RFC 7881). The inner port
+     * determines the outer source port, and the range is large enough to cover every outer source port that the
+     * underlay sockets may use.
      */
     private static final int FIRST_PROBE_PORT = 49_152;
 
@@ -328,8 +329,8 @@ public final class OutboundPath {
     }
 
     /**
-     * Returns the route to the local device that may send packets with a source address outside the network: either the
-     * egress gateway or the ingress endpoint.
+     * Returns the route to the egress gateway or the ingress endpoint. These are the only local devices that may send
+     * packets with a source address outside the network.
      */
     private @Nullable Route externalSourceRoute(int i, int vni, ForwardingTable table, PacketDevice device) {
         Route gateway = PacketRoute.defaultRoute(batch, i, vni, table);
@@ -390,7 +391,10 @@ public final class OutboundPath {
         }
     }
 
-    /** Returns whether the packet was a DNS query that has been or will be answered. */
+    /**
+     * Passes the packet to the gateway's DNS server. Returns whether the server handled it, either immediately or
+     * asynchronously.
+     */
     private boolean answerDns(int i, Route.Local own, GatewayDns from, ForwardingTable.Network network, long nowNanos) {
         return switch (from.answer(batch, i, own.device(), network, nowNanos)) {
             case ANSWERED -> {

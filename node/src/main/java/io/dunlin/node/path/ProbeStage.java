@@ -6,10 +6,10 @@ import io.dunlin.vxlan.wire.BfdHeader;
 import io.dunlin.vxlan.wire.IpAddress;
 
 /**
- * The stage that handles the probes with which nodes test the data path. It responds to the probes of other nodes, and
- * passes responses to this node's own probes to the prober. To prevent reflection attacks, it responds only to probes
- * that carry the BFD discriminator that this node announced to the cluster, and a response is never larger than its
- * probe. Confined to the worker's thread.
+ * The stage that handles data-path probes, which nodes send to test connectivity. It responds to probes from other
+ * nodes, and passes incoming responses to the local prober. To prevent reflection attacks, a probe is answered only if
+ * it carries this node's announced BFD discriminator, and a response is never larger than its probe. Confined to the
+ * worker's thread.
  */
 public final class ProbeStage {
     private final IpAddress localAddress;
@@ -28,8 +28,8 @@ public final class ProbeStage {
         void onResponse(IpAddress sender, int number);
 
         /**
-         * Returns a passive prober for warm-up and benchmarks. It makes the node respond to probes that carry the given
-         * BFD discriminator, and sends no probes itself.
+         * Returns a passive prober for warm-up and benchmarks. With this prober, the node sends no probes, but responds
+         * to probes that carry the given BFD discriminator.
          */
         static Prober answering(int discriminator) {
             var mtus = new PathMtus();

@@ -10,11 +10,13 @@ import io.dunlin.vxlan.wire.Memory;
 import io.dunlin.vxlan.wire.UdpHeader;
 
 /**
- * Identifies the client flow that a backend's ICMP error, such as "port unreachable", refers to (RFC 792, RFC 4443). No
- * earlier stage has validated the quoted packet.
+ * Matches a backend's ICMP error, such as "port unreachable", to an external client's flow. The error quotes the packet
+ * that caused it (RFC 792, RFC 4443). No earlier stage has validated the quoted packet.
  */
 final class QuotedClient {
-    /** The minimum number of quoted transport header bytes, which include the ports. */
+    /**
+     * The minimum number of transport header bytes that an ICMP error must quote. These bytes include the port numbers.
+     */
     private static final int QUOTED = 8;
 
     private QuotedClient() {}

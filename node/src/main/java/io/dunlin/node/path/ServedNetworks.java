@@ -3,14 +3,14 @@ package io.dunlin.node.path;
 import java.util.Arrays;
 
 /**
- * The set of networks that have a service, or have had one since the node was attached. Packets of other networks
- * bypass the load balancer, at the cost of one lookup for each sequence of consecutive packets from the same network.
+ * The set of networks that have a service, or have had one since the node attached to them. Packets in other networks
+ * bypass the load balancer. This check costs one lookup for each sequence of consecutive packets from the same network.
  * Written under the node's lock, and read by any thread.
  */
 public final class ServedNetworks {
     /**
-     * The VNIs, as a sorted, immutable snapshot. Once a worker sees a service in the service table, it sees that
-     * service's VNI in this array no later than its next packet batch.
+     * The VNIs, as a sorted, immutable snapshot. If a worker sees a service in the service table, the service's VNI is
+     * visible in this array by the worker's next packet batch.
      */
     private volatile int[] vnis = {};
 

@@ -4,7 +4,7 @@ import io.dunlin.node.records.EndpointRecord;
 import java.util.Comparator;
 
 /**
- * An endpoint as announced by its node, which thereby claims the endpoint's addresses.
+ * A remote endpoint announced through gossip. By announcing an endpoint, a node claims the endpoint's addresses.
  *
  * @param isRetained whether the announcing node has failed, and the endpoint is only being retained
  * @param generation the gossip generation of the announcing node

@@ -43,8 +43,8 @@ import java.util.function.Consumer;
  */
 public final class ClusterMember implements AutoCloseable {
     /**
-     * The time allowed for announcing a graceful leave, so that the other members do not have to detect the departure
-     * as a failure.
+     * The timeout for announcing a graceful leave. Without the announcement, the other members would detect the
+     * departure as a failure.
      */
     static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(1);
 
@@ -211,7 +211,7 @@ public final class ClusterMember implements AutoCloseable {
         return gossip.keyRing().isPresent();
     }
 
-    /** Returns the gossip table rows in which the live nodes announce themselves. */
+    /** Returns the gossip table rows that hold the node records of all live nodes. */
     public List<Row> nodes() {
         return List.copyOf(nodes.rows());
     }
@@ -239,7 +239,10 @@ public final class ClusterMember implements AutoCloseable {
         }
     }
 
-    /** Installs the rotated gossip encryption keys. Gossip uses them only with members that have the same keys. */
+    /**
+     * Installs the rotated gossip encryption keys. A rotated key is used only for messages to members that also have
+     * it.
+     */
     public void installKeys(List<byte[]> newestFirst) {
         try {
             gossip.turnKeys(newestFirst);
@@ -254,7 +257,7 @@ public final class ClusterMember implements AutoCloseable {
     }
 
     /** Sends a user message over a stream. The message is lost if the member is unreachable. */
-    @SuppressWarnings("FutureReturnValueIgnored") // the caller detects a lost message by the missing response
+    @SuppressWarnings("FutureReturnValueIgnored") // the caller detects a lost message when no response arrives
     public void sendReliably(String name, Bytes message) {
         try {
             gossip.sendReliably(name, message);
@@ -271,8 +274,8 @@ public final class ClusterMember implements AutoCloseable {
     }
 
     /**
-     * Returns whether the first attempt to contact the seeds is still in progress, so that more members may yet be
-     * discovered.
+     * Returns whether the first attempt to contact the seed nodes is still in progress. If so, the member list may be
+     * incomplete.
      */
     public boolean isJoining() {
         return !gossip.hasCalledSeeds();

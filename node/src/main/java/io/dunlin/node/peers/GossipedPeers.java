@@ -66,8 +66,8 @@ public final class GossipedPeers implements RowConsumer {
     /** A listener for endpoints behind other VTEPs. Called under the node's lock. */
     public interface EndpointWatcher {
         /**
-         * Called when a remote endpoint is added or its announcement changes. The endpoint's node has a usable VTEP
-         * address, but may have failed since announcing it.
+         * Called when a remote endpoint is added or its announcement changes. The endpoint's node always has a usable
+         * VTEP address, but that node may have failed since the announcement.
          */
         void entered(Claim claim);
 
@@ -468,8 +468,8 @@ public final class GossipedPeers implements RowConsumer {
     // Rejections and conflicts.
 
     /**
-     * Counts a rejected announcement that contradicts the allocations of the swarm's managers. Only the first such
-     * announcement from each node is logged.
+     * Counts an announcement that was rejected because it contradicts the swarm managers' allocations. Only the first
+     * such announcement from each node is logged.
      */
     public void rejectUnallocated(String owner, String detail) {
         rejections.reject(ClusterStats.Refusal.ADDRESS, owner, detail);

@@ -6,7 +6,8 @@ import java.net.InetSocketAddress;
 import java.util.Optional;
 
 /**
- * Detects gossip that is open to unauthenticated peers, because it has no key and listens on a non-loopback address.
+ * Detects an insecure gossip configuration: without a key, gossip on a non-loopback address accepts unauthenticated
+ * peers.
  */
 public final class OpenGossip {
     private OpenGossip() {}
