@@ -64,7 +64,10 @@ public final class MemorySwarm implements AutoCloseable {
     private final List<TaskRunner> runners = new ArrayList<>(); // guarded by this
     private int addresses;
 
-    /** A swarm node, with the cluster membership and the IP address that are needed to partition it. */
+    /**
+     * A swarm node, together with its cluster membership and IP address. Both are needed to simulate a network
+     * partition.
+     */
     private record Member(SwarmNode node, MemoryClusterMember membership, InetAddress address) {}
 
     private MemorySwarm(IpamConfig pools) {
@@ -153,7 +156,7 @@ public final class MemorySwarm implements AutoCloseable {
         member.membership().cutOff(true);
     }
 
-    /** Reconnects a node that {@link #cutOff} has partitioned. */
+    /** Heals a network partition created by {@link #cutOff}, reconnecting the node to the others. */
     public void reconnect(String name) {
         Member member = require(name);
         cutOff.remove(member.address());

@@ -59,8 +59,8 @@ public final class Replicas {
     }
 
     /**
-     * Returns the settings of a replicated service with the given number of tasks, placed on any nodes with free
-     * capacity.
+     * Returns the settings for a replicated service with the given number of replicas. Its tasks can be scheduled on
+     * any node with free capacity.
      */
     public static Replicas of(int count) {
         return new Replicas(0, List.of(), List.of(), 0, 0, 0, Exchange.DEFAULT).count(count);
@@ -113,8 +113,8 @@ public final class Replicas {
     }
 
     /**
-     * Adds a placement preference that spreads the tasks evenly across the values of a node attribute, such as
-     * {@code node.labels.zone}, and then across the nodes that share a value.
+     * Adds a placement preference on a node attribute, such as {@code node.labels.zone}. Tasks are first spread evenly
+     * across the attribute's values, and then across the nodes that have the same value.
      */
     public Replicas spread(String key) {
         var all = new ArrayList<>(spread);

@@ -21,8 +21,8 @@ public interface Swarm {
     String id();
 
     /**
-     * Returns why this node has no contact with the managers or cannot act as a manager, or an empty string if there is
-     * no error.
+     * Returns an error message if this node has lost contact with the managers or cannot act as a manager. Otherwise
+     * returns an empty string.
      */
     String trouble();
 
@@ -57,11 +57,10 @@ public interface Swarm {
     SwarmMember setLabels(String node, Map<String, String> labels) throws IOException;
 
     /**
-     * Removes a node permanently. Its addresses are released and all keys are rotated immediately, so that it cannot
-     * decrypt later traffic.
+     * Removes a node permanently. Its addresses are released, and all keys are rotated immediately so that it cannot
+     * decrypt future traffic.
      *
-     * @param isForced whether to remove the node even if it is up or a manager, and even if the swarm would lose its
-     *     quorum
+     * @param isForced whether to remove the node even if it is still up, is a manager, or is needed for the quorum
      * @return the node's state before the removal
      */
     SwarmMember remove(String node, boolean isForced) throws IOException;
@@ -74,7 +73,7 @@ public interface Swarm {
      */
     List<SwarmNetwork> networks() throws IOException;
 
-    /** Creates a network and returns it, including the settings that the managers chose. */
+    /** Creates a network. The returned network includes any settings that the managers assigned automatically. */
     SwarmNetwork createNetwork(SwarmNetworkSpec network) throws IOException;
 
     /**
@@ -94,7 +93,7 @@ public interface Swarm {
     List<SwarmService> services() throws IOException;
 
     /**
-     * Returns the service with the given name or ID from {@link #services}.
+     * Looks up a service by name or ID among those that {@link #services} returns.
      *
      * @param network the service's network, or null to find the service by name only
      */
@@ -179,10 +178,10 @@ public interface Swarm {
     }
 
     /**
-     * Fetches a task's output from the node that runs it. Requires a manager.
+     * Fetches a task's log output from the node that runs the task. Requires a manager.
      *
-     * @param task the ID of the task
-     * @param position the position from an earlier {@link TaskOutput}, or an empty string to read the last lines
+     * @param task the task ID
+     * @param position the cursor from an earlier {@link TaskOutput}, or an empty string to read the last lines
      * @param lines the number of lines to read if the position is empty
      * @param mostBytes the maximum size of the returned text, in bytes
      * @throws IOException if the node does not respond
@@ -212,7 +211,7 @@ public interface Swarm {
     }
 
     /**
-     * Creates a secret, which the managers store encrypted and deliver to the tasks that {@linkplain TaskSpec#secret
+     * Creates a secret. The managers store it encrypted and deliver it to the tasks that {@linkplain TaskSpec#secret
      * reference} it. A secret cannot be changed or read back.
      *
      * @param content the secret's value, 1 to {@value SwarmSecret#MOST_BYTES} bytes

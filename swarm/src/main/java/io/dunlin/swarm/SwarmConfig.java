@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * only {@link SwarmNode#init} uses the address pools.
  */
 public final class SwarmConfig {
-    /** The default port on which managers listen, the same as in Docker Swarm. */
+    /** The default manager port, which is the same as Docker Swarm's. */
     public static final int MANAGER_PORT = 2377;
 
     private final NodeConfig node;
@@ -81,14 +81,18 @@ public final class SwarmConfig {
                 false);
     }
 
-    /** Sets the address at which other nodes reach this host, if NAT makes it differ from the data-path address. */
+    /**
+     * Sets the advertised address, which other nodes use to reach this host. This is needed if the host is behind NAT,
+     * so that the advertised address differs from the data-path address.
+     */
     public SwarmConfig advertise(String address) {
         var _ = NodeOptions.DEFAULT.advertise(address); // validate early rather than when the node starts
         return new SwarmConfig(node, directory, address, listen, news, runners, tuning, publishesPorts);
     }
 
     /**
-     * Sets the address on which the node listens for other nodes while it is a manager.
+     * Sets the manager listen address. While this node is a manager, it accepts connections from other nodes on this
+     * address.
      *
      * @param address {@code ADDRESS} or {@code ADDRESS:PORT}; the default is {@code 0.0.0.0:2377}
      */
@@ -110,11 +114,11 @@ public final class SwarmConfig {
     }
 
     /**
-     * Adds the node to the routing mesh: the node listens on every published port of the swarm's services and forwards
-     * connections to their backends on any node, as {@code overlay-node} does. Ports 1024 and above require no
+     * Adds the node to the routing mesh. Like {@code overlay-node}, the node then listens on all of the swarm's
+     * published ports and forwards connections to service backends on any node. Ports 1024 and above require no
      * privileges. By default, an embedded node opens no published ports.
      *
-     * <p>The node then joins the networks of those services automatically, so obtain those networks from
+     * <p>The node automatically joins the network of every service that publishes a port. Obtain those networks from
      * {@link SwarmNode#network} rather than from the overlay node. If a port cannot be opened, the node keeps retrying
      * and lists the port in its {@linkplain io.dunlin.node.OverlayNode#health health report}.
      */
@@ -123,9 +127,9 @@ public final class SwarmConfig {
     }
 
     /**
-     * Registers a task runner, which lets the node run tasks of that runner's kind for services created with
-     * {@link Swarm#createService}. By default, the node runs no tasks. The runners for host programs and container
-     * images are provided by the class {@code TaskRunners} in the module {@code io.dunlin.runners}.
+     * Registers a task runner. The node can then run tasks of the runner's kind for services created with
+     * {@link Swarm#createService}. By default, the node runs no tasks. The class {@code TaskRunners} in the module
+     * {@code io.dunlin.runners} provides runners for host programs and container images.
      */
     public SwarmConfig runs(TaskRunner runner) {
         var all = new ArrayList<>(runners);
@@ -134,18 +138,15 @@ public final class SwarmConfig {
     }
 
     /**
-     * Sets how long closing the node waits for closed sockets to deliver their remaining data. See
-     * {@link NodeOptions#drainTimeout(Duration)}.
+     * Sets the drain timeout. When the node is closed, it waits up to this long for closed sockets to deliver their
+     * remaining data. See {@link NodeOptions#drainTimeout(Duration)}.
      */
     public SwarmConfig drainTimeout(Duration timeout) {
         return new SwarmConfig(
                 node, directory, advertise, listen, news, runners, tuning.drainTimeout(timeout), publishesPorts);
     }
 
-    /**
-     * Limits the total heap memory used by the buffers of the node's TCP connections. See
-     * {@link NodeOptions#bufferLimit}.
-     */
+    /** Limits the total heap memory that the node uses for TCP buffers. See {@link NodeOptions#bufferLimit}. */
     public SwarmConfig bufferLimit(long bytes) {
         return new SwarmConfig(
                 node, directory, advertise, listen, news, runners, tuning.bufferLimit(bytes), publishesPorts);

@@ -29,12 +29,12 @@ public interface SwarmNetwork {
     /** Returns whether this is the ingress network, which carries the traffic of published ports. */
     boolean isIngress();
 
-    /** Returns the underlay MTU that the network is sized for, in bytes, or 0 if each node uses its own. */
+    /** Returns the network's underlay MTU in bytes, or 0 if each node uses its own underlay MTU. */
     int underlayMtu();
 
     Map<String, String> labels();
 
-    /** Returns the endpoints on all nodes that have addresses in this network. */
+    /** Returns the endpoints that have an address in this network, across all nodes. */
     List<Attached> attached();
 
     /** An endpoint and the addresses allocated to it. */

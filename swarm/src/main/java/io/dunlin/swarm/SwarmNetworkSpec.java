@@ -68,8 +68,8 @@ public final class SwarmNetworkSpec {
     }
 
     /**
-     * Restricts automatic address allocation to this range of a subnet. Endpoints can still request addresses outside
-     * it.
+     * Restricts automatic address allocation to the given IP range within a subnet. Endpoints can still request
+     * addresses outside the range.
      */
     public SwarmNetworkSpec range(String cidr) {
         var all = new ArrayList<>(ranges);

@@ -83,13 +83,13 @@ public final class SwarmNode implements AutoCloseable {
     }
 
     /**
-     * Resumes membership in a swarm whose managers have new addresses. The node keeps its identity, role, labels and
+     * Rejoins a swarm after its managers' addresses have changed. The node keeps its identity, role, labels and
      * addresses.
      *
      * @param managers manager addresses as {@code ADDRESS[:PORT]}, of which at least one must respond. A manager may
      *     pass its own address
      * @throws IOException if the state directory holds no swarm state, no manager of that swarm responds, or the
-     *     managers do not know this node
+     *     managers do not recognize this node
      */
     public static SwarmNode rejoin(SwarmConfig config, String... managers) throws IOException {
         if (!hasMembership(config)) {
@@ -100,8 +100,8 @@ public final class SwarmNode implements AutoCloseable {
     }
 
     /**
-     * Resumes the swarm membership that is stored in the state directory, or returns empty if there is none. The node
-     * recovers its previous state even if no manager is reachable.
+     * Restarts the node from the swarm membership stored in its state directory. Returns empty if no membership is
+     * stored. The node recovers its previous state even if no manager is reachable.
      */
     public static Optional<SwarmNode> resume(SwarmConfig config) throws IOException {
         return hasMembership(config)
@@ -110,8 +110,8 @@ public final class SwarmNode implements AutoCloseable {
     }
 
     /**
-     * Forces a new cluster with this node as its only manager, after the other managers have been lost permanently. If
-     * they return, they become workers.
+     * Forces a new cluster with this node as its only manager. Use this to recover after the other managers have been
+     * lost permanently. If any of them comes back, it becomes a worker.
      *
      * @throws IOException if this node was not a manager
      */
@@ -183,8 +183,8 @@ public final class SwarmNode implements AutoCloseable {
     }
 
     /**
-     * Joins a swarm network and makes its services available until the network is closed. Returns the existing instance
-     * if the node has already joined it.
+     * Joins a swarm network and returns it. The network's services are available on this node until the network is
+     * closed. If the node has already joined the network, returns the existing instance.
      *
      * @throws IllegalStateException if the swarm has no such network
      */
@@ -219,15 +219,18 @@ public final class SwarmNode implements AutoCloseable {
     }
 
     /**
-     * Starts a rotation of the root CA. Requires a manager. Every node automatically obtains a certificate from the new
-     * CA; offline nodes do so when they return. After the last node has one, the old CA and its join tokens become
-     * invalid.
+     * Starts a root CA rotation. Requires a manager. Every node automatically obtains a certificate from the new CA;
+     * offline nodes do so when they reconnect. Once all nodes have new certificates, the old CA and its join tokens
+     * become invalid.
      */
     public void replaceRoot() throws IOException {
         requireMembership().credentials().rotateRoot();
     }
 
-    /** Returns the names of the nodes that a CA rotation is still waiting for. Requires a manager. */
+    /**
+     * Returns the names of the nodes that have not yet obtained a new certificate during a CA rotation. Requires a
+     * manager.
+     */
     public List<String> uncertified() throws IOException {
         return requireMembership().credentials().uncertified();
     }

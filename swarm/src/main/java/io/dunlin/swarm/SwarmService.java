@@ -50,9 +50,9 @@ public interface SwarmService {
     }
 
     /**
-     * Returns why the service's stored settings cannot be parsed, or an empty string if they can. Such a service can be
-     * listed and removed, but not updated or scheduled, and the other methods return default values for the unreadable
-     * settings.
+     * Returns the parse error if the service's stored settings are unreadable, or an empty string otherwise. A service
+     * with unreadable settings can be listed and removed, but not updated or scheduled. The other methods return
+     * default values for those settings.
      */
     default String error() {
         return "";

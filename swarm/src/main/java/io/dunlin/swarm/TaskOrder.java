@@ -22,10 +22,10 @@ public interface TaskOrder {
     OverlayNetwork network();
 
     /**
-     * Returns the content of one of the task's {@linkplain TaskSpec#secrets() secrets}. The node fetches it from a
-     * manager once, and caches it in memory while the task is assigned to it.
+     * Returns the content of one of the task's {@linkplain TaskSpec#secrets() secrets}. The node fetches the secret
+     * from a manager once, and caches it in memory for as long as the task is assigned to the node.
      *
-     * @throws IOException if no manager is reachable, or the task has no access to a secret of this name
+     * @throws IOException if no manager is reachable, or the task has no access to a secret with this name
      */
     default byte[] secret(String name) throws IOException {
         throw new IOException("task " + name() + " has no access to secret " + name);

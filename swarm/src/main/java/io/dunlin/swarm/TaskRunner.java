@@ -14,7 +14,8 @@ public interface TaskRunner {
 
     /**
      * Returns why the runner cannot start tasks yet, or empty if it is ready. The node polls this method every few
-     * seconds, and is not assigned new tasks of this kind until the runner first reports that it is ready.
+     * seconds. No new tasks of this kind are assigned to the node until the runner has reported ready for the first
+     * time.
      */
     default Optional<String> waitsFor() {
         return Optional.empty();
@@ -37,9 +38,9 @@ public interface TaskRunner {
     default void sweep(Set<String> wanted) throws IOException {}
 
     /**
-     * Returns a task's output.
+     * Returns a chunk of a task's log output.
      *
-     * @param position the position from an earlier {@link TaskOutput}, or an empty string to read the last lines
+     * @param position the cursor from an earlier {@link TaskOutput}, or an empty string to read the last lines
      * @param lines the number of lines to read if the position is empty
      * @param mostBytes the maximum size of the returned text, in bytes
      */
@@ -47,6 +48,6 @@ public interface TaskRunner {
         return TaskOutput.NOTHING;
     }
 
-    /** Deletes the remaining data, such as the output, of a task that has stopped and has been unassigned. */
+    /** Deletes a task's remaining data, such as its log output, after the task has stopped and been unassigned. */
     default void forget(String task) throws IOException {}
 }

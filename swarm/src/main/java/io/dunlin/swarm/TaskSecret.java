@@ -7,7 +7,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A reference to a swarm secret, which a task sees as a file.
+ * A reference to a swarm secret. The secret is exposed to the task as a file.
  *
  * @param source the name of the secret
  * @param target the file name in {@value #DIRECTORY}; a container may also use an absolute path
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param mode the file's permission bits, as in chmod(2)
  */
 public record TaskSecret(String source, String target, int uid, int gid, int mode) {
-    /** The directory in which tasks find their secrets. */
+    /** The directory that contains the secret files inside a task. */
     public static final String DIRECTORY = "/run/secrets";
 
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9_.-]{0,63}");
@@ -47,7 +47,10 @@ public record TaskSecret(String source, String target, int uid, int gid, int mod
         target = target.replaceFirst("^" + DIRECTORY + "/(?=[^/]+$)", "");
     }
 
-    /** Returns a reference whose file is named after the secret and is readable by all users in the task. */
+    /**
+     * Returns a reference to the named secret with default settings. The file has the same name as the secret and is
+     * readable by all users in the task.
+     */
     public static TaskSecret named(String source) {
         return new TaskSecret(source, source, 0, 0, WORLD_READABLE);
     }
@@ -93,7 +96,7 @@ public record TaskSecret(String source, String target, int uid, int gid, int mod
                 cause);
     }
 
-    /** Returns the absolute path at which the task sees the file. */
+    /** Returns the absolute path of the secret file inside the task. */
     public String path() {
         return target.startsWith("/") ? target : DIRECTORY + "/" + target;
     }

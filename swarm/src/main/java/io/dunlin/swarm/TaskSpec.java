@@ -47,7 +47,10 @@ public final class TaskSpec {
             List.of("HUP", "INT", "QUIT", "ABRT", "KILL", "USR1", "USR2", "ALRM", "TERM", "CONT", "WINCH");
     private static final Duration DEFAULT_GRACE = Duration.ofSeconds(10);
 
-    /** The maximum stop grace period: long enough for any use, and short enough not to overflow in nanoseconds. */
+    /**
+     * The maximum stop grace period. It is long enough for any practical use, and does not overflow when converted to
+     * nanoseconds.
+     */
     private static final Duration MAX_GRACE = Duration.ofDays(365);
 
     /** The serialized settings, keyed by setting name. */
@@ -157,8 +160,8 @@ public final class TaskSpec {
     }
 
     /**
-     * Forces an update: returns an equivalent specification that counts as changed, so that tasks are replaced and
-     * images are pulled again.
+     * Forces an update. Returns a copy that has the same settings but is treated as a changed specification, so that
+     * tasks are replaced and images are pulled again.
      */
     public TaskSpec again() {
         return with(ROUND, Integer.toString(round() + 1));

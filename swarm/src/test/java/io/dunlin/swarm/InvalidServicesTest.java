@@ -202,7 +202,7 @@ class InvalidServicesTest {
                 () -> create("a", TaskSpec.image("a").mount("/a:/b").mount("/c:/b/"), one));
         var notANumber = new TreeMap<>(PROGRAM.toMap());
         notANumber.put("memory", List.of("hunter2"));
-        assertRefused("not in a format", () -> create("a", TaskSpec.of(notANumber), one));
+        assertRefused("in a format that this version cannot read", () -> create("a", TaskSpec.of(notANumber), one));
     }
 
     @Test
@@ -260,7 +260,7 @@ class InvalidServicesTest {
         assertThat(bad.replicas().count()).isEqualTo(2);
         assertThat(swarm.service(null, "good").error()).isEmpty();
         assertThat(orchestrator.failures()).singleElement().asString().startsWith("service spread is not scheduled");
-        await(() -> services.failures().toString().contains("service garbled is not offered"));
+        await(() -> services.failures().toString().contains("service garbled is not available"));
         assertThat(log).filteredOn(line -> line.contains("rack")).hasSize(1);
         assertThatThrownBy(() -> swarm.updateTasks(null, "spread", PROGRAM, Replicas.of(1)))
                 .hasMessageContaining("cannot be updated");

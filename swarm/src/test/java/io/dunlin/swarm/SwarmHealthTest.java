@@ -119,7 +119,7 @@ class SwarmHealthTest {
     @Test
     void aTaskThatFailedRepeatedlyIsStillAProblemWhenItHasJustRestarted() throws IOException {
         create("web", FLAKY, Replicas.of(1));
-        awaitProblem(manager, Problem.SERVICE, "service backend/web", "1 of 1 tasks crash repeatedly");
+        awaitProblem(manager, Problem.SERVICE, "service backend/web", "1 of 1 tasks are in a crash loop");
         assertThat(manager.swarm().tasks(null, "web").getFirst().why()).contains("failed 2 times in a row");
         assertThat(problems(manager).toString()).doesNotContain("hunter2");
     }
@@ -131,7 +131,7 @@ class SwarmHealthTest {
         awaitHealthy(manager);
 
         manager.swarm().updateTasks(null, "web", BROKEN, startFirst);
-        awaitProblem(manager, Problem.UPDATE, "service backend/web", "a new task fails");
+        awaitProblem(manager, Problem.UPDATE, "service backend/web", "a new task has failed");
         assertThat(problems(manager).toString()).doesNotContain("replicas", "hunter2");
 
         manager.swarm().rollBack(null, "web");

@@ -45,7 +45,7 @@ record HostUser(String id, String group, String home, boolean isKnown) {
         return new HostUser(name, name, "/", false);
     }
 
-    /** Returns the setpriv(1) prefix that runs a command as this user. */
+    /** Returns the setpriv(1) command prefix for running a command as this user. */
     List<String> prefix() throws IOException {
         return List.of(
                 HostCommand.require("setpriv"),

@@ -24,10 +24,10 @@ record Limits(Path root) {
     }
 
     /**
-     * Creates the cgroups of a task.
+     * Creates a task's cgroups.
      *
-     * @return the {@code cgroup.procs} files to which a process must write its PID to join the cgroups; empty if the
-     *     task has no limits
+     * @return the {@code cgroup.procs} files, or an empty list if the task has no limits. A process joins the cgroups
+     *     by writing its PID to these files
      * @throws IOException if the limits cannot be set on this host
      */
     List<Path> create(String task, TaskSpec spec) throws IOException {
@@ -85,7 +85,7 @@ record Limits(Path root) {
         return root.resolve(controller).resolve(GROUP).resolve(task);
     }
 
-    /** Removes the cgroups of a task whose processes have exited, and the parent cgroup once it is empty. */
+    /** Removes a task's cgroups after its processes have exited. Also removes the parent cgroup if it is then empty. */
     void remove(String task) throws IOException {
         for (Path parent : List.of(root, root.resolve("cpu"), root.resolve("memory"))) {
             if (Files.deleteIfExists(

@@ -7,10 +7,11 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The disk quota for the output of a node's program tasks, in bytes. All tasks get equal shares.
+ * The disk quota for the log output of a node's program tasks, in bytes. The quota is divided equally among the tasks.
  *
- * @param total the quota for all tasks together
- * @param minShare the minimum quota per task, even if the sum exceeds the total
+ * @param total the combined quota of all tasks
+ * @param minShare the minimum quota per task, which applies even if the per-task quotas then add up to more than
+ *     {@code total}
  * @param maxShare the maximum quota per task
  */
 record OutputBudget(long total, long minShare, long maxShare) {
@@ -25,8 +26,9 @@ record OutputBudget(long total, long minShare, long maxShare) {
     }
 
     /**
-     * Trims the stored output of every task to its disk quota. Starting a task lowers the quota of all others, but a
-     * task's logger process applies the new quota only when the task writes more output.
+     * Trims every task's stored output to its disk quota. This is needed when a task starts, because each new task
+     * reduces the other tasks' quotas. Their logger processes do not apply the lower quota until there is more output
+     * to write.
      *
      * @param tasks the directory that contains one subdirectory per task
      */

@@ -15,15 +15,15 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
- * The most recent output of a program, stored in segment files that {@link OutputLogger} writes. The first segment is
- * at {@code path}. The file name of each later segment has a suffix with its byte offset in the total output. The
- * logger may delete a segment at any time.
+ * A program's most recent log output, which {@link OutputLogger} writes to a series of segment files. The first segment
+ * is at {@code path}. Each later segment has a file name suffix that gives its starting byte offset in the output
+ * stream. The logger may delete a segment at any time.
  */
 record OutputFile(Path path) {
     /** The maximum number of bytes per read. */
     private static final int CHUNK = 256 << 10;
 
-    /** Returns the segment files, keyed by their byte offset in the total output. */
+    /** Returns the segment files, keyed by their starting byte offset in the output stream. */
     NavigableMap<Long, Path> segments() throws IOException {
         var segments = new TreeMap<Long, Path>();
         String base = path.getFileName().toString();
@@ -85,9 +85,9 @@ record OutputFile(Path path) {
     }
 
     /**
-     * Reads part of the output.
+     * Reads a chunk of the program's output.
      *
-     * @param position the position from an earlier {@link TaskOutput}, or empty to read the last lines
+     * @param position the cursor from an earlier {@link TaskOutput}, or an empty string to read the last lines
      * @param lines the number of lines to return if no position is given
      * @param maxBytes the maximum size of the text, in bytes; its JSON encoding is at most twice as large
      */
@@ -148,8 +148,8 @@ record OutputFile(Path path) {
     }
 
     /**
-     * Returns the maximum encoded size of a byte in JSON. Without this weighting, binary output would exceed the RPC
-     * frame limit.
+     * Returns the worst-case size of a byte after JSON encoding. Reads are limited by encoded size, because binary
+     * output would otherwise exceed the maximum RPC frame size.
      */
     private static int jsonSize(byte value) {
         return switch (value) {
@@ -161,8 +161,8 @@ record OutputFile(Path path) {
     }
 
     /**
-     * Returns the length of the complete lines in the buffer. A partial line is included only if it alone fills the
-     * whole read limit.
+     * Returns the number of bytes up to and including the last newline in the buffer. If a single unterminated line
+     * fills the entire read limit, returns the length of that partial line.
      */
     private static int wholeLines(ByteBuffer bytes, int max) {
         int end = bytes.limit();

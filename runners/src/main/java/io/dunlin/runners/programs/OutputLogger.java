@@ -6,13 +6,14 @@ import java.util.List;
 import java.util.NavigableMap;
 
 /**
- * The process that copies a task's output from a pipe to its {@link OutputFile}. Like the task, it outlives the node,
- * so the stored output stays bounded while the node is down. It exits when the last writer has closed the pipe.
+ * The logger process, which copies a task's output from a pipe to its {@link OutputFile}. Like the task, the logger
+ * outlives the node, so the stored output stays bounded while the node is down. It exits when the last writer has
+ * closed the pipe.
  *
- * <p>Each iteration copies at most an eighth of the task's {@linkplain OutputBudget#share disk quota}. When the current
- * segment file reaches three eighths of the quota, the logger rotates to a new file and deletes the older of the
- * existing two, so the total never exceeds the quota. If a write fails, output is discarded, so the program is neither
- * blocked nor killed.
+ * <p>Each iteration copies at most 1/8 of the task's {@linkplain OutputBudget#share disk quota}. When the current
+ * segment file reaches 3/8 of the quota, the logger deletes the previous segment and rotates to a new one. The total
+ * therefore never exceeds the quota. If a write fails, the output is discarded, so that the program is neither blocked
+ * nor killed.
  */
 final class OutputLogger {
     /**

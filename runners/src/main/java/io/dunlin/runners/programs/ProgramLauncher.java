@@ -13,24 +13,24 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Starts a task's program through a chain of helpers, each of which executes the next:
- *
+ * Starts a task's program through a chain of wrapper commands, each of which executes the next:
  * <ol>
  *   <li>{@code setsid} starts a session, and {@link #JOIN_CGROUPS} joins the task's cgroups.
- *   <li>{@code ip netns exec} enters the network namespace, and creates a mount namespace.
+ *   <li>{@code ip netns exec} enters the network namespace and creates a mount namespace.
  *   <li>{@link #RESTORE_CGROUP_MOUNTS} and {@link #MOUNT_SECRETS} add mounts to the mount namespace.
- *   <li>{@link #SUPERVISE} stays as the parent, to record the exit code.
- *   <li>{@code setpriv} changes the user.
- *   <li>A shell reads the {@link ProgramScript} from standard input. It sets the task's variables and executes the program.
+ *   <li>{@link #SUPERVISE} keeps running as the parent process and records the exit code.
+ *   <li>{@code setpriv} switches to the task's user.
+ *   <li>A shell reads the {@link ProgramScript} from standard input. The script sets the task's environment variables
+ *       and executes the program.
  * </ol>
  *
- * <p>Steps 1 to 5 run as root, with the fixed environment of {@link HostCommand}. The task's variables are never in
- * their environment or in any argument. Everything that is printed goes through a pipe to the {@link OutputLogger}.
+ * <p>Steps 1 to 5 run as root, with the fixed environment of {@link HostCommand}. The task's environment variables are
+ * not passed to these steps and never appear on a command line. All output is piped to the {@link OutputLogger}.
  *
  * @param task the task ID
  * @param namespace the name of the task's network namespace
  * @param groups the {@code cgroup.procs} files of the task's cgroups
- * @param secrets the directory with the task's secrets
+ * @param secrets the directory that contains the task's secrets
  */
 record ProgramLauncher(
         String task,
@@ -45,9 +45,9 @@ record ProgramLauncher(
             """;
 
     /**
-     * Preserves the cgroup mounts, from which runtimes such as the JVM read their limits. {@code ip netns exec} mounts
-     * a new {@code /sys} without them, so they are first bind-mounted elsewhere in the task's mount namespace and then
-     * moved back.
+     * The shell script that preserves the cgroup mounts, which runtimes such as the JVM need to read their resource
+     * limits. {@code ip netns exec} mounts a new {@code /sys} that has no cgroup mounts. They are therefore
+     * bind-mounted to a temporary location in the task's mount namespace beforehand, and moved back afterwards.
      */
     private static final String SAVE_CGROUP_MOUNTS = """
             mount -n --rbind /sys/fs/cgroup "$1"
@@ -66,13 +66,13 @@ record ProgramLauncher(
             """;
 
     /**
-     * The shell script that runs the program and writes its exit code to a file, because a restarted node is not the
-     * program's parent and cannot wait for it. The trap keeps the shell alive when the whole session is signaled; the
-     * program does not inherit the trap.
+     * The shell script that runs the program and writes its exit code to a file. The file is needed because a restarted
+     * node is not the program's parent and cannot wait for it. The trap keeps the shell alive when the whole session is
+     * signaled; the program does not inherit the trap.
      *
-     * <p>The script changes to the working directory as root only if the path contains no symbolic link, because the
-     * task's user may control that link. Otherwise the {@link ProgramScript} changes the directory, with the user's
-     * permissions.
+     * <p>This script runs as root, so it enters the working directory only if the path contains no symbolic links,
+     * which the task's user might control. Otherwise the {@link ProgramScript} enters the directory later, with the
+     * user's permissions.
      */
     private static final String SUPERVISE = """
             status=$1; directory=$2; shift 2
@@ -115,8 +115,8 @@ record ProgramLauncher(
         try (OutputStream input = leader.getOutputStream()) {
             input.write(script);
         } catch (IOException e) {
-            // One of the launch helper processes failed before the script was read. The task's exit code and output
-            // report the failure.
+            // A wrapper command in the launch chain failed before the script was read. The failure shows in the task's
+            // exit code and output.
         }
     }
 

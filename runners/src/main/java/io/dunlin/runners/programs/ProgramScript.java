@@ -8,9 +8,9 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * Generates the shell script that runs as the task's user just before the program. It enters the working directory,
- * sets the environment variables, and executes its arguments. The script is one compound command, so a shell runs none
- * of it if it is truncated.
+ * Generates the launch script, a shell script that runs as the task's user just before the program starts. The script
+ * changes to the working directory, sets the environment variables, and executes its arguments. It is a single compound
+ * command, so the shell executes nothing if the script is truncated.
  */
 final class ProgramScript {
     private static final Pattern SHELL_NAME = Pattern.compile("[A-Za-z_][A-Za-z0-9_]*");
@@ -40,9 +40,9 @@ final class ProgramScript {
     /**
      * Returns the launch script for the given environment and working directory.
      *
-     * @param env the path of an {@code env} program that expands variable references. It can set variables whose names
-     *     a shell rejects or reserves, such as {@code log.level} and {@code UID}, without exposing their values on its
-     *     command line
+     * @param env the path of an {@code env} program that expands variable references. It is used to set variables
+     *     without exposing their values on a command line. It also accepts names that a shell rejects or reserves, such
+     *     as {@code log.level} and {@code UID}
      */
     static String of(Map<String, String> environment, Path directory, Optional<String> env) {
         String quotedDirectory = quoted(directory.toString());

@@ -11,7 +11,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** A running task that is a host program in its own network namespace. */
+/** A task that runs a host program in its own network namespace. */
 final class ProgramTask implements RunningTask {
     private static final Duration KILL_TIMEOUT = Duration.ofSeconds(2);
 
@@ -63,8 +63,8 @@ final class ProgramTask implements RunningTask {
     }
 
     /**
-     * Trims the output file periodically. This is needed for a program started by version 0.2.0, which has no logger
-     * process and writes directly to its output file until the program is restarted.
+     * Trims the output file periodically. This is needed only for programs started by version 0.2.0. Until such a
+     * program is restarted, it has no logger process and writes directly to its output file.
      */
     private void trimPeriodically(OutputFile output) {
         while (!ended.isDone()) {

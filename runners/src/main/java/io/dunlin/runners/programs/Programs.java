@@ -40,7 +40,8 @@ public record Programs(Path directory) implements TaskRunner {
     private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(2);
 
     public Programs {
-        // The path must be absolute, because the launch helper processes do not run in the node's working directory.
+        // The path must be absolute, because the commands that launch a task do not run in the node's working
+        // directory.
         directory = directory.toAbsolutePath();
     }
 
@@ -113,8 +114,8 @@ public record Programs(Path directory) implements TaskRunner {
     /**
      * Returns the handle for a running program.
      *
-     * @param exit completes with the exit code of the supervising shell, which is used if the shell did not record the
-     *     program's own exit code
+     * @param exit completes with the supervising shell's exit code. That code is the fallback if the shell did not
+     *     record the program's own exit code
      */
     private RunningTask running(
             TaskOrder task,
@@ -134,9 +135,9 @@ public record Programs(Path directory) implements TaskRunner {
     }
 
     /**
-     * Reattaches a program that kept running while the node was down. Its network namespace is identified by PID,
-     * because the restarted node may be in a mount namespace where the earlier named network namespaces are not
-     * visible.
+     * Reattaches a program that kept running while the node was down. The program's network namespace is looked up by
+     * PID rather than by name. The name may not be visible, because the node may have restarted in a different mount
+     * namespace.
      */
     private RunningTask adopt(TaskOrder task, TaskFiles files, Started started) throws IOException {
         ProcessHandle process = started.process()

@@ -9,8 +9,8 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 
 /**
- * Stores the secrets of one task as files on a tmpfs, under a directory that only root can enter. The task sees them
- * through a bind mount.
+ * Stores one task's secrets as files on a tmpfs, under a directory that only root can access. The files are exposed to
+ * the task through a bind mount.
  *
  * @param task the task ID
  */
@@ -23,8 +23,8 @@ public record SecretFiles(String task) {
     }
 
     /**
-     * Returns the path of a secret's file on the host. Slashes in the secret's target path are replaced with percent
-     * signs, which a target path cannot contain.
+     * Returns the host path of a secret's file. The file name is the secret's target path with each slash replaced by a
+     * percent sign. This is unambiguous, because a target path cannot contain percent signs.
      */
     public Path file(TaskSecret secret) {
         return directory().resolve(secret.target().replace('/', '%'));
@@ -39,8 +39,8 @@ public record SecretFiles(String task) {
         remove();
         Files.createDirectories(directory());
         Files.setPosixFilePermissions(ROOT, PosixFilePermissions.fromString("rwx------"));
-        // Mount a tmpfs only if /run is not already a tmpfs. If the node runs in a systemd sandbox, the container
-        // engine cannot see the node's mounts.
+        // Mount a tmpfs only if /run is not one already. A new mount is best avoided: if the node runs in a systemd
+        // sandbox, its mounts are invisible to the container engine.
         if (!Files.getFileStore(ROOT).type().equals(IN_MEMORY)) {
             HostCommand.run(
                     "mount",

@@ -25,10 +25,9 @@ record TaskFiles(Path directory) {
     }
 
     /**
-     * Identifies a started process.
+     * Identifies a process by its PID and start time.
      *
-     * @param startMillis the start time that the operating system reports, which distinguishes the process from a later
-     *     one with the same PID
+     * @param startMillis the start time reported by the operating system, used to detect PID reuse
      */
     record Started(long pid, long startMillis) {
         static Started of(ProcessHandle process) {
@@ -53,7 +52,7 @@ record TaskFiles(Path directory) {
         Files.setPosixFilePermissions(Files.createDirectories(directory), PosixFilePermissions.fromString("rwx------"));
     }
 
-    /** Returns the path of a directory that the launch helpers use as a temporary mount point. */
+    /** Returns the directory that is used as a temporary mount point while the task is launched. */
     Path mountPoint() {
         return directory.resolve("mount");
     }
@@ -95,7 +94,7 @@ record TaskFiles(Path directory) {
         }
     }
 
-    /** Returns the recorded exit code, or {@code otherwise} if none was recorded because the task was killed. */
+    /** Returns the recorded exit code, or {@code defaultCode} if none was recorded because the task was killed. */
     int exitCode(int defaultCode) {
         try {
             return Integer.parseInt(Files.readString(status()).strip());

@@ -53,7 +53,9 @@ record TaskProcesses(String task, String namespace) {
         }
     }
 
-    /** Returns whether the initial environment of a process contains the task's variable (proc(5), environ). */
+    /**
+     * Returns whether the process was started with the environment variable that marks this task (proc(5), environ).
+     */
     private boolean belongsToTask(ProcessHandle process) {
         try {
             Path environment = Path.of("/proc", Long.toString(process.pid()), "environ");

@@ -13,10 +13,10 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * Prevents one service that a node cannot apply from blocking the others. A node applies the swarm's services
- * atomically, so one conflict rejects them all; an example is a published service in a network whose MTU does not fit
- * this host. This class finds the conflicting services by bisection, keeps their previous versions, and applies the
- * rest.
+ * Isolates the services that a node cannot apply, so that they do not block the others. A node applies all swarm
+ * services atomically, so a single conflict would fail the whole update. For example, a published service may be in a
+ * network whose MTU is unsuitable for this host. This class finds the conflicting services by bisection, keeps their
+ * previous versions, and applies the rest.
  */
 final class AcceptedServices {
     private static final int MAX_NAMED = 3;
@@ -29,7 +29,10 @@ final class AcceptedServices {
 
     private record Key(String network, String service) {}
 
-    /** @param node applies all services, keyed by network, or throws {@link RejectedStateException} and changes nothing */
+    /**
+     * @param node a callback that applies all services atomically, given a map keyed by network. On a conflict it
+     *     throws {@link RejectedStateException} and changes nothing
+     */
     AcceptedServices(Consumer<Map<String, List<OfferedService>>> node) {
         this.node = node;
     }

@@ -72,7 +72,10 @@ public final class EmbeddedNode implements Closeable {
         return agent.swarm();
     }
 
-    /** Returns a network for the application, and joins it if necessary. The network stays open until the application closes it. */
+    /**
+     * Returns the named network for use by the application, joining the network first if necessary. The network stays
+     * open until the application closes it.
+     */
     public OverlayNetwork network(String name) {
         return reconciler.claim(name);
     }

@@ -7,12 +7,15 @@ import java.util.function.Consumer;
 
 /**
  * Logs when a node loses contact with the swarm's managers, and when contact is restored. Running workloads are not
- * affected in between.
+ * affected by the outage.
  */
 final class ManagerContactMonitor implements AutoCloseable {
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
-    /** The number of failed polls to tolerate before logging, enough for a manager restart or a leader election. */
+    /**
+     * The number of failed polls to tolerate before logging. This allows enough time for a manager restart or a leader
+     * election.
+     */
     private static final int TOLERATED_POLLS = 5;
 
     private final Thread thread;

@@ -6,8 +6,8 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * An additional file in the swarm's state directory, stored with the same durability and permissions as the
- * membership's own files.
+ * An auxiliary file in the swarm's state directory. It has the same durability guarantees and permissions as the node's
+ * swarm membership files.
  *
  * @param directory the state directory, which is created if it is missing
  */

@@ -46,7 +46,10 @@ public final class NetworkAgent implements JoinPolicy, TaskNetworks, AutoCloseab
         this.services = new SwarmServices(membership, all -> accepted.offer(applicable(all)), log);
     }
 
-    /** Returns the services without their published ports if this node is configured not to open published ports. */
+    /**
+     * Returns the services as they apply to this node. If the node is configured not to open published ports, those
+     * ports are stripped from each service.
+     */
     private Map<String, List<OfferedService>> applicable(Map<String, List<OfferedService>> all) {
         if (publishesPorts) {
             return all;
@@ -64,8 +67,8 @@ public final class NetworkAgent implements JoinPolicy, TaskNetworks, AutoCloseab
     }
 
     /**
-     * Returns the desired state with the swarm's current services added, so that a newly added network does not have to
-     * wait for the next update from the managers.
+     * Returns the desired state with the swarm's current services added. A newly added network thus gets its services
+     * immediately, rather than with the next update from the managers.
      */
     public DesiredState withServices(DesiredState state) {
         return state.withSwarmServices(accepted.withoutRejected(applicable(services())));

@@ -21,8 +21,8 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * Imports a standalone node's state into the swarm that it has joined: its endpoint addresses and, on a manager, its
- * networks.
+ * Imports a formerly standalone node's state into the swarm that it has joined. Endpoint addresses are imported on any
+ * node; networks are imported only on a manager.
  */
 record NetworkImporter(ClusterMember membership, Host host, Consumer<String> log) {
     void importState(OverlayNode node) throws IOException {
@@ -81,8 +81,8 @@ record NetworkImporter(ClusterMember membership, Host host, Consumer<String> log
     }
 
     /**
-     * Logs a rejected import. A rejection is not fatal: the node waits for a missing network to be created, and an
-     * endpoint is allocated new addresses.
+     * Logs a rejected import. A rejection is not fatal. If a network is rejected, the node waits for it to be created
+     * in the swarm. If an endpoint's addresses are rejected, new ones are allocated.
      */
     private void logRejection(String what, Outcome outcome) {
         if (outcome instanceof Outcome.Rejected(var reason, var text) && reason != Outcome.Reason.EXISTS) {

@@ -8,7 +8,10 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.function.Consumer;
 
-/** Implemented by a {@link io.dunlin.swarm.TaskRunner} that needs a component on the embedded node, such as Docker's network driver. */
+/**
+ * An optional interface for a {@link io.dunlin.swarm.TaskRunner} that needs to start an extra component on the embedded
+ * node. An example of such a component is the Docker network driver.
+ */
 public interface NodeExtension {
     /**
      * Starts the extension. The node closes the extension after its tasks have stopped.

@@ -144,7 +144,10 @@ public final class SwarmMembership implements Closeable {
         new NetworkImporter(membership, host, settings.log()).importState(node);
     }
 
-    /** Creates the ingress network of a new swarm. Call it after {@link #importNetworks}, so that it does not take an imported network's subnet or VNI. */
+    /**
+     * Creates the ingress network of a new swarm. Call this after {@link #importNetworks}, so that the ingress network
+     * is not allocated a subnet or VNI that an imported network needs.
+     */
     public void createIngressNetwork() throws IOException {
         Ingress.create(membership.requireManager(), host);
     }
@@ -185,7 +188,7 @@ public final class SwarmMembership implements Closeable {
     }
 
     /**
-     * Starts an overlay node in the swarm. The node's workloads are blocked from reaching the manager port.
+     * Starts an overlay node as a swarm member. The node's workloads are blocked from reaching the manager port.
      *
      * @param config the node's configuration; its name and gossip settings are replaced by those of the swarm
      * @param advertise the IP address at which other nodes currently reach this host; the managers are notified if it
@@ -253,9 +256,10 @@ public final class SwarmMembership implements Closeable {
     }
 
     /**
-     * Looks for the managers of this swarm at new addresses. The node keeps its identity, role and labels.
+     * Rediscovers this swarm's managers by contacting the given addresses. The node keeps its identity, role and
+     * labels.
      *
-     * @return whether the addresses of the managers have changed
+     * @return whether the manager addresses have changed
      * @throws UnreachableException if no manager of this swarm responds at the given addresses
      * @throws IOException if a manager rejects this node
      */
@@ -284,7 +288,7 @@ public final class SwarmMembership implements Closeable {
         membership.leave(isForced);
     }
 
-    /** Deletes the stored data-path keys of a swarm that the node has left. */
+    /** Deletes the stored data-path keys after the node has left the swarm. */
     public void deleteKeyRing() throws IOException {
         Files.deleteIfExists(SwarmSettings.ring(settings.directory()));
     }

@@ -19,11 +19,12 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Compares each service's tasks with its desired state. The report is also served on the web page, so it never quotes a
- * task's failure message, which may contain the task's output; it refers to {@code service ps} instead.
+ * Reports services whose tasks do not match their desired state. The report is also served on the node's web page, so
+ * it must not expose task output. A task's failure message may contain such output, so the report refers to
+ * {@code service ps} instead of quoting the message.
  */
 final class ServiceProblems {
-    /** The time after which a new task that has not started is reported as blocking its rolling update. */
+    /** How long a new task may take to start before it is reported as blocking the rolling update. */
     private static final Duration STUCK = Duration.ofMinutes(1);
 
     private ServiceProblems() {}
@@ -86,12 +87,12 @@ final class ServiceProblems {
                 .count();
         return looping == 0
                 ? Optional.empty()
-                : Optional.of(looping + " of " + tasks.size() + " tasks crash repeatedly");
+                : Optional.of(looping + " of " + tasks.size() + " tasks are in a crash loop");
     }
 
     /**
-     * Counts the distinct replica slots that the tasks occupy. An old task and its replacement count once, because they
-     * share a slot, or a node if the service is global.
+     * Counts the distinct replica slots that the tasks occupy. An old task and its replacement share a slot, so they
+     * count once. For a global service, each node counts as one slot.
      */
     private static long slots(List<TaskEntry> tasks) {
         return tasks.stream()
@@ -108,11 +109,11 @@ final class ServiceProblems {
             return Optional.empty();
         }
         if (updated.stream().anyMatch(task -> task.phase() == TaskPhase.FAILED)) {
-            return Optional.of("a new task fails");
+            return Optional.of("a new task has failed");
         }
         if (updated.stream().anyMatch(task -> !task.isRunning() && nowMillis - task.sinceMillis() > STUCK.toMillis())) {
-            return Optional.of("a new task does not start");
+            return Optional.of("a new task has not started");
         }
-        return unplaced.map(_ -> "no node accepts a new task");
+        return unplaced.map(_ -> "a new task cannot be scheduled on any node");
     }
 }

@@ -57,7 +57,7 @@ public record SwarmProblems(ClusterMember member, Host host, OverlayNode node) i
                     new Problem(
                             Problem.NODE,
                             SELF,
-                            "no other node answers gossip, so the managers consider this node down: check the gossip port, UDP and TCP"));
+                            "no other node responds to gossip, so the managers consider this node down: check that the gossip port is open for UDP and TCP"));
         }
         return problems;
     }
@@ -80,7 +80,7 @@ public record SwarmProblems(ClusterMember member, Host host, OverlayNode node) i
                 return problems;
             });
         } catch (IOException e) {
-            return List.of(new Problem(Problem.MANAGER, SELF, "its manager does not answer: " + e.getMessage()));
+            return List.of(new Problem(Problem.MANAGER, SELF, "its manager is not responding: " + e.getMessage()));
         }
     }
 
@@ -105,7 +105,7 @@ public record SwarmProblems(ClusterMember member, Host host, OverlayNode node) i
                     Problem.QUORUM,
                     "swarm",
                     "no quorum: " + needed + " of " + managers.size() + " managers are needed, and " + reachable
-                            + " can be reached. Changes are refused; running workloads are not affected"));
+                            + " can be reached. Changes are rejected; running workloads are not affected"));
         } else if (!hasLeader) {
             problems.add(new Problem(Problem.QUORUM, "swarm", "no quorum: the managers have not elected a leader"));
         }
@@ -130,7 +130,7 @@ public record SwarmProblems(ClusterMember member, Host host, OverlayNode node) i
                                 new Problem(
                                         Problem.NODE,
                                         "node " + name,
-                                        "it is a gossip member, but the managers do not know it: check \"overlay-node status\" on that host")));
+                                        "it is a gossip member, but is unknown to the managers: check \"overlay-node status\" on that host")));
         return problems;
     }
 

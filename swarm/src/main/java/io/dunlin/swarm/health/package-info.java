@@ -1,4 +1,4 @@
-/** Adds the state of a swarm's managers, nodes and services to the health reports of its nodes. */
+/** Detects problems with a swarm's managers, nodes and services, and adds them to each node's health report. */
 @NullMarked
 package io.dunlin.swarm.health;
 

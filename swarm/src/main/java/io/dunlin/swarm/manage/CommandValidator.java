@@ -14,8 +14,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Validates a command before it is proposed to the Raft log: every manager and worker must be able to parse it and to
- * act on it. Rejecting it during replay instead would change the meaning of logs that earlier releases wrote.
+ * Validates a command before it is proposed to the Raft log, to ensure that every manager and worker can parse and
+ * apply it. These checks cannot run during log replay, because that would change the meaning of logs written by earlier
+ * releases.
  */
 final class CommandValidator {
     private CommandValidator() {}
@@ -67,7 +68,10 @@ final class CommandValidator {
         return hasSamePorts ? Optional.empty() : ports(state, service);
     }
 
-    /** Returns an error message for a published port that the managers would accept but no node could open. */
+    /**
+     * Returns an error message if the service publishes a port that no node could open. The managers would otherwise
+     * accept such a port.
+     */
     private static Optional<String> ports(ClusterState state, ServiceEntry service) {
         // A node identifies a dynamically assigned port by the service name, the target port and the protocol.
         Set<PublishedPort> unnumbered = state.services().stream()
@@ -81,8 +85,9 @@ final class CommandValidator {
                         + "/udp is the data-path port of the swarm: choose another one");
             }
             if (port.isHostMode() && port.published() == 0 && !unnumbered.add(port)) {
-                return Optional.of("target port " + port.target() + " of a service named " + service.name()
-                        + " is published twice in host mode without a number: give one with published=PORT");
+                return Optional.of(
+                        "target port " + port.target() + " of a service named " + service.name()
+                                + " is published twice in host mode without a published port number: specify one with published=PORT");
             }
         }
         return Optional.empty();

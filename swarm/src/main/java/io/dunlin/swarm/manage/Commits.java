@@ -12,8 +12,8 @@ final class Commits {
     private Commits() {}
 
     /**
-     * Validates a command and commits it. If the command requires a higher state format level, the swarm's format
-     * version is raised first.
+     * Validates a command and commits it. If the command requires a newer state format version, the swarm is upgraded
+     * to that version first.
      *
      * @throws IllegalArgumentException if {@link CommandValidator} rejects the command; nothing has been appended to
      *     the Raft log in that case

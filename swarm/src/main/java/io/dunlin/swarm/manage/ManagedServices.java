@@ -195,7 +195,7 @@ record ManagedServices(ClusterMember member, Host host, OverlayNode node, Manage
     }
 
     /**
-     * Finds a service that is about to be updated, and rejects it if its settings are unreadable: the update would
+     * Looks up a service for an update. Throws if the service's settings are unreadable, because the update would
      * overwrite them with placeholders.
      */
     SwarmService findReadable(@Nullable String network, String name) throws IOException {

@@ -23,7 +23,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Implements {@link Swarm} on the cluster state, as seen from one node. */
+/** Implements {@link Swarm} on top of one node's view of the cluster state. */
 public final class ManagedSwarm implements Swarm {
     private final ClusterMember member;
     private final ManagedNodes nodes;

@@ -36,13 +36,13 @@ record ManagedTasks(ClusterMember member, Host host) {
             String id, String name, String service, String node, TaskSpec spec, State state, Instant since, String why)
             implements SwarmTask {}
 
-    /** The number of running tasks of a service, and the reason why its remaining tasks are pending. */
+    /** A service's task summary: the number of running tasks, and the reason why the others are pending. */
     record Summary(int running, String waitsFor) {
         /** The empty summary, used for services without tasks and for all services on a worker. */
         static final Summary NONE = new Summary(0, "");
     }
 
-    /** Changes the task specification or the replicas of a service. */
+    /** Updates a service's task specification or scheduling settings. */
     void update(String id, TaskSpec spec, Replicas replicas) throws IOException {
         ClusterStore manager = member.requireManager();
         ServiceEntry before = manager.find(state -> state.service(id));

@@ -12,10 +12,10 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Checks that a majority of the managers is still reachable after a role change.
+ * Checks that a majority of the managers would still be reachable after a role change.
  *
- * <p>The check asks the managers which nodes they are in contact with. Gossip is too imprecise for this: it reports a
- * node as up for seconds after a crash, and as down for a moment after it has joined.
+ * <p>The check asks the managers which nodes they are in contact with. Gossip is not accurate enough for this purpose:
+ * it reports a crashed node as up for several seconds, and briefly reports a newly joined node as down.
  */
 final class QuorumGuard {
     /**
@@ -50,7 +50,7 @@ final class QuorumGuard {
         List<String> unreachable = List.of();
         for (int probe = 0; probe < PROBES; probe++) {
             Set<String> responsive = new HashSet<>(manager.probe(Set.copyOf(missing)));
-            // Exclude nodes that are up but whose managers are not participating in Raft.
+            // Exclude manager nodes that are up but are not participating in Raft.
             responsive.removeAll(manager.unreachableManagers());
             missing.removeAll(responsive);
             unreachable = after.stream()

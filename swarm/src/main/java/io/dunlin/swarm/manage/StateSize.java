@@ -15,9 +15,9 @@ import java.util.Optional;
  */
 final class StateSize {
     /**
-     * The size limit in bytes: 5% of the maximum heap, because snapshots, backups and per-node views each copy the
-     * cluster state. A manager with the default heap of 128 MB runs out of memory at a state size of 16 MiB. The upper
-     * bound keeps a snapshot within one RPC frame.
+     * The maximum state size, in bytes. It is only 5% of the maximum heap, because snapshots, backups and per-node
+     * views each copy the cluster state. With the default heap of 128 MB, a manager runs out of memory at a state size
+     * of 16 MiB. The limit is also capped so that a snapshot fits in one RPC frame.
      */
     private static final long MAX_BYTES = (long) Math.clamp(Runtime.getRuntime().maxMemory() / 20 >> 20, 6, 32) << 20;
 

@@ -16,9 +16,10 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * The settings of a service, as far as they can be parsed. An earlier release may have committed settings that it could
- * not read back, and a later release may write settings that this one does not know. Each unreadable part is replaced
- * by a placeholder, so that the service can be listed and removed.
+ * The result of parsing a service's stored settings on a best-effort basis. Settings can be unreadable for two reasons:
+ * an earlier release committed values that it could not read back, or a later release wrote values that this release
+ * does not support. Each unreadable part is replaced with a placeholder, so that the service can still be listed and
+ * removed.
  *
  * @param error the reason why a part is unreadable; empty if all parts are readable
  */
@@ -40,7 +41,10 @@ record StoredService(
         return new StoredService(spec, published, tasks, replicas, errors.isEmpty() ? "" : errors.getFirst());
     }
 
-    /** Parses a task specification for a listing, with a placeholder if it is unreadable. */
+    /**
+     * Parses a stored task specification for display in a task listing. Returns a placeholder if the specification is
+     * unreadable.
+     */
     static TaskSpec task(String run) {
         return read(() -> TaskSettings.read(run), () -> UNREADABLE, new ArrayList<>());
     }

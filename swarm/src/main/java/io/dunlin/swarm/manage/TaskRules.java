@@ -72,8 +72,9 @@ public final class TaskRules {
     }
 
     /**
-     * Validates the task settings of a service update. Existing violations that an earlier release accepted are
-     * tolerated if the update does not change them, so that the service can still be scaled.
+     * Validates the task settings of a service update. A service created by an earlier release may already violate some
+     * rules. Those violations are tolerated if the update leaves them unchanged, so that the service can still be
+     * scaled.
      *
      * @throws IllegalArgumentException describing the first new violation
      */
@@ -100,8 +101,8 @@ public final class TaskRules {
     }
 
     private void command(TaskSpec spec) {
-        require(!spec.kind().isBlank(), "the kind of task is empty");
-        add(TextRules.singleLine("the kind of task", spec.kind()));
+        require(!spec.kind().isBlank(), "the task kind is empty");
+        add(TextRules.singleLine("the task kind", spec.kind()));
         boolean isImage = spec.kind().equals(TaskSpec.IMAGE);
         String what = isImage ? "the image" : "the program";
         List<String> command = spec.command();
@@ -128,7 +129,7 @@ public final class TaskRules {
                 continue;
             }
             String name = variable.substring(0, equals);
-            add(TextRules.singleLine("the name of an environment variable", name));
+            add(TextRules.singleLine("an environment variable name", name));
             argument(spec, "environment variable " + name, variable);
         }
     }
@@ -138,7 +139,7 @@ public final class TaskRules {
         boolean isProcess = spec.kind().equals(TaskSpec.PROGRAM) || spec.kind().equals(TaskSpec.IMAGE);
         require(
                 !isProcess || text.getBytes(StandardCharsets.UTF_8).length <= MAX_ARGUMENT_BYTES,
-                what + " is longer than the " + MAX_ARGUMENT_BYTES + " bytes that Linux passes to a program");
+                what + " is longer than the " + MAX_ARGUMENT_BYTES + " bytes that Linux allows");
     }
 
     private void paths(TaskSpec spec) {

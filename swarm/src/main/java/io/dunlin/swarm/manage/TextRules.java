@@ -5,8 +5,8 @@ import java.util.Optional;
 import java.util.function.IntPredicate;
 
 /**
- * Validates the characters of strings in the cluster state. Messages name the character and its position, and never
- * repeat the string.
+ * Checks strings for forbidden characters before they are stored in the cluster state. Error messages give the
+ * offending character and its position, but never echo the string.
  */
 final class TextRules {
     /** The maximum total length of the labels of one node or network, in characters. */
@@ -14,7 +14,7 @@ final class TextRules {
 
     private TextRules() {}
 
-    /** Checks a name, a path or a label, none of which may contain a control character. */
+    /** Returns an error message if a name, path or label contains a control character. */
     static Optional<String> singleLine(String what, String text) {
         return find(what, text, c -> Character.isISOControl(c) || c == 0x2028 || c == 0x2029);
     }
@@ -61,7 +61,7 @@ final class TextRules {
         if (key.isBlank()) {
             return Optional.of("a label has no key: expected KEY=VALUE");
         }
-        return singleLine("the key of a label", key).or(() -> singleLine("the value of label " + key, value));
+        return singleLine("a label key", key).or(() -> singleLine("the value of label " + key, value));
     }
 
     private static long size(Map<String, String> labels) {

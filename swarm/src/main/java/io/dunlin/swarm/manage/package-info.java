@@ -1,6 +1,6 @@
 /**
- * Implements the operations on a swarm: each one validates its input, commits a command through the managers, and
- * returns the resulting state.
+ * Implements the swarm management operations. Each operation validates its input, commits a command through the
+ * managers, and returns the resulting state.
  */
 @NullMarked
 package io.dunlin.swarm.manage;

@@ -43,7 +43,10 @@ final class AddressRequestQueue {
         this.thread = Thread.ofVirtual().name("dunlin-wishes-" + node).start(this::run);
     }
 
-    /** Queues a claim for the addresses, or a release if the list is empty. */
+    /**
+     * Queues a request to claim the given addresses for an endpoint. An empty list releases the endpoint's addresses
+     * instead.
+     */
     synchronized void put(Endpoint endpoint, List<Address> addresses) {
         pending.remove(endpoint);
         pending.put(endpoint, addresses);
@@ -106,7 +109,8 @@ final class AddressRequestQueue {
 
     private synchronized void finish(Map.Entry<Endpoint, List<Address>> request, boolean isDone) {
         if (isDone) {
-            pending.remove(request.getKey(), request.getValue()); // keeps a newer request for the same endpoint
+            // the conditional removal preserves any newer request for the same endpoint
+            pending.remove(request.getKey(), request.getValue());
         }
         inFlight = null;
         notifyAll();

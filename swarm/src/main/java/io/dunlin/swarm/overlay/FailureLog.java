@@ -52,7 +52,8 @@ public final class FailureLog {
     /**
      * Records that an activity has failed.
      *
-     * @param activity the start of the log line, such as "cannot schedule tasks", and the key for {@link #clear}
+     * @param activity a description such as "cannot schedule tasks". It is used as the log line prefix and as the key
+     *     for {@link #clear}
      */
     public void raise(String activity, Throwable failure) {
         raise(activity, describe(failure));
@@ -83,7 +84,11 @@ public final class FailureLog {
         byActivity.remove(activity);
     }
 
-    /** Replaces all failures with the given reasons, keyed by activity. */
+    /**
+     * Replaces the current set of failures.
+     *
+     * @param reasons the new failure reasons, keyed by activity
+     */
     public void replace(Map<String, String> reasons) {
         retain(reasons.keySet());
         reasons.forEach(this::raise);

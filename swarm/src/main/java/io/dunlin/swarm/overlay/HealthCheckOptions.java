@@ -6,10 +6,10 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The separate settings of a health check, as given on the command line, in the configuration file or in a control request.
+ * The individual health check options, as given on the command line, in the configuration file or in a control request.
  *
  * @param check {@code tcp:PORT} or {@code udp:PORT}, or null for no health check
- * @param interval the time between two probes, or null for the default
+ * @param interval the interval between probes, or null for the default
  * @param timeout the time to wait for a response, or null for the default
  * @param retries the number of consecutive failures that make a backend unhealthy, or null for the default
  */

@@ -11,11 +11,11 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 
 /**
- * Compares the addresses that a node's endpoints use with those that the managers have allocated.
+ * Reconciles the addresses in use by a node's endpoints with the managers' allocations.
  *
- * <p>Managers that were restored from a backup have lost recent allocations. The node then claims the addresses again,
- * so that they are not allocated to another endpoint. An endpoint must release its addresses only if the managers
- * reject the claim. Thread-safe.
+ * <p>When managers are restored from a backup, they lose their most recent allocations. The node then claims those
+ * addresses again, so that they are not allocated to another endpoint. An endpoint has to release its addresses only if
+ * the managers reject the claim. Thread-safe.
  */
 final class HeldAddresses {
     private final BiConsumer<Endpoint, List<Address>> claim;
@@ -31,7 +31,7 @@ final class HeldAddresses {
         }
     }
 
-    /** @param claim requests exactly the given addresses from the managers, without blocking */
+    /** @param claim a non-blocking callback that requests exactly the given addresses from the managers */
     HeldAddresses(BiConsumer<Endpoint, List<Address>> claim) {
         this.claim = claim;
     }
@@ -50,8 +50,8 @@ final class HeldAddresses {
     }
 
     /**
-     * Claims the in-use addresses that are missing from the managers' allocations for this node. A claim is sent only
-     * once each time an allocation disappears.
+     * Sends a claim for any address that is in use on this node but missing from the managers' allocations. Only one
+     * claim is sent for each lost allocation.
      */
     synchronized void reconcile(NodeView view) {
         Map<Endpoint, Set<Address>> allocated = new HashMap<>();

@@ -60,7 +60,7 @@ final class ManagedAddresses implements AddressAuthority {
     /** The networks that the node has joined, keyed by the name used to open them. */
     private final Map<String, NetworkEntry> open = new ConcurrentHashMap<>();
 
-    /** @param knowsCluster returns whether the node believes that it has discovered all other nodes */
+    /** @param knowsCluster returns whether peer discovery is considered complete on this node */
     ManagedAddresses(ClusterMember membership, Host host, IpAddress dataPath, BooleanSupplier knowsCluster) {
         this.membership = membership;
         this.isUnderlayIpv4 = dataPath.isIpv4();
@@ -90,8 +90,8 @@ final class ManagedAddresses implements AddressAuthority {
     }
 
     /**
-     * Releases allocations that no local endpoint uses, such as those left from before a restart or restored from a
-     * backup.
+     * Releases address allocations that no local endpoint uses. These may be left over from before a restart, or may
+     * have been restored from a backup.
      */
     private void releaseUnused() {
         view().stream()
@@ -135,9 +135,9 @@ final class ManagedAddresses implements AddressAuthority {
     }
 
     /**
-     * Completes the requested network specification with the settings of the swarm's network.
+     * Fills in the requested network specification from the swarm's definition of that network.
      *
-     * @throws IllegalStateException if the requested settings conflict with those of the swarm's network
+     * @throws IllegalStateException if the requested settings conflict with the swarm's definition
      */
     private NetworkSpec complete(NetworkSpec requested, NetworkEntry entry) {
         List<Cidr> subnets = entry.subnets().stream()

@@ -14,8 +14,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Converts a service's published ports to and from its entry in the cluster state. The managers assign the port
- * numbers. Each port's host address and options are stored as opaque settings for the nodes.
+ * Converts a service's published ports to and from the service's entry in the cluster state. The managers assign the
+ * port numbers. Each port's host address and options are opaque to the managers and are interpreted only by the nodes.
  */
 public final class PublishedPorts {
     /**

@@ -12,11 +12,14 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Converts a service to and from its entry in the cluster state. The managers interpret its name and virtual IPs; the rest is an opaque {@link ServiceJson}. */
+/**
+ * Converts a service to and from its entry in the cluster state. The managers interpret only the service's name and
+ * virtual IPs. All other settings are stored as a {@link ServiceJson}, which is opaque to the managers.
+ */
 public final class ServiceSettings {
     private static final String SPEC = "spec";
 
-    /** Skips unknown fields, which a manager of a later version may have stored. */
+    /** The JSON mapper. It ignores unknown fields, because a manager running a later version may have added some. */
     private static final JsonMapper JSON = JsonMapper.builder()
             .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
             .build();

@@ -33,8 +33,8 @@ final class SwarmAllocations implements Allocations {
         final Set<IpAddress> vips = new HashSet<>();
 
         /**
-         * The names of the services that have tasks on each node, keyed by node. Every node with an address in the
-         * network has an entry.
+         * Maps each node to the names of the services that have tasks on it. Every node with an address in the network
+         * has an entry.
          */
         final Map<String, Set<String>> servicesByNode = new HashMap<>();
 
@@ -102,8 +102,8 @@ final class SwarmAllocations implements Allocations {
     }
 
     /**
-     * Returns whether the node may announce backends of the service. In an attachable network any node may, because
-     * {@code endpoint attach --service} can add any endpoint to any service.
+     * Returns whether the node may announce backends for the service. In an attachable network, this is allowed for
+     * every node, because {@code endpoint attach --service} can add any endpoint to any service.
      */
     @Override
     public boolean mayServe(String node, Vni vni, String service) {

@@ -88,8 +88,9 @@ public final class SwarmManagers implements Managers {
     }
 
     /**
-     * Rotates the keys if this node is the leader and a rotation is due. The due time is in the Raft state, so it
-     * survives a change of leader. If the leader fails midway, the keys are rotated twice, which is harmless.
+     * Rotates the keys if this node is the leader and a rotation is due. The due time is stored in the Raft state, so
+     * it survives a leader change. If the leader fails during a rotation, the keys are rotated twice, which is
+     * harmless.
      */
     private void rotateIfDue(Runnable rotate) {
         Optional<? extends ClusterStore> leader =

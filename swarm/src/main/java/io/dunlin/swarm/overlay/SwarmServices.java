@@ -19,8 +19,9 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * Notifies a listener whenever the swarm's services in this node's networks change. It uses its own thread, because
- * applying services can wait for endpoints, which in turn can wait for the thread that delivers assignments.
+ * Notifies a listener whenever a swarm service changes in one of this node's networks. The listener runs on a dedicated
+ * thread to avoid a deadlock: applying services can block on endpoints, and endpoints can block on the thread that
+ * delivers assignments.
  */
 public final class SwarmServices implements AutoCloseable {
     /** The interval at which a failed update is retried if no new assignments arrive. */
@@ -115,7 +116,7 @@ public final class SwarmServices implements AutoCloseable {
             return Optional.of(new OfferedService(ServiceSettings.spec(service), PublishedPorts.of(service)));
         } catch (RuntimeException e) {
             skipped.put(
-                    "service " + service.name() + " is not offered on this node",
+                    "service " + service.name() + " is not available on this node",
                     ServiceTasks.unreadable(FailureLog.describe(e)));
             return Optional.empty();
         }

@@ -15,7 +15,8 @@ import java.util.Map;
 
 /**
  * Converts a service's task settings to and from the cluster state. The managers interpret the replica count, placement
- * and update policy; the task specification is opaque JSON for the nodes.
+ * and update policy. The task specification is stored as JSON that is opaque to the managers and is parsed by the
+ * nodes.
  */
 public final class TaskSettings {
     private static final JsonMapper JSON = JsonMapper.builder().build();
@@ -82,11 +83,13 @@ public final class TaskSettings {
         try {
             TaskSpec spec = TaskSpec.of(JSON.readValue(
                     EncodedTaskSpec.of(run).forNodes(), new TypeReference<Map<String, List<String>>>() {}));
-            // These accessors parse lazily. Fail here rather than in a listing or in a running task.
+            // These accessors parse lazily. Call them now, so that an invalid value fails here rather than later, when
+            // tasks are listed or run.
             var _ = List.of(spec.secrets(), spec.cpus(), spec.memory(), spec.round(), spec.stopGrace(), spec.restart());
             return spec;
         } catch (JacksonException | RuntimeException e) {
-            throw new IllegalArgumentException("the task specification is not in a format that this version reads", e);
+            throw new IllegalArgumentException(
+                    "the task specification is in a format that this version cannot read", e);
         }
     }
 }
