@@ -33,7 +33,8 @@ record Arguments(
     /** The length of each benchmark run. Each fork is a separate JVM, because JIT compilation varies between JVMs. */
     enum RunLength {
         /**
-         * Runs just long enough for JIT compilation to take effect. The error estimate of such a run is meaningless.
+         * A smoke test that runs just long enough for JIT compilation to take effect. Its error estimate is
+         * meaningless.
          */
         SHORT(1, 3, 200, 2, 200),
         LONG(5, 3, 1000, 5, 1000);

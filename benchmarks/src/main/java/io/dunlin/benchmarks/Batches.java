@@ -2,7 +2,7 @@ package io.dunlin.benchmarks;
 
 import io.dunlin.vxlan.packet.PacketBatch;
 
-/** Adds prepared packets to a batch. */
+/** Copies prebuilt packets into a packet batch. */
 public final class Batches {
     private Batches() {}
 

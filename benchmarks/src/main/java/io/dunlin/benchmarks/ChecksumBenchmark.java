@@ -16,8 +16,8 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 
 /**
- * Measures the computation of a partial Internet checksum over packet buffer memory, in nanoseconds per call. Bytes
- * divided by nanoseconds gives GB/s.
+ * Measures computing a partial Internet checksum over a packet buffer, in nanoseconds per call. To get GB/s, divide the
+ * byte count by the result.
  * <pre>{@code benchmarks/run --long ChecksumBenchmark}</pre>
  */
 @BenchmarkMode(Mode.AverageTime)

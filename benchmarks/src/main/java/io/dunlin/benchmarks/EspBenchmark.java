@@ -25,7 +25,8 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 
 /**
- * Measures in-place ESP with AES-128-GCM for each available crypto engine, in nanoseconds per packet.
+ * Measures in-place ESP encryption and decryption with AES-128-GCM for each available crypto engine, in nanoseconds per
+ * packet.
  * <pre>{@code benchmarks/run --long EspBenchmark}</pre>
  */
 @BenchmarkMode(Mode.AverageTime)
@@ -40,8 +41,8 @@ public class EspBenchmark {
     private static final int WINDOW = 4032;
 
     /**
-     * Returns the values of the parameter {@value #ENGINE} on this machine, which are the engine names without
-     * versions.
+     * Returns the names, without versions, of the crypto engines available on this machine. They are the values of the
+     * JMH parameter {@value #ENGINE}.
      */
     static String[] engines() {
         return AeadEngines.find(System::nanoTime).tested().stream()
@@ -105,7 +106,10 @@ public class EspBenchmark {
         return opened;
     }
 
-    /** Encrypts a batch of packets that are contiguous in memory, one for each segment of a full-size GSO packet. */
+    /**
+     * Encrypts a batch of packets that are contiguous in memory. The batch has as many packets as a full-size GSO
+     * packet has segments.
+     */
     @Benchmark
     @OperationsPerInvocation(BATCH)
     @MayAllocate(with = {"engine=jdk", "engine=bouncy"})

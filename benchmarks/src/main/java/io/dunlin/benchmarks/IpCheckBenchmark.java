@@ -17,7 +17,7 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 
 /**
- * Measures the validation that every inbound and outbound packet passes, in nanoseconds per packet.
+ * Measures the IP packet validation that is applied to all inbound and outbound traffic, in nanoseconds per packet.
  * <pre>{@code benchmarks/run --long IpCheckBenchmark}</pre>
  */
 @State(Scope.Thread)

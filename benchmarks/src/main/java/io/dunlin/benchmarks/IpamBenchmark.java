@@ -12,10 +12,12 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 
 /**
- * Measures address and subnet pools that are nearly empty, half full and nearly full, with the free values distributed
- * at random. One benchmark reports the nanoseconds for a random release plus an allocation, which keeps the utilization
- * constant. The other releases {@value #BATCH} values without timing them, and reports the nanoseconds per allocation
- * for allocating as many again.
+ * Measures allocation from address and subnet pools that are nearly empty, half full or nearly full. The free addresses
+ * or subnets are randomly distributed.
+ *
+ * <p>{@code releaseAndGrant} reports the nanoseconds for one random release plus one allocation, so pool utilization
+ * stays constant. {@code grantAlone} reports the nanoseconds per allocation only: an untimed setup step releases
+ * {@value #BATCH} addresses or subnets, and the benchmark allocates the same number.
  * <pre>{@code benchmarks/run --long IpamBenchmark}</pre>
  */
 @BenchmarkMode(Mode.AverageTime)

@@ -28,16 +28,17 @@ public class IpamPools {
     private static final Subnet NET = Subnet.parse("10.0.0.0/8");
     private static final AddressPool SUBNETS = AddressPool.DEFAULT;
     /**
-     * The number of allocated subnets of fd00::/8 that this benchmark treats as 100% utilization, because the pool is
-     * too large to fill.
+     * The number of allocated IPv6 subnets that counts as 100% utilization. The fd00::/8 pool is too large to fill
+     * completely.
      */
     private static final int IPV6_SUBNETS = 1 << 20;
 
     private static final AddressPool IPV6 = new AddressPool(Subnet.parse("fd00::/8"), 64);
 
     /**
-     * The resource to allocate: the 65,536 subnets of 10.0.0.0/8, the 16,777,213 addresses of one subnet, the addresses
-     * of a /12 with named requesters, or IPv6 subnets.
+     * The kind of pool to allocate from. {@code SUBNETS} is the 65,536 subnets of 10.0.0.0/8, and {@code ADDRESSES} is
+     * the 16,777,213 addresses of one subnet. {@code NAMED_ADDRESSES} is a /12 in which each address has a named
+     * requester. {@code IPV6_SUBNETS} is the subnets of fd00::/8.
      */
     public enum What {
         SUBNETS,
@@ -153,7 +154,10 @@ public class IpamPools {
         };
     }
 
-    /** Returns a random start index for {@code count} consecutive elements of the sample of allocated values. */
+    /**
+     * Picks a random range of {@code count} consecutive elements in the {@code allocated} array, and returns its start
+     * index.
+     */
     int randomSlot(int count) {
         return random.nextInt(allocated.length - count + 1);
     }
@@ -163,8 +167,8 @@ public class IpamPools {
     }
 
     /**
-     * Allocates a new address or subnet to replace the released one at the given sample index, using the same
-     * requester. The new value most likely differs from the old one.
+     * Allocates a replacement for a released address or subnet, and stores it in {@code allocated[slot]}. The requester
+     * stays the same, but the address or subnet most likely changes.
      */
     void reallocate(int slot) {
         allocated[slot] = allocate(slot);

@@ -7,16 +7,16 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Marks a benchmark that is allowed to allocate, because its operation is not on the per-packet path or cannot avoid
- * allocation. The suite fails if any other benchmark allocates.
+ * Marks a benchmark that is allowed to allocate heap memory, because the measured operation is not on the per-packet
+ * path or cannot avoid allocation. The suite fails if an unmarked benchmark allocates.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.METHOD)
 public @interface MayAllocate {
     /**
-     * Returns the parameter values, as {@code name=value}, for which allocation is allowed. If empty, it is always
-     * allowed.
+     * Returns the JMH parameter settings, as {@code name=value}, under which the benchmark may allocate. An empty array
+     * allows allocation under all settings.
      */
     String[] with() default {};
 }

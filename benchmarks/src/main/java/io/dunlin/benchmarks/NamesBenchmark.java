@@ -26,9 +26,9 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 
 /**
- * Measures the embedded DNS responder in a network with 10,000 services of 10 backends each, in nanoseconds per query
- * or DNS zone update. A query includes copying the packet into the batch and building the response in place, with
- * checksums.
+ * Measures the embedded DNS responder, in nanoseconds per query or DNS zone update. The network has 10,000 services
+ * with 10 backends each. The query time includes copying the packet into the batch, building the response in place and
+ * computing its checksums.
  * <pre>{@code benchmarks/run --long NamesBenchmark}</pre>
  */
 @State(Scope.Thread)
@@ -111,7 +111,7 @@ public class NamesBenchmark {
         }
     }
 
-    /** Builds a query as the C library does, with recursion desired and EDNS. */
+    /** Builds a DNS query like those of the libc resolver, with EDNS and the RD (recursion desired) flag. */
     private static byte[] query(String name, int type) {
         var query = ByteBuffer.allocate(512);
         query.putShort((short) 0x1234)

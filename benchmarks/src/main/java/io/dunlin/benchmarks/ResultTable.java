@@ -19,11 +19,11 @@ import org.openjdk.jmh.results.RunResult;
 import org.openjdk.jmh.runner.format.OutputFormat;
 
 /**
- * Prints one line per finished benchmark, retains JMH's output for a benchmark that fails, and records the benchmarks
- * that allocated unexpectedly.
+ * Prints JMH results as a table with one row per benchmark. Also buffers JMH's own output in case a benchmark fails,
+ * and records which benchmarks allocated memory unexpectedly.
  */
 final class ResultTable implements OutputFormat {
-    /** The bytes per operation up to which a benchmark counts as allocation-free. */
+    /** The allocation threshold, in bytes per operation. A benchmark at or below it counts as allocation-free. */
     private static final double NEGLIGIBLE_BYTES = 0.5;
 
     /**
@@ -43,7 +43,7 @@ final class ResultTable implements OutputFormat {
         this.out = out;
     }
 
-    /** Returns the output of JMH and the benchmark since the last table row. */
+    /** Returns the JMH and benchmark output that has been buffered since the last table row was printed. */
     String unfinished() {
         return output.toString().strip();
     }

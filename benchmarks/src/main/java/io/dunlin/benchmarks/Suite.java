@@ -18,7 +18,10 @@ public final class Suite {
     private static final int FAILED = 1;
     private static final int BAD_ARGUMENTS = 2;
 
-    /** The JVM options of the node launcher, with a heap large enough for a table of a million entries. */
+    /**
+     * The options for the forked JVMs. They match those of the node launcher, with a heap large enough for a
+     * million-entry table.
+     */
     private static final List<String> JVM = List.of(
             "--sun-misc-unsafe-memory-access=allow", // Required by JMH.
             "-Xms512m",

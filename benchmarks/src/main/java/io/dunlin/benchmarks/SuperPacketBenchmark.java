@@ -20,9 +20,10 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 
 /**
- * Measures segmenting a TCP GSO packet of {@value #SEGMENTS} segments of {@value #SEGMENT} bytes for the underlay, and
- * coalescing the segments again. Both operations checksum each payload byte once. Results are nanoseconds per GSO
- * packet, and include {@link IpCheck} of the input: once for segmenting, and once per segment for coalescing.
+ * Measures TCP segmentation (GSO) and coalescing (GRO), in nanoseconds per GSO packet. The packet has
+ * {@value #SEGMENTS} segments of {@value #SEGMENT} bytes. Both operations checksum each payload byte once. The results
+ * include input validation by {@link IpCheck}, which runs once per GSO packet when segmenting and once per segment when
+ * coalescing.
  * <pre>{@code benchmarks/run --long SuperPacketBenchmark}</pre>
  */
 @State(Scope.Thread)
@@ -65,7 +66,10 @@ public class SuperPacketBenchmark {
     private PacketBatch segmentBatch;
     private int cutBytes;
     private int cutSize;
-    /** A copy of the first segment's headers, which coalescing modifies. */
+    /**
+     * A copy of the first segment's headers. Coalescing modifies the headers in place, so they are restored before each
+     * invocation.
+     */
     private final byte[] firstHeaders = new byte[MAX_HEADERS];
 
     private GroCoalescer coalescer;

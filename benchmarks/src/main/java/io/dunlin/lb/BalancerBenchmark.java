@@ -24,8 +24,8 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 
 /**
- * Measures the cost of a packet to a VIP, and of a change to the service table, in nanoseconds. There are 10,000 flows,
- * spread over one or 10,000 services of ten backends each.
+ * Measures the load balancer, in nanoseconds per packet or per service table update. The workload is 10,000 flows,
+ * spread over either one service or 10,000 services. Each service has ten backends.
  * <pre>{@code benchmarks/run --long BalancerBenchmark}</pre>
  */
 @State(Scope.Thread)
@@ -123,13 +123,13 @@ public class BalancerBenchmark {
         IpCheck.check(batch, index);
     }
 
-    /** Builds, validates and translates a packet to a VIP. */
+    /** Builds and validates a packet addressed to a VIP, and applies destination NAT to it. */
     @Benchmark
     public Balancer.Verdict outbound() {
         return outboundOf(nextFlow(), TcpHeader.FLAG_ACK);
     }
 
-    /** Builds, validates and translates a reply from a backend. */
+    /** Builds and validates a backend's reply packet, and applies reverse NAT to it. */
     @Benchmark
     public Balancer.Verdict inbound() {
         return inboundOf(nextFlow(), TcpHeader.FLAG_ACK);

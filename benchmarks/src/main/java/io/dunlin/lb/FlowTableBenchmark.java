@@ -24,9 +24,9 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 
 /**
- * Measures the flow table with up to a million flows against Caffeine, in nanoseconds per lookup. Each lookup picks a
- * random flow and, like the data path, locks its shard and updates its timestamp. Lookups are made singly, and in
- * prefetched batches.
+ * Compares the flow table with a Caffeine cache at up to a million flows, in nanoseconds per lookup. Each lookup picks
+ * a random flow, locks its shard and updates its timestamp, as the data path does. Both single lookups and prefetched
+ * batches are measured.
  * <pre>{@code benchmarks/run --long FlowTableBenchmark}</pre>
  */
 @State(Scope.Thread)

@@ -26,8 +26,8 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 
 /**
- * Measures one metrics scrape, in milliseconds, of a node that knows 10,000 endpoints on 100 other nodes. Half of the
- * endpoints are backends of one service.
+ * Measures the duration of one metrics scrape, in milliseconds. The scraped node tracks 10,000 remote endpoints on 100
+ * other nodes. Half of the endpoints are backends of one service.
  * <pre>{@code benchmarks/run --long ScrapeBenchmark}</pre>
  */
 @State(Scope.Benchmark)

@@ -5,7 +5,9 @@ import io.dunlin.daemon.errors.BadInput;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The options that set a host's addresses in a swarm. They have the same names as Docker's. */
+/**
+ * The options that set a swarm node's advertise, listen and data path addresses. They have the same names as Docker's.
+ */
 final class AddressOptions {
     @Option(
             names = "--advertise-addr",

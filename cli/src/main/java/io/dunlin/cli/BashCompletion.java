@@ -58,8 +58,8 @@ final class BashCompletion {
     }
 
     /**
-     * Returns a shell function that sets {@code entries} to a command's lines in the completion table, and fails for an
-     * unknown command. The zsh script uses the same function.
+     * Generates a shell function that looks up a command in the completion table and stores its completions in
+     * {@code entries}. The function returns 1 for an unknown command. The zsh script uses the same function.
      */
     static String entries(Map<String, List<String>> table) {
         return table.entrySet().stream()

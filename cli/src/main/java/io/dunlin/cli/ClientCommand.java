@@ -31,9 +31,9 @@ abstract class ClientCommand implements Callable<Integer> {
      * The output of a command in each of its three formats.
      *
      * @param json the complete reply, for {@code --json}
-     * @param objects the objects that {@code --format json} prints one per line: the elements of a list, or else the
-     *     reply itself
-     * @param lines the human-readable form
+     * @param objects the objects for {@code --format json}, printed one per line. A list command supplies its elements;
+     *     other commands supply the whole reply.
+     * @param lines the human-readable output
      * @param warnings the lines to print on standard error after {@code lines}
      */
     record Output(Object json, List<?> objects, List<String> lines, List<String> warnings) {

@@ -21,7 +21,7 @@ final class CloseOnExit<T extends Closeable> {
     private volatile boolean isShuttingDown;
 
     /**
-     * Creates an instance; {@link #start} starts the resource.
+     * Creates an instance without starting the resource. Call {@link #start} to start it.
      *
      * @param factory starts the resource, and must clean up after itself if it fails or is interrupted
      */
@@ -29,7 +29,7 @@ final class CloseOnExit<T extends Closeable> {
         this.factory = factory;
     }
 
-    /** Starts the resource and returns it once it has started. */
+    /** Starts the resource, blocks until startup completes, and returns the resource. */
     T start() throws IOException, InterruptedException {
         Thread starter = Thread.ofPlatform().daemon().name("start").unstarted(this::run);
         Runtime.getRuntime().addShutdownHook(new Thread(() -> shutDown(starter)));

@@ -25,15 +25,13 @@ final class CompletionTable {
 
     /**
      * Matches a parameter label that lists the valid values, such as {@code worker|manager}. Placeholders such as
-     * {@code NAME|PATH} are in upper case.
+     * {@code NAME|PATH} do not match, because they are uppercase.
      */
     private static final Pattern WORDS = Pattern.compile("[a-z][a-z-]*(\\|[a-z][a-z-]*)*");
 
     private CompletionTable() {}
 
-    /**
-     * Returns the completion entries of each command, keyed by the command's qualified name without the program name.
-     */
+    /** Returns the completion entries for every command, keyed by subcommand path, such as {@code network ls}. */
     static Map<String, List<String>> of(CommandSpec program) {
         var table = new LinkedHashMap<String, List<String>>();
         add(table, "", program);

@@ -51,8 +51,8 @@ final class ConnectCommand implements Callable<Integer> {
     private CommandSpec spec;
 
     /**
-     * An event reported by the node. The first event gives the Unix domain socket to connect to; later events report
-     * errors.
+     * An event reported by the node. The first event carries the path of the Unix domain socket to connect to; later
+     * events report errors.
      */
     private sealed interface Event {
         record Listening(Path socket) implements Event {}

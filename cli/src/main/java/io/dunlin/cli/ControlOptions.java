@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /**
- * Selects the running node that a command talks to: by name, by control socket, or by default the only node on this
- * host.
+ * The options that select which running node a command connects to, by name or by control socket path. If only one node
+ * is running on this host, it is the default.
  */
 final class ControlOptions {
     @Option(

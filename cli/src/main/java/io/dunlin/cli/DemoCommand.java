@@ -20,8 +20,8 @@ import picocli.CommandLine.Spec;
         description = {
             "Run a demo swarm on this machine.",
             "Starts three managers, two workers and a host with only a Linux VXLAN device, each in its own network namespace. Runs ping, curl and"
-                    + " iperf3 (if installed) over an encrypted network, and shows the results live and as a table. Kills the leader while a service"
-                    + " is being reached by name. Takes about a minute.",
+                    + " iperf3 (if installed) over an encrypted network, and shows the results live and as a table. Kills the leader while a client"
+                    + " sends requests to a service by name. Takes about a minute.",
             "Cleans up on exit, including Ctrl-C. Does not need root if user namespaces are enabled."
         },
         footer = {

@@ -25,7 +25,7 @@ import picocli.CommandLine.Parameters;
         name = "endpoint",
         description = {
             "Manage endpoints.",
-            "An endpoint attaches a workload to a network. Endpoints attached by command last until the node stops; to keep one across restarts,"
+            "An endpoint attaches a workload to a network. Endpoints attached from the CLI last until the node stops; to keep one across restarts,"
                     + " declare it in the configuration file."
         },
         subcommands = {EndpointCommand.Ls.class, EndpointCommand.Attach.class, EndpointCommand.Detach.class},

@@ -66,7 +66,8 @@ final class FishCompletion {
     }
 
     /**
-     * Returns a fish function that prints a command's lines in the completion table, and fails for an unknown command.
+     * Generates a fish function that looks up a command in the completion table and prints its completions. The
+     * function returns 1 for an unknown command.
      */
     private static String entries(Map<String, List<String>> table) {
         return table.entrySet().stream()

@@ -11,7 +11,10 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** The base class of commands that forward local connections into a network through a node, until Ctrl-C. */
+/**
+ * The base class of commands that forward local connections to an overlay network through a node. They run until
+ * interrupted with Ctrl-C.
+ */
 abstract class ForwardingCommand {
     @Mixin
     private ForwardingOptions forwarding = new ForwardingOptions();

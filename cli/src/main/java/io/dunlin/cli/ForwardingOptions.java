@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 
 /**
- * Selects the node that forwards local connections into a network: a node running on this host or, with {@code --join},
- * a temporary node in this process.
+ * The options that select which node forwards local connections to an overlay network. By default, a node already
+ * running on this host is used. With {@code --join}, a temporary node is started in this process.
  */
 final class ForwardingOptions {
     @Mixin
@@ -51,8 +51,8 @@ final class ForwardingOptions {
     }
 
     /**
-     * Connects to the running node, or starts a temporary node that leaves the cluster when the program exits, even on
-     * a signal.
+     * Connects to the running node or, with {@code --join}, starts a temporary node. The temporary node leaves the
+     * cluster when the program exits, even if it is terminated by a signal.
      *
      * @param notes receives progress messages and warnings
      */

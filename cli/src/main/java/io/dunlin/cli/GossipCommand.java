@@ -43,7 +43,7 @@ import picocli.CommandLine.Spec;
             "  members              every second: list (NAME=HOST:PORT), health (0 is best)",
             "  msg                  a user message arrived: data",
             "  joined               result of a join: n (members that responded), err",
-            "  keyring, stats       responses to these commands",
+            "  keyring, stats       output of the command with the same name",
             "  refused              a command was invalid or failed: command, err",
             "  leaving              the member has left: err",
             "  lost                 n events were dropped because the output was not read",
@@ -55,7 +55,7 @@ import picocli.CommandLine.Spec;
             "  meta TEXT                   set this member's metadata",
             "  join HOST:PORT...           join a cluster through these members",
             "  keyring add|use|remove KEY  change the keyring (KEY in base64); \"use\" selects",
-            "                              the primary key, which encrypts",
+            "                              the primary (encryption) key",
             "  keyring list                list key fingerprints, the primary key first",
             "  stats                       print counters, and rejected messages by reason",
             "  leave                       leave the cluster and exit"
@@ -120,7 +120,7 @@ final class GossipCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         ProgramLog.configure(LogLevel.INFO, LogFormat.TEXT);
         GossipAgent agent = GossipAgent.start(config(), spec.commandLine().getOut());
-        // The hook runs on a signal; the JVM then exits with 128 plus the signal number.
+        // The shutdown hook runs when a signal arrives. The JVM then exits with status 128 plus the signal number.
         Runtime.getRuntime().addShutdownHook(new Thread(agent::close));
         Thread.ofPlatform()
                 .daemon()

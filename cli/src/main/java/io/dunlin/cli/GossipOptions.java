@@ -17,7 +17,7 @@ final class GossipOptions {
             paramLabel = "FILE",
             description =
                     "Encrypt gossip with the keys in FILE, and reject unencrypted messages. FILE has one base64 key of 16, 24 or 32 bytes per line;"
-                            + " the first key encrypts. Only its owner may have access to it.")
+                            + " the first is the primary key, used for encryption. FILE must be accessible only to its owner.")
     private @Nullable Path keyFile;
 
     @Option(

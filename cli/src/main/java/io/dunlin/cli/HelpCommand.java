@@ -8,7 +8,7 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 import picocli.CommandLine.UnmatchedArgumentException;
 
-/** {@code overlay-node help}: prints what a command's {@code --help} prints. */
+/** {@code overlay-node help}: prints the help for a command, like its {@code --help} option. */
 @Command(
         name = "help",
         description = "Show help for a command.",

@@ -5,11 +5,11 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The host's capabilities for running a node. The component names are the fields of {@code info --format json}, which
- * scripts read.
+ * Describes which node features this host supports. The record component names are the JSON keys of {@code info
+ * --format json}, so scripts depend on them.
  *
  * @param encryption the available encryption engines; a node uses the first
- * @param missing the reason why each other engine is unavailable, by engine name
+ * @param missing maps the name of each unavailable encryption engine to the reason
  */
 record HostInfo(
         String version,

@@ -36,8 +36,8 @@ final class HostName {
     }
 
     /**
-     * Returns the host name with a random suffix, so that a temporary node does not clash with current or recent nodes
-     * on this host.
+     * Returns a name for a temporary node: the host name plus a random suffix. The suffix avoids name collisions with
+     * nodes that are running or recently ran on this host.
      */
     static String temporary() {
         var random = new SecureRandom();

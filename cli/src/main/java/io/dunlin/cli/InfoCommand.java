@@ -23,7 +23,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** {@code overlay-node info}: shows the host's capabilities for running a node. */
+/** {@code overlay-node info}: shows which node features this host supports. */
 @Command(
         name = "info",
         description = {

@@ -26,7 +26,7 @@ final class IpamCommand extends CommandGroup {
             name = "ls",
             description = {
                 "List address pools and their usage.",
-                "Shows the size of each pool and network, and how much of it is allocated (granted) or in quarantine. A network's addresses are"
+                "Shows the size of each pool and network, and how much of it is allocated or quarantined. A network's addresses are"
                         + " counted only on the node that allocates them."
             },
             footer = {"  overlay-node ipam ls", "  overlay-node ipam ls --node host1 --json | jq .networks"})

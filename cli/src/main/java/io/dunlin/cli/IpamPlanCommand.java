@@ -88,7 +88,7 @@ final class IpamPlanCommand implements Callable<Integer> {
         }
     }
 
-    /** The usage of a pool after the allocations. */
+    /** One output row, which describes a pool's usage after the simulated allocations. */
     record PoolRow(String pool, String size, String left) {
         static PoolRow of(Usage usage) {
             return new PoolRow(usage.pool(), Long.toUnsignedString(usage.size()), Long.toUnsignedString(usage.free()));

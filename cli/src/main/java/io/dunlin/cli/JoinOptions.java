@@ -22,7 +22,7 @@ final class JoinOptions {
             names = "--join",
             paramLabel = "HOST[:PORT]",
             description =
-                    "Join this member's cluster as a temporary node, instead of using a node on this host. Requires no privileges. Repeatable.")
+                    "Join a cluster as a temporary node through the given member, instead of using a node on this host. Requires no privileges. Repeatable.")
     private List<String> members = List.of();
 
     @Option(
@@ -83,7 +83,10 @@ final class JoinOptions {
         }
     }
 
-    /** Returns the source address of the route to the member. No packet is sent. */
+    /**
+     * Returns the local source address that the kernel selects for traffic to the given cluster member. No packet is
+     * sent.
+     */
     private static IpAddress sourceAddress(HostPort member) {
         var address = new InetSocketAddress(member.host(), member.port());
         if (address.isUnresolved()) {

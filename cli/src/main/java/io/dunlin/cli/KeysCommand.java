@@ -41,7 +41,7 @@ final class KeysCommand extends CommandGroup {
             name = "rotate",
             description = {
                 "Rotate the keys on all nodes.",
-                "Starts a rotation ahead of schedule and prints the status before it. The rotation is complete when \"keys ls\" shows a later epoch"
+                "Starts a rotation ahead of schedule and prints the previous status. The rotation is complete when \"keys ls\" shows a later epoch"
                         + " and is not waiting for any node."
             },
             footer = {"  overlay-node keys rotate", "  overlay-node keys rotate --node host1 --json | jq .epoch"})

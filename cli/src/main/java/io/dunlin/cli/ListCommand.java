@@ -21,17 +21,20 @@ abstract class ListCommand extends ClientCommand {
     }
 
     /**
-     * Returns the output for a list.
+     * Builds the output of a list command.
      *
      * @param json the complete reply, for {@code --json}
-     * @param name returns the ID or name by which other commands refer to an object
-     * @param lines the human-readable form
+     * @param name extracts an object's ID or name, in the form that other commands accept
+     * @param lines the human-readable output
      */
     final <T> Output output(Object json, List<T> objects, Function<T, String> name, List<String> lines) {
         return output(json, objects, name, lines, List.of());
     }
 
-    /** Returns the output for a list, with warnings that are printed only after the human-readable form. */
+    /**
+     * Builds the output of a list command, with warnings. The warnings follow the human-readable output, and are
+     * omitted in quiet and JSON modes.
+     */
     final <T> Output output(
             Object json, List<T> objects, Function<T, String> name, List<String> lines, List<String> warnings) {
         return isQuiet

@@ -15,7 +15,7 @@ final class LogOptions {
             names = "--log-level",
             paramLabel = "error|warn|info|debug|trace",
             defaultValue = "info",
-            description = "Set the level of the log on standard error. Default: ${DEFAULT-VALUE}.")
+            description = "Set the log level. Logs are written to standard error. Default: ${DEFAULT-VALUE}.")
     @SuppressWarnings("NullAway.Init") // set by picocli
     private LogLevel level;
 

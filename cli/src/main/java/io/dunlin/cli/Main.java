@@ -11,7 +11,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Help;
 import picocli.CommandLine.Model.UsageMessageSpec;
 
-/** Runs the command that the arguments select, and exits with its exit code. */
+/** The command-line entry point. Runs the requested command and exits with its exit code. */
 public final class Main {
     private Main() {}
 

@@ -29,7 +29,7 @@ import picocli.CommandLine.Parameters;
         name = "network",
         description = {
             "Manage networks.",
-            "In a swarm, networks are created on a manager and are persistent. Without a swarm, networks created by command last until the node"
+            "In a swarm, networks are created on a manager and are persistent. Without a swarm, networks created from the CLI last until the node"
                     + " stops; to keep one across restarts, declare it in the configuration file."
         },
         subcommands = {
@@ -258,7 +258,7 @@ final class NetworkCommand extends CommandGroup {
             name = "rm",
             description = {
                 "Remove a network.",
-                "Without a swarm, only this node leaves the network, and it must have no endpoints in it. A network declared in the configuration"
+                "Without a swarm, removes the network from this node only; detach its local endpoints first. A network declared in the configuration"
                         + " file is created again at the next reload or restart."
             },
             footer = {"  overlay-node network rm backend", "  overlay-node network rm backend --node host1 --json"})

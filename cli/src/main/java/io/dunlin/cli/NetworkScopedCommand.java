@@ -3,7 +3,7 @@ package io.dunlin.cli;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 
-/** The base class of commands that send a request about an object in one of the node's networks. */
+/** The base class of client commands that operate within one network, which is selected with {@code --network}. */
 abstract class NetworkScopedCommand extends ClientCommand {
     @Mixin
     private NetworkOption network = new NetworkOption();

@@ -142,7 +142,7 @@ final class NodeCommand extends CommandGroup {
             name = "demote",
             description = {
                 "Demote one or more managers to worker.",
-                "A former manager knows the root CA's key: run \"swarm ca --rotate\" afterwards to lock it out."
+                "A former manager may still have the root CA key: run \"swarm ca --rotate\" afterwards to lock it out."
             },
             footer = {"  overlay-node node demote host2"})
     static final class Demote extends PerNodeCommand {
@@ -217,7 +217,7 @@ final class NodeCommand extends CommandGroup {
             description = {
                 "Remove one or more nodes from the swarm.",
                 "Their certificates are rejected, the gossip and data path keys are rotated, and their addresses are released.",
-                "A node that has ever been a manager knows the root CA's key: run \"swarm ca --rotate\" afterwards to lock it out."
+                "A node that has ever been a manager may still have the root CA key: run \"swarm ca --rotate\" afterwards to lock it out."
             },
             footer = {
                 "  overlay-node node rm host3",

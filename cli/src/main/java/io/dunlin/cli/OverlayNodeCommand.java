@@ -32,12 +32,14 @@ import picocli.CommandLine.Command;
         })
 final class OverlayNodeCommand extends RootCommand {
 
-    /** The commands that describe other commands, and therefore need the picocli model of all subcommands. */
+    /**
+     * The commands that need the picocli model of every subcommand, because they generate help or completions from it.
+     */
     private static final Set<Class<?>> NEED_ALL = Set.of(HelpCommand.class, CompletionCommand.class);
 
     /**
-     * Returns a command line with only the subcommand that the arguments select, if possible. Building picocli's model
-     * of all commands takes as long as the rest of a node's startup.
+     * Builds a picocli {@code CommandLine} that contains only the requested subcommand, where possible. This shortens
+     * startup: building the model for all commands takes as long as the rest of a node's startup.
      */
     static CommandLine neededBy(String... arguments) {
         String first = arguments.length == 0 ? "" : arguments[0];

@@ -6,7 +6,7 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code overlay-node proxy}: runs a SOCKS proxy into a network. */
+/** {@code overlay-node proxy}: runs a SOCKS proxy that gives local programs access to an overlay network. */
 @Command(
         name = "proxy",
         description = {

@@ -15,7 +15,7 @@ import picocli.CommandLine.Option;
         description = {
             "Reload a node's configuration file.",
             "Creates the networks, local and remote endpoints, and services that were added to the file, and removes those that were deleted from it."
-                    + " Everything else keeps running with its connections, including objects created by command. An invalid file changes nothing."
+                    + " Everything else keeps running with its connections, including objects created from the CLI. An invalid file changes nothing."
                     + " SIGHUP has the same effect."
         },
         footer = {

@@ -1,6 +1,6 @@
 package io.dunlin.cli;
 
-/** Builds a man page in man(7) markup, from top to bottom. */
+/** Builds a man page in man(7) markup. Content appears in the order in which it is added. */
 final class Roff {
     private final StringBuilder text = new StringBuilder();
 
@@ -26,7 +26,7 @@ final class Roff {
         return this;
     }
 
-    /** Adds a term with an indented explanation below it. */
+    /** Adds a tagged paragraph: a term followed by its indented description. */
     Roff item(String word, String explanation) {
         text.append(".TP\n\\fB").append(escaped(word)).append("\\fR\n");
         return line(explanation);

@@ -35,7 +35,7 @@ import picocli.CommandLine.ScopeType;
             "  overlay-node help COMMAND              # help for a command"
         })
 class RootCommand extends CommandGroup {
-    // The explicit order lists this option last in the help of every command that inherits it.
+    // Setting "order" makes picocli list this inherited option last in every subcommand's help.
     @Option(names = "--debug", order = 1, scope = ScopeType.INHERIT, description = "Print a stack trace on failure.")
     private boolean debug;
 

@@ -79,8 +79,8 @@ final class RunCommand implements Callable<Integer> {
     }
 
     /**
-     * A documentation address (RFC 5737) that stands in for an interface's address during {@code --check}, because the
-     * check may run on a host without that interface.
+     * A placeholder for interface addresses during {@code --check}, taken from the RFC 5737 documentation range. The
+     * check may run on a host that lacks the configured interface.
      */
     private static final IpAddress PLACEHOLDER_ADDRESS = IpAddress.parse("192.0.2.1");
 
@@ -95,7 +95,7 @@ final class RunCommand implements Callable<Integer> {
             names = {"-c", "--config"},
             paramLabel = "FILE",
             description =
-                    "Read the configuration from FILE (YAML, see below). Optional for a swarm node. A file with only comments counts as no file.")
+                    "Read the configuration from FILE (YAML, see below). Optional for a swarm node. A file that contains only comments is ignored.")
     private @Nullable Path config;
 
     @Option(
@@ -128,7 +128,7 @@ final class RunCommand implements Callable<Integer> {
             fallbackValue = "/run",
             paramLabel = "DIRECTORY",
             description =
-                    "Serve the \"dunlin\" network driver for Docker, and run the containers of swarm services with Docker or else Podman."
+                    "Serve the \"dunlin\" network driver for Docker, and run swarm service containers with Docker, falling back to Podman."
                             + " DIRECTORY contains docker.sock or podman/podman.sock. Default: /run.")
     private @Nullable Path docker;
 
@@ -196,7 +196,8 @@ final class RunCommand implements Callable<Integer> {
         MonitoringPorts ports = monitoringPorts(plan);
         FileWatcher changes = watch && config != null ? new FileWatcher(config) : null;
         var stopped = new CountDownLatch(1);
-        // The hook runs on a signal, even during startup; the JVM then exits with 128 plus the signal number.
+        // The shutdown hook runs when a signal arrives, even during startup. The JVM then exits with status 128 plus
+        // the signal number.
         var onSignal = new Thread(() -> {
             notifier.stopping();
             try {
@@ -234,7 +235,10 @@ final class RunCommand implements Callable<Integer> {
         return ExitCode.OK;
     }
 
-    /** Cleans up after a failed start before the caller prints the reason, so that the reason is the last line of the output. */
+    /**
+     * Cleans up after a failed start. This runs before the caller prints the error, so that the error is the last line
+     * of output.
+     */
     private void cleanUpFailedStart(NodeHost host, Thread onSignal, @Nullable FileWatcher changes) {
         try {
             Runtime.getRuntime().removeShutdownHook(onSignal);
@@ -271,7 +275,10 @@ final class RunCommand implements Callable<Integer> {
                 .orElse("the file has only comments, so the node waits for a swarm");
     }
 
-    /** Validates, up front, the options that are not used until the node has started or has joined a swarm. */
+    /**
+     * Validates the options that take effect only after the node has started or joined a swarm, so that invalid values
+     * fail fast.
+     */
     private void checkOptions(Optional<NodePlan> plan) {
         try {
             var _ = UpstreamConfig.of(List.of())
@@ -310,8 +317,8 @@ final class RunCommand implements Callable<Integer> {
     }
 
     /**
-     * Returns a supplier that reads the configuration file on each call, or empty if there is no file or it has only
-     * comments.
+     * Returns a supplier that rereads the configuration file on each call. Returns an empty {@code Optional} if no file
+     * was given or the file contains only comments.
      */
     private Optional<Supplier<NodePlan>> file(Consumer<String> progress) {
         if (config != null && !hasOnlyComments()) {
@@ -338,7 +345,10 @@ final class RunCommand implements Callable<Integer> {
                 progress);
     }
 
-    /** Returns the name of a node without a configuration file: the value of {@code --name}, or else the host name. */
+    /**
+     * Returns the node name to use when there is no configuration file: the value of {@code --name}, or else the host
+     * name.
+     */
     private String name() {
         if (name != null) {
             try {
@@ -374,7 +384,7 @@ final class RunCommand implements Callable<Integer> {
         return docker == null ? served : served.docker(docker.toAbsolutePath());
     }
 
-    /** Replaces the configured upstream DNS servers with those of {@code --dns}, if any. */
+    /** Overrides the configured upstream DNS servers with the {@code --dns} values, if any. */
     private NodePlan withDnsServers(NodePlan plan) {
         if (dns.isEmpty()) {
             return plan;
@@ -389,7 +399,7 @@ final class RunCommand implements Callable<Integer> {
         }
     }
 
-    /** Replaces the configured address pools with those of the command line, if any. */
+    /** Overrides the configured address pools if any pool option is given on the command line. */
     private NodePlan withPools(NodePlan plan) {
         if (!pools.isPresent()) {
             return plan;

@@ -22,7 +22,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** {@code overlay-node secret}: manages the passwords and keys that a swarm gives to its tasks. */
+/** {@code overlay-node secret}: manages secrets, such as passwords and keys, that a swarm distributes to its tasks. */
 @Command(
         name = "secret",
         description = {
@@ -61,7 +61,7 @@ final class SecretCommand extends CommandGroup {
         @Parameters(
                 index = "1",
                 paramLabel = "FILE",
-                description = "The file with the content, up to 32 KiB, or - for standard input.")
+                description = "The file that contains the secret (up to 32 KiB), or - for standard input.")
         private String file = "";
 
         private byte[] content = {};
@@ -143,7 +143,8 @@ final class SecretCommand extends CommandGroup {
     static final class Rm extends PerSecretCommand {
         @Override
         Output execute(ControlClient node) throws IOException {
-            var _ = sendEach(node, ListSecrets::new); // Looks up all names first, so that a typo removes nothing.
+            // Resolves all names first, so that no secret is removed if one name is mistyped.
+            var _ = sendEach(node, ListSecrets::new);
             SecretsReply removed = sendEach(node, RemoveSecret::new);
             return new Output(
                     removed,

@@ -34,8 +34,8 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /**
- * {@code overlay-node service}: manages services, which balance connections to one name and address across several
- * endpoints.
+ * {@code overlay-node service}: manages services. A service has one name and address, and load-balances connections
+ * across several endpoints.
  */
 @Command(
         name = "service",
@@ -96,7 +96,7 @@ final class ServiceCommand extends CommandGroup {
                 arity = "0..*",
                 paramLabel = "SERVICE | IMAGE [ARGUMENT...]",
                 description =
-                        "The service name: letters, digits, dots, underscores and hyphens. With --name, the image to run instead, with its arguments after --."
+                        "The service name: letters, digits, dots, underscores and hyphens. If --name is set, this argument is the image to run; put the image's arguments after --."
                                 + " To run a host program, omit the image and put the program and its arguments after --.")
         private List<String> words = new ArrayList<>();
 
@@ -125,7 +125,7 @@ final class ServiceCommand extends CommandGroup {
                 names = "--secret",
                 paramLabel = "SECRET",
                 description =
-                        "Give the tasks a secret in /run/secrets, as NAME or source=NAME,target=FILE,uid=0,gid=0,mode=0400. Repeatable.")
+                        "Expose a secret to the tasks in /run/secrets. Specify NAME or source=NAME,target=FILE,uid=0,gid=0,mode=0400. Repeatable.")
         private List<String> secrets = new ArrayList<>();
 
         @Option(

@@ -28,8 +28,7 @@ final class ServiceLogsCommand extends ServiceCommand.SingleServiceCommand {
     @Option(
             names = {"--tail", "-n"},
             paramLabel = "LINES",
-            description =
-                    "Show only the last LINES lines of each task. Default: all lines that its node has, up to 10000.")
+            description = "Show only the last LINES lines of each task. Default: all retained lines, up to 10000.")
     private @Nullable Integer lines;
 
     @Option(
@@ -57,7 +56,8 @@ final class ServiceLogsCommand extends ServiceCommand.SingleServiceCommand {
             if (!task.position().isEmpty()) {
                 positions.put(task.id(), task.position());
             } else if (!task.text().isEmpty() && !task.node().isEmpty()) {
-                // Real log output always comes with a position, so text without one is an error message.
+                // Real log output always comes with a log position to resume from, so text without a position is an
+                // error message.
                 isIncomplete = true;
             }
         }

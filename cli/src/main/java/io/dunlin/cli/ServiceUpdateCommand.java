@@ -45,7 +45,7 @@ final class ServiceUpdateCommand extends ServiceCommand.SingleServiceCommand {
             names = "--publish-rm",
             paramLabel = "TARGET",
             description =
-                    "Remove a published port by its target port, such as 80 or 53/udp. Use 8080:80 to remove one of several.")
+                    "Remove a published port by its target port, such as 80 or 53/udp. If several share that target, use the form 8080:80 to select one.")
     private List<String> removed = new ArrayList<>();
 
     @Mixin

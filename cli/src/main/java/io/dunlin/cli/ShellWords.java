@@ -4,7 +4,10 @@ import io.dunlin.daemon.errors.BadInput;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Splits a string into words as a shell does: at white space that is neither quoted nor escaped with a backslash. */
+/**
+ * Splits a string into words as a shell does. Whitespace separates words unless it is quoted or escaped with a
+ * backslash.
+ */
 final class ShellWords {
     private ShellWords() {}
 

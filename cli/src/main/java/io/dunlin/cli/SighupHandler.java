@@ -16,7 +16,7 @@ import java.nio.file.Path;
 final class SighupHandler {
     private static final Path TERMINAL = Path.of("/dev/tty");
 
-    /** The shell convention for termination by a signal: 128 plus the signal number. */
+    /** The exit code for termination by SIGHUP. By shell convention, it is 128 plus the signal number. */
     private static final int EXIT_CODE = 128 + 1;
 
     private SighupHandler() {}

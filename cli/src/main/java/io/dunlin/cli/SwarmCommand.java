@@ -231,7 +231,7 @@ final class SwarmCommand extends CommandGroup {
             name = "restore",
             description = {
                 "Restore a swarm from a backup.",
-                "Works on any host, and makes this node the manager. Surviving nodes reconnect if it has a former manager's address; otherwise run"
+                "Works on any host, and makes this node the manager. Surviving nodes reconnect if this host has a former manager's address; otherwise run"
                         + " \"swarm join\" with the new address on each of them."
             },
             footer = {"  overlay-node swarm restore --advertise-addr eth0 /var/backups/swarm.backup"})

@@ -13,8 +13,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * {@code overlay-node swarm ca} and {@code swarm update}: manage the swarm's root CA and the validity of node
- * certificates.
+ * The {@code overlay-node swarm ca} and {@code swarm update} commands, which manage the swarm's root CA and the
+ * validity period of node certificates.
  */
 final class SwarmTrustCommands {
     private SwarmTrustCommands() {}
@@ -24,7 +24,7 @@ final class SwarmTrustCommands {
             description = {
                 "Show or rotate the root CA.",
                 "Run this command on a manager. With --rotate, earlier join tokens stop working at once, and all nodes get new certificates; an offline node"
-                        + " gets one when it returns. When all nodes have one, the old root CA is no longer trusted. Rotate the CA after demoting or removing a manager."
+                        + " gets one when it returns. Once every node has a new certificate, the old root CA is no longer trusted. Rotate the CA after demoting or removing a manager."
             },
             footer = {
                 "  overlay-node swarm ca > root.pem",
@@ -74,7 +74,7 @@ final class SwarmTrustCommands {
                 names = "--cert-expiry",
                 paramLabel = "TIME",
                 description =
-                        "Set the validity of new node certificates, such as 2160h; at least 1h. Certificates are renewed halfway through their validity.")
+                        "Set the validity period of new node certificates, such as 2160h (minimum 1h). Certificates are renewed halfway through this period.")
         private @Nullable String expiry;
 
         @Override

@@ -46,13 +46,13 @@ record TaskCommand(String service, List<String> image, List<String> program) {
     }
 
     /**
-     * Rejects options after the image. Docker passes them to the image, whereas picocli would parse them as options of
-     * this command.
+     * Rejects options that follow the image name. Docker passes such options to the container, whereas picocli would
+     * parse them as options of this command.
      */
     private static void requireOptionsFirst(List<String> arguments, List<String> words) {
         int image = words.isEmpty() ? -1 : arguments.lastIndexOf(words.getFirst());
         if (image < 0) {
-            return; // There is no image, or it comes from an @FILE.
+            return; // No image was given, or its name was read from an @FILE argument file.
         }
         arguments.subList(image, arguments.size()).stream()
                 .filter(word -> word.startsWith("-"))
@@ -72,7 +72,10 @@ record TaskCommand(String service, List<String> image, List<String> program) {
                 null, image.getFirst(), image.size() == 1 ? null : image.subList(1, image.size()), false);
     }
 
-    /** Returns the current directory if the program's path is relative to it, and null otherwise. */
+    /**
+     * Returns the default working directory for tasks. This is the current directory if the program is given as a
+     * relative path, such as {@code ./api}, and null otherwise.
+     */
     @Nullable
     String defaultDirectory() {
         boolean isRelative = !program.isEmpty()

@@ -32,10 +32,10 @@ final class TaskOptions {
             description = "Set the user that the tasks run as. Default: root, or the image's user.")
     private @Nullable String user;
 
-    @Option(names = "--limit-cpu", paramLabel = "COUNT", description = "Limit the CPUs of each task, such as 0.5.")
+    @Option(names = "--limit-cpu", paramLabel = "COUNT", description = "Set the CPU limit per task, such as 0.5.")
     private @Nullable String cpus;
 
-    @Option(names = "--limit-memory", paramLabel = "SIZE", description = "Limit the memory of each task, such as 64M.")
+    @Option(names = "--limit-memory", paramLabel = "SIZE", description = "Set the memory limit per task, such as 64M.")
     private @Nullable String memory;
 
     @Option(names = "--reserve-cpu", paramLabel = "COUNT", description = "Reserve CPUs on the node for each task.")
@@ -93,7 +93,10 @@ final class TaskOptions {
             description = "Set whether a rolling update pauses or rolls back when a new task fails. Default: pause.")
     private @Nullable String onFailure;
 
-    /** Returns the process options, with {@code defaultDirectory} if {@code --workdir} is not given. */
+    /**
+     * Returns the task's process settings. The working directory is {@code defaultDirectory} unless {@code --workdir}
+     * is given.
+     */
     TaskProcess process(@Nullable String defaultDirectory) {
         return new TaskProcess(
                 directory == null ? defaultDirectory : directory, user, cpus, memory, signal, grace, restart);
@@ -161,7 +164,10 @@ final class TaskOptions {
         return source + ":" + target + (isReadOnly.equals("false") ? "" : ":ro");
     }
 
-    /** Returns the keys of placement preferences in Docker's syntax, such as {@code spread=node.labels.zone}. */
+    /**
+     * Extracts the label key from each placement preference. Preferences use Docker's syntax, such as
+     * {@code spread=node.labels.zone}.
+     */
     private static List<String> spread(List<String> preferences) {
         var keys = new ArrayList<String>();
         for (String preference : preferences) {

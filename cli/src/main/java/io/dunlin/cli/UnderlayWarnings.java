@@ -12,11 +12,12 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Checks a new network against the underlay as one node sees it. Conflicts are warnings rather than errors, because the
- * network may be meant for other hosts, or for workloads that never talk to the underlay.
+ * Checks a new overlay network for subnet and MTU conflicts with this node's underlay. Conflicts are warnings rather
+ * than errors, because the network may be intended for other hosts, or for workloads that never connect to underlay
+ * addresses.
  *
  * @param nodes the data path address of each known node, by node name
- * @param mtu the MTU of the interface that has this node's data path address, or 0 if it is unknown
+ * @param mtu the MTU of this node's data path interface, or 0 if it is unknown
  */
 record UnderlayWarnings(Map<String, IpAddress> nodes, int mtu) {
     static UnderlayWarnings of(StatusReply status) throws SocketException {
@@ -39,9 +40,11 @@ record UnderlayWarnings(Map<String, IpAddress> nodes, int mtu) {
             nodes.entrySet().stream()
                     .filter(node -> Cidr.parse(subnet).contains(node.getValue()))
                     .findFirst()
-                    .ifPresent(node -> warnings.add("warning: subnet " + subnet + " overlaps the underlay (node "
-                            + node.getKey() + " has " + node.getValue()
-                            + "): workloads in this network cannot reach hosts there. Choose another --subnet"));
+                    .ifPresent(
+                            node -> warnings.add(
+                                    "warning: subnet " + subnet + " overlaps the underlay (node "
+                                            + node.getKey() + " has " + node.getValue()
+                                            + "): workloads in this network cannot reach underlay hosts in that range. Choose another --subnet"));
         }
         if (network.swarm() != null && mtu != 0 && network.mtu() > mtu) {
             warnings.add("warning: the network needs an underlay MTU of " + network.mtu() + ", and this host's is "

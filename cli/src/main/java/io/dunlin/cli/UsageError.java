@@ -20,8 +20,9 @@ final class UsageError {
     }
 
     /**
-     * Describes the first unrecognized argument, if there is one. A mistyped option can also surface as a missing
-     * required option; in that case the typo is reported instead, provided that there is a suggestion for it.
+     * Returns an error message for the first unrecognized argument, if any. picocli may report a mistyped option as a
+     * missing required option. In that case the message describes the typo instead, but only if a correction can be
+     * suggested.
      */
     private static Optional<String> unknownWord(ParameterException error) {
         CommandLine command = error.getCommandLine();

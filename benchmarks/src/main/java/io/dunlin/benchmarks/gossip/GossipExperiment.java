@@ -10,8 +10,9 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Compares Dunlin's gossip with memberlist, in alternating runs of 50 members on loopback with the LAN profile.
- * Measures the idle cost, and the time to detect the crash of five members. Run by {@code benchmarks/gossip [ROUNDS]}.
+ * Compares Dunlin's gossip implementation with HashiCorp memberlist, in alternating runs. Each run starts a 50-member
+ * cluster on loopback with the LAN profile. It measures idle CPU and memory usage, then kills five members and measures
+ * the failure detection time. Run by {@code benchmarks/gossip [ROUNDS]}.
  */
 final class GossipExperiment {
     private static final int AGENTS = 50;
@@ -38,7 +39,7 @@ final class GossipExperiment {
             double cpuPerAgent,
             double mibPerAgent) {}
 
-    /** Runs the experiment. The arguments are the path of the Go program and the number of rounds. */
+    /** Runs the experiment. The arguments are the path to the Go memberlist agent and the number of rounds. */
     public static void main(String[] arguments) throws IOException, InterruptedException {
         String go = arguments[0];
         int rounds = Integer.parseInt(arguments[1]);

@@ -28,7 +28,7 @@ final class Swarm implements AutoCloseable {
     private final int agents;
     private String seed = "";
 
-    /** A report by one agent that another has joined or left. */
+    /** A membership event: {@code agent} reported that the member {@code name} joined or left the cluster. */
     record Event(String kind, String agent, String name, long millis) {}
 
     private Swarm(int agents) {
@@ -93,9 +93,8 @@ final class Swarm implements AutoCloseable {
     }
 
     /**
-     * Waits until {@code number} distinct events of the given kind have been reported, or until {@code millis} have
-     * passed. Events are distinct if they differ in the reporting agent or in the member that they are about. Returns
-     * the number of distinct events seen.
+     * Waits up to {@code millis} milliseconds for {@code number} distinct events of the given kind. Each pair of
+     * reporting agent and affected member counts once. Returns the number of distinct events seen.
      */
     synchronized long await(String kind, long number, long millis) throws InterruptedException {
         long end = System.currentTimeMillis() + millis;

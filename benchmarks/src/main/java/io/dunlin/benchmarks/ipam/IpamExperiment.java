@@ -16,9 +16,9 @@ import java.util.function.IntConsumer;
 import java.util.function.IntFunction;
 
 /**
- * The entry point of {@code benchmarks/ipam}. Measures the heap used by full pools, with and without requester names,
- * and the nanoseconds per operation while a whole pool is allocated, released and allocated again. Memory is the
- * difference in used heap after garbage collection.
+ * The entry point of {@code benchmarks/ipam}. Measures the heap usage of fully allocated address pools, with and
+ * without requester names. Also measures the nanoseconds per operation to fill a pool, empty it and fill it again. Heap
+ * usage is the difference between two readings, each taken after garbage collection.
  */
 public final class IpamExperiment {
     private static final Subnet NET = Subnet.parse("10.0.0.0/8");
@@ -89,7 +89,10 @@ public final class IpamExperiment {
         state.apply(new Command.RequestAddress(requesters.apply(n), NET, 0)).orElseThrow();
     }
 
-    /** Releases the n-th address, which is known because next-fit allocates in ascending order. */
+    /**
+     * Releases the n-th allocated address. The address can be computed from {@code n}, because the next-fit policy
+     * allocates in ascending order.
+     */
     private void release(IpamState state, int n) {
         state.apply(new Command.ReleaseAddress(requesters.apply(n), NET, Address.ofIpv4(0x0a00_0002 + n), 0))
                 .orElseThrow();
@@ -117,7 +120,7 @@ public final class IpamExperiment {
                     new Command.ReleaseAddress(Requester.ANONYMOUS, NET, Address.ofIpv4(0x0a00_0002 + n), 0));
         }
         int left = (int) state.usage(NET).orElseThrow().granted();
-        report("every second of them released", each, used() - before, left);
+        report("every other one of them released", each, used() - before, left);
         keep(state);
     }
 

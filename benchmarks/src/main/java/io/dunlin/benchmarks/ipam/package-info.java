@@ -1,4 +1,4 @@
-/** Measures the memory and time costs of full address pools. */
+/** Measures the memory usage and allocation speed of fully allocated address pools. */
 @NullMarked
 package io.dunlin.benchmarks.ipam;
 

@@ -15,8 +15,8 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * A DNS server on loopback that serves a given number of names of the form {@code host-N} until it is killed.
- * {@code benchmarks/names} compares it with dnsmasq.
+ * A DNS server for {@code benchmarks/names}, which compares it with dnsmasq. It listens on loopback, serves a
+ * configurable number of {@code host-N} records, and runs until it is killed.
  */
 public final class NamesServer {
     private NamesServer() {}

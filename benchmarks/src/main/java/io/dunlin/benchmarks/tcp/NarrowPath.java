@@ -48,9 +48,9 @@ final class NarrowPath implements AutoCloseable {
     private final Endpoint app;
 
     /**
-     * Builds the topology.
+     * Builds the test topology.
      *
-     * @param lab the set of network namespaces to build it in, which the caller closes when the program exits
+     * @param lab the network namespace lab that hosts the topology; the caller closes it when the program exits
      */
     NarrowPath(NamespaceLab lab) throws IOException {
         this.lab = lab;
@@ -111,7 +111,10 @@ final class NarrowPath implements AutoCloseable {
         return namespace("w2").call(() -> new ServerSocket(PORT));
     }
 
-    /** Starts sending a stream of zeros. Closing the result aborts the stream and discards undelivered data. */
+    /**
+     * Starts sending a stream of zeros. Closing the returned handle aborts the connection and discards undelivered
+     * data.
+     */
     Closeable send(Sender sender) throws IOException {
         return switch (sender) {
             case DUNLIN -> {

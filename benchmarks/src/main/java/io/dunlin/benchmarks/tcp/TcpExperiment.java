@@ -11,8 +11,8 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 
 /**
- * Compares Dunlin's TCP stack with the Linux kernel's over the same network path, both separately and competing for
- * bandwidth. Run by {@code benchmarks/lab/narrow}.
+ * Compares Dunlin's TCP stack with the Linux kernel's over the same network path. The stacks are measured separately,
+ * and then while they compete for bandwidth. Run by {@code benchmarks/lab/narrow}.
  */
 final class TcpExperiment {
     private static final LossyRelay.Link LINK = LossyRelay.Link.of(100, Duration.ofMillis(10));
@@ -70,7 +70,7 @@ final class TcpExperiment {
         print("%8s %8.2f %8.2f %8.2f", "median", median(ours), median(linux), median(ratios));
     }
 
-    /** Measures four competing streams on a path whose only losses are queue overflows. */
+    /** Measures four competing TCP streams on a path that drops packets only when its queue overflows. */
     private void together(String title, Sender firstTwo) throws IOException, InterruptedException {
         print("%n%s, 100 Mbit/s, 10 ms each way, Mbit/s%n%8s %34s %10s", title, "round", "each", "2 : 2");
         var ratios = new double[rounds];

@@ -1,4 +1,4 @@
-/** Compares the user-space TCP with Linux's on a bandwidth-limited or lossy path. */
+/** Compares the user-space TCP stack with the Linux kernel's on a bandwidth-limited or lossy network path. */
 @NullMarked
 package io.dunlin.benchmarks.tcp;
 

@@ -26,7 +26,7 @@ final class ReplayDevice implements PacketDevice {
     }
 
     /**
-     * Creates a device that may replay a GSO packet.
+     * Creates a device that replays the given packet, optionally as a TCP GSO packet.
      *
      * @param segmentSize the segment size of a TCP GSO packet, or 0 for an ordinary packet
      * @param checksumFrom the offset of the TCP header in the packet
@@ -73,7 +73,10 @@ final class ReplayDevice implements PacketDevice {
         return waiting;
     }
 
-    /** Accepts coalesced packets only if the device replays GSO packets itself. */
+    /**
+     * Returns whether this device accepts coalesced (GRO) packets. It does so only if the packet that it replays is a
+     * GSO packet.
+     */
     @Override
     public boolean takesSuperPackets(int protocol) {
         return segmentSize > 0;

@@ -22,7 +22,7 @@ final class ReplaySocket implements UdpBatchSocket {
     private final IpAddress peer;
     private int written;
 
-    /** The number of copies of the datagrams that the next call of {@link #receive} returns. */
+    /** The number of times that the next {@link #receive} call replays the stored datagrams. */
     int waiting;
 
     /**

@@ -34,9 +34,9 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 
 /**
- * Measures the inbound and outbound data paths of a network with a load-balanced service, without system calls, in
- * nanoseconds per packet. The traffic is 64-byte UDP packets to the VIP and the backend's replies, each from a randomly
- * chosen flow, processed singly and in batches of {@value #BATCH}.
+ * Measures the inbound and outbound data paths with load balancing enabled and without system calls, in nanoseconds per
+ * packet. The traffic is 64-byte UDP requests to a VIP and the backend's replies. Each packet belongs to a randomly
+ * chosen flow. Packets are processed singly and in batches of {@value #BATCH}.
  * <pre>{@code benchmarks/run --long ServedPathBenchmark}</pre>
  */
 @State(Scope.Thread)
