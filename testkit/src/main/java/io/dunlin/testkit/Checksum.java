@@ -23,7 +23,10 @@ public final class Checksum {
         return (int) ~sum & 0xffff;
     }
 
-    /** Returns whether the concatenated parts, which include their checksum field, have a valid checksum. */
+    /**
+     * Returns whether the concatenated byte arrays have a valid Internet checksum. The arrays must include the checksum
+     * field.
+     */
     public static boolean isRight(byte[]... parts) {
         return of(parts) == 0;
     }

@@ -68,7 +68,7 @@ public final class Frames {
         return vxlan(0x0800_0000, vni << 8, frame);
     }
 
-    /** Returns a frame with a VXLAN header that consists of two arbitrary words. */
+    /** Encapsulates a frame in a VXLAN header built from two arbitrary 32-bit words. */
     public static byte[] vxlan(int firstWord, int secondWord, byte[] frame) {
         return ByteBuffer.allocate(8 + frame.length)
                 .putInt(firstWord)

@@ -44,7 +44,8 @@ public final class Ipv4Packet {
     }
 
     /**
-     * Sets the three flags and the fragment offset, in units of eight bytes. The default is "don't fragment" (0x4000).
+     * Sets the 16-bit header field that holds the three flags and the fragment offset. The offset is in units of eight
+     * bytes. The default is "don't fragment" (0x4000).
      */
     public Ipv4Packet flagsAndOffset(int value) {
         flagsAndOffset = value;

@@ -11,8 +11,8 @@ import java.util.List;
  */
 public final class Ipv6Packet {
     /**
-     * The type of the Hop-by-Hop Options header. The following constants are the other header types (RFC 8200 section
-     * 4).
+     * The Next Header value of the Hop-by-Hop Options header. The following constants are the values for the other
+     * header types (RFC 8200 section 4).
      */
     public static final int HOP_BY_HOP = 0;
 
@@ -43,8 +43,8 @@ public final class Ipv6Packet {
     }
 
     /**
-     * Creates a builder from parsed addresses. Use this for addresses, such as IPv4-mapped ones, whose string
-     * representation would be that of an IPv4 address.
+     * Creates a builder from parsed addresses. Use this overload for IPv4-mapped and similar addresses, which would be
+     * formatted as IPv4 addresses.
      */
     public static Ipv6Packet of(IpAddress source, IpAddress destination) {
         return new Ipv6Packet(source, destination);

@@ -33,8 +33,8 @@ public final class LossyRelay implements AutoCloseable {
     /**
      * The probability of each fault, from 0 to 1.
      *
-     * @param damage the probability that one bit is flipped. The UDP checksum is still valid, as it is behind a router
-     *     with faulty memory
+     * @param damage the probability that one bit of a datagram is flipped. The UDP checksum stays valid, which emulates
+     *     corruption by a router with faulty memory
      */
     public record Faults(double drop, double duplicate, double delay, double damage) {
         public static final Faults NONE = new Faults(0, 0, 0, 0);
@@ -240,8 +240,8 @@ public final class LossyRelay implements AutoCloseable {
 
         @SuppressWarnings("NonAtomicVolatileUpdate") // There is only one writer.
         private void relay(ByteBuffer bytes) throws IOException {
-            // Always draw the same amount of random numbers per datagram, so that the faults depend only on the seed
-            // and the datagram's position in the stream.
+            // Always draw the same number of random values per datagram, so that the faults depend only on the seed and
+            // the datagram's position in the stream.
             boolean dropped = random.nextDouble() < faults.drop;
             boolean duplicated = random.nextDouble() < faults.duplicate;
             boolean delayed = random.nextDouble() < faults.delay;
@@ -262,7 +262,8 @@ public final class LossyRelay implements AutoCloseable {
                 send(bytes.duplicate());
             }
             if (delayed && held.size() < MAX_HELD) {
-                // Add 1 because the countdown of passing datagrams is also decremented for this datagram.
+                // The datagram is held until the given number of later datagrams have overtaken it. Add 1, because the
+                // caller also decrements that count for the held datagram itself.
                 held.add(new DelayedDatagram(copy(bytes), others + 1, System.nanoTime() + HOLD_NANOS));
             } else {
                 send(bytes);

@@ -3,7 +3,7 @@ package io.dunlin.testkit;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Builds the command line of a dnsmasq that ignores the host's configuration and uses only the given settings. */
+/** Builds a dnsmasq command line. The server ignores the host's configuration and uses only the given settings. */
 public final class NameServer {
     private static final List<String> BASE_COMMAND = List.of(
             "dnsmasq",

@@ -31,7 +31,7 @@ public final class NamespaceLab implements AutoCloseable {
     /** The name of each host's underlay device. */
     public static final String UNDERLAY = "u0";
 
-    /** The name of the namespace that contains the bridge. */
+    /** The name of the network namespace that contains the underlay bridge. */
     public static final String SWITCH = "switch";
 
     private static final AtomicInteger LABS = new AtomicInteger();
@@ -69,7 +69,7 @@ public final class NamespaceLab implements AutoCloseable {
             }
         }
         if (!Files.isReadable(Path.of("/dev/net/tun")) || !Files.isWritable(Path.of("/dev/net/tun"))) {
-            return Optional.of("/dev/net/tun is missing or not permitted");
+            return Optional.of("/dev/net/tun is missing or not accessible");
         }
         try {
             return Files.getOwner(Path.of("/proc/self")).getName().equals("root")
@@ -181,7 +181,7 @@ public final class NamespaceLab implements AutoCloseable {
         deleteResolver(name);
     }
 
-    /** Deletes the resolver files that a killed node may have left for the namespace. */
+    /** Deletes the namespace's DNS resolver configuration files, which a killed node may have left behind. */
     private void deleteResolver(String name) {
         Path directory = Path.of("/etc/netns", prefix + name);
         try {

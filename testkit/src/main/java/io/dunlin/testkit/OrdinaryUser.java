@@ -17,14 +17,14 @@ public final class OrdinaryUser {
 
     private OrdinaryUser() {}
 
-    /** Returns the command prefix that runs a program as this user, through setpriv from util-linux. */
+    /** Returns the command prefix that runs a program as the user "nobody", using setpriv from util-linux. */
     public static List<String> prefix() {
         return List.of("setpriv", "--reuid=" + NOBODY, "--regid=" + NOBODY, "--clear-groups", "--no-new-privs");
     }
 
     /**
-     * Copies this JVM's class path to a location that the user can read, because the build directory may not be
-     * accessible.
+     * Copies this JVM's class path to a location that the user "nobody" can read, because the build directory may not
+     * be accessible.
      *
      * @param directory the target directory, which is made world-readable
      * @return the class path of the copy

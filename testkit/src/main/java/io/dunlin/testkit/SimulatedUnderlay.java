@@ -54,7 +54,7 @@ public final class SimulatedUnderlay {
         random = new Random(seed);
     }
 
-    /** Sets the faults for subsequent datagrams. */
+    /** Sets the fault probabilities for subsequent datagrams. */
     public void setFaults(Faults faults) {
         this.faults = faults;
     }
@@ -89,7 +89,7 @@ public final class SimulatedUnderlay {
         }
     }
 
-    /** One host of the underlay. */
+    /** A simulated host on the underlay network. */
     public final class Host implements UdpBatchSocket {
         private final IpAddress address;
         private final List<Datagram> queue = new ArrayList<>();

@@ -53,7 +53,7 @@ public record Transport(int protocol, byte[] bytes, int checksumAt, boolean pseu
         return new Transport(58, icmpBytes(type, code, rest, payload), 2, true);
     }
 
-    /** Returns arbitrary bytes of any protocol, without a checksum. */
+    /** Returns an IP payload that consists of the given raw bytes. No checksum is computed. */
     public static Transport raw(int protocol, byte[] bytes) {
         return new Transport(protocol, bytes, -1, false);
     }
@@ -80,7 +80,7 @@ public record Transport(int protocol, byte[] bytes, int checksumAt, boolean pseu
         return new Transport(protocol, changed, checksumAt, pseudoHeader);
     }
 
-    /** Returns a copy truncated to {@code length} bytes, whose checksum is not filled in. */
+    /** Returns a copy truncated to {@code length} bytes. The copy's checksum is not filled in. */
     public Transport cutTo(int length) {
         return new Transport(protocol, java.util.Arrays.copyOf(bytes, length), -1, false);
     }

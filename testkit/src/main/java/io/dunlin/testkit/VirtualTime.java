@@ -4,9 +4,9 @@ import java.util.Comparator;
 import java.util.PriorityQueue;
 
 /**
- * The clock and scheduler of a simulation. Time is frozen while a task runs and then jumps to the next task, so hours
- * pass in seconds. Tasks run in order of their due time, and ties run in submission order, so the same seed produces
- * the same history.
+ * The virtual clock and scheduler of a simulation. Time is frozen while a task runs and then jumps to the next task, so
+ * simulated hours pass in seconds. Tasks run in order of their due time, and ties are broken by submission order. The
+ * same seed therefore produces the same execution.
  *
  * <p>All times are in nanoseconds. Not thread-safe; tasks run on the calling thread.
  */
@@ -30,7 +30,10 @@ public final class VirtualTime {
         return now;
     }
 
-    /** Schedules {@code task} for the time {@code due}, or for the current time if that has passed. */
+    /**
+     * Schedules {@code task} to run at the virtual time {@code due}. If that time has passed, the task is scheduled for
+     * the current time.
+     */
     public void at(long due, Runnable task) {
         events.add(new Event(Math.max(due, now), number++, task));
     }

@@ -33,8 +33,8 @@ public final class AddressMap<V> {
     private static final int BLOCK_BITS = 6; // a 64-bit bitmap covers 2^6 addresses
 
     /**
-     * The position, within a hash slot's key, of the long that holds the scope (a VNI or 0) in its low 32 bits and the
-     * index of the slot's first value in its high 32 bits.
+     * The index of the scope word within a hash slot's key. The low 32 bits of this word hold the scope (a VNI or 0).
+     * The high 32 bits hold the index of the slot's first value.
      */
     private static final int SCOPE = 0;
 
@@ -227,8 +227,8 @@ public final class AddressMap<V> {
         }
 
         /**
-         * Updates the hash slots' indexes into the value array after an insertion or removal in the given slot has
-         * shifted the later values.
+         * Adjusts each hash slot's start index into the value array. Called after an insertion or removal in the given
+         * slot has shifted the subsequent values.
          */
         private void shiftValueIndexes(int slot, int by) {
             long first = first(slot);
@@ -293,8 +293,8 @@ public final class AddressMap<V> {
         }
 
         /**
-         * Returns the number of bits set in the bitmap below the address's own bit, which is the position of the
-         * address's value within its hash slot.
+         * Returns the position of an address's value within its hash slot. The position is the number of set bits below
+         * the address's bit in the slot's bitmap.
          */
         private static int rank(long present, long low) {
             return Long.bitCount(present & bit(low) - 1);
@@ -399,8 +399,8 @@ public final class AddressMap<V> {
         }
 
         /**
-         * Replaces {@code page} in the page directory of the hash table. The lower half of its pointers is set to
-         * {@code zero}, and the upper half to {@code one}.
+         * Replaces {@code page} in the hash table's page directory. Several directory entries may point to the page.
+         * The first half of them is redirected to the page {@code zero}, and the second half to the page {@code one}.
          */
         private void replace(int index, Page page, Page zero, Page one) {
             if (!ownsDirectory) {

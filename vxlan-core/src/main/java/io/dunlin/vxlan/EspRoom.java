@@ -22,7 +22,7 @@ public final class EspRoom {
 
     private EspRoom() {}
 
-    /** Returns the size in bytes of the datagram that results from encrypting a VXLAN packet of {@code bytes} bytes. */
+    /** Returns the size in bytes of a VXLAN packet after ESP encryption, given its unencrypted size. */
     public static int sealed(int bytes) {
         int plaintext = UdpHeader.LENGTH + bytes + TRAILER;
         return HEADER + plaintext + (-plaintext & ALIGNMENT - 1) + ICV_LENGTH;

@@ -17,14 +17,18 @@ import io.dunlin.vxlan.wire.UdpHeader;
  * messages per batch (docs/adr/0026).
  */
 public final class FlowHash {
-    /** The port value for a packet that has no ports, or whose ports must not affect the hash. */
+    /**
+     * The placeholder for the port numbers when a packet has no ports, or when its ports must be excluded from the flow
+     * hash.
+     */
     static final int NO_PORTS = 0;
 
     private FlowHash() {}
 
     /**
-     * Recomputes the hash of a packet that passed {@link IpCheck} and whose addresses or ports have since been
-     * rewritten. Only unfragmented TCP and UDP packets are rehashed: all fragments of a packet keep their shared hash.
+     * Recomputes a packet's flow hash after its addresses or ports have been rewritten. The packet must have passed
+     * {@link IpCheck}. Only unfragmented TCP and UDP packets are rehashed, so all fragments of a packet keep the same
+     * hash.
      */
     public static void renew(PacketBatch batch, int index) {
         Memory memory = batch.memory();

@@ -47,7 +47,8 @@ public final class ForwardingTable {
     /**
      * A VTEP that is a member of a network.
      *
-     * @param shared the route instance shared by all of the VTEP's endpoints that have no explicit MAC address
+     * @param shared the shared route instance, used for every endpoint behind this VTEP that has no explicit MAC
+     *     address
      * @param routes the number of routes that point to the VTEP
      */
     private record Vtep(Route.Remote shared, int routes) {}
@@ -56,7 +57,7 @@ public final class ForwardingTable {
         return EMPTY;
     }
 
-    /** Returns the network with the given VNI, or null if this node does not have it. */
+    /** Returns the network with the given VNI, or null if the network is not configured on this node. */
     public @Nullable Network network(int vni) {
         return networks.get(vni, 0, 0);
     }
@@ -75,8 +76,8 @@ public final class ForwardingTable {
     }
 
     /**
-     * Returns the route to a VTEP itself, without any endpoint's MAC address, or null if the VTEP is not a member of
-     * the network.
+     * Returns the VTEP's shared route, which carries no endpoint-specific MAC address. Returns null if the VTEP is not
+     * a member of the network.
      */
     public Route.@Nullable Remote vtep(int vni, long high, long low) {
         Vtep found = vteps.get(vni, high, low);

@@ -18,8 +18,8 @@ public final class FragmentId {
     private FragmentId() {}
 
     /**
-     * Returns the identification (at most 32 bits) of a packet that passed {@link IpCheck}, or {@link #NONE} if it is
-     * not a fragment.
+     * Returns a fragment's IP identification field (at most 32 bits), or {@link #NONE} if the packet is not a fragment.
+     * The packet must have passed {@link IpCheck}.
      */
     public static long of(PacketBatch batch, int index) {
         Memory memory = batch.memory();

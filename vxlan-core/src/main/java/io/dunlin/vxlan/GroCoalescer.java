@@ -54,7 +54,10 @@ public final class GroCoalescer {
     private final int[] nextIdentification = new int[BUCKETS];
     private final boolean[] verified = new boolean[BUCKETS];
 
-    /** The batch index of the first segment of each GRO packet that has more than one segment. */
+    /**
+     * The batch indexes of the coalesced GRO packets. Each entry is the index of a packet's first segment;
+     * single-segment packets are not listed.
+     */
     private final int[] coalesced;
 
     private final GsoSegmentMatcher segmentMatcher = new GsoSegmentMatcher();
@@ -118,8 +121,8 @@ public final class GroCoalescer {
     }
 
     /**
-     * A faster variant of {@link #add} for a packet whose headers {@link HeaderRun} has already matched against those
-     * of the previously added packet. The matched fields are not compared again.
+     * A faster variant of {@link #add} that skips redundant header comparisons. {@link HeaderRun} must already have
+     * matched this packet's headers against those of the previously added packet.
      */
     public void addRepeating(PacketBatch batch, int index, int vni) {
         int bucket = bucket(batch.flow(index));
@@ -131,8 +134,8 @@ public final class GroCoalescer {
     }
 
     /**
-     * Coalesces, in bulk, the datagrams that directly follow a packet and were segmented from the same GSO packet.
-     * These datagrams must still start with their VXLAN headers; they skip all other packet processing.
+     * Bulk-coalesces the datagrams that directly follow the given packet, as long as they are segments of the same GSO
+     * packet. These datagrams must still start with their VXLAN headers; they skip all other packet processing.
      *
      * @param index the packet just passed to {@link #addRepeating}
      * @return the index after the last coalesced packet
@@ -216,8 +219,8 @@ public final class GroCoalescer {
     }
 
     /**
-     * Returns whether a packet with matching headers is the next segment in sequence for the pending GRO packet, and
-     * fits within the GRO size limits.
+     * Returns whether a packet is the next in-order segment of the pending GRO packet and fits within the GRO size
+     * limits. The caller has already checked that the headers match.
      */
     private boolean follows(PacketBatch batch, int index, int bucket) {
         Memory memory = batch.memory();

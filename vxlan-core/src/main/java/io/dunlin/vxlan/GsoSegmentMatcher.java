@@ -32,11 +32,11 @@ final class GsoSegmentMatcher {
     private int words;
 
     /**
-     * Returns the index after the last consecutive datagram that was segmented from the same GSO packet as
-     * {@code leader}. Does not modify the batch.
+     * Scans the datagrams after {@code leader} for further segments of the same GSO packet. Returns the index after the
+     * last consecutive match. Does not modify the batch.
      *
-     * @param leader a segment that passed all checks and was stripped to its payload; its original headers still
-     *     precede the payload in memory
+     * @param leader the index of the reference segment. It has passed all checks and was stripped to its payload, but
+     *     its original headers still precede the payload in memory
      * @param headers the length of that segment's IP and transport headers, in bytes
      * @param limit the exclusive upper bound on the indexes to examine
      */
@@ -49,7 +49,7 @@ final class GsoSegmentMatcher {
             return end;
         }
         loadPattern(batch.memory(), ip - IP_OFFSET, IP_OFFSET + headers);
-        // The JIT compiles several short loops sooner and better than one long loop.
+        // Use several short loops: the JIT compiles them earlier and optimizes them better than one long loop.
         if (ipHeader == Ipv4Header.LENGTH) {
             ignore(Ipv4Header.IDENTIFICATION);
             ignore(Ipv4Header.CHECKSUM);
@@ -69,8 +69,8 @@ final class GsoSegmentMatcher {
     }
 
     /**
-     * Returns the index of the first datagram after {@code leader} that differs from it in length or sender. The length
-     * comparison also serves as the bounds check for all later reads.
+     * Returns the index of the first datagram whose length or sender differs from that of the reference segment,
+     * {@code leader}. The length comparison also serves as the bounds check for all later reads.
      */
     private static int endOfSameLengthAndOrigin(PacketBatch batch, int leader, int length, int limit) {
         int i = leader + 1;
@@ -106,9 +106,9 @@ final class GsoSegmentMatcher {
     }
 
     /**
-     * Returns the index of the first datagram with an unexpected IPv4 identification or an invalid header checksum. The
-     * rest of each IPv4 header equals that of {@code leader}, so a checksum is valid if the one's complement sum of
-     * identification and checksum is the same as in {@code leader}.
+     * Returns the index of the first datagram with an unexpected IPv4 identification or an invalid header checksum. All
+     * other IPv4 header fields equal those of the reference segment, {@code leader}. A checksum is therefore valid if
+     * the one's complement sum of the identification and the checksum is the same in both headers.
      */
     private static int endOfIdentifications(PacketBatch batch, int leader, int leaderIp, int limit) {
         Memory memory = batch.memory();

@@ -28,9 +28,9 @@ public final class HeaderRun {
     private int maxLength;
 
     /**
-     * The cached pseudo-header checksum for a packet of {@link #partialChecksumLength} bytes, used to detect partial
-     * checksums as in {@link PeerOffloads}. Caching pays off because consecutive packets of a flow usually have the
-     * same length.
+     * The cached pseudo-header checksum for a packet of {@link #partialChecksumLength} bytes. It is used to detect
+     * partial (offloaded) checksums; see {@link PeerOffloads}. Caching is effective because consecutive packets of a
+     * flow usually have the same length.
      */
     private int partialChecksum;
 
@@ -48,9 +48,9 @@ public final class HeaderRun {
     }
 
     /**
-     * Sets the reference packet against which the headers of the following datagrams are compared. It must be a fully
-     * validated TCP or UDP packet that is forwarded unchanged to a local device. Passing any other packet, such as a
-     * GSO packet, is equivalent to calling {@link #end}.
+     * Sets the reference packet for the fast path. The headers of subsequent datagrams are compared against it. The
+     * reference must be a fully validated TCP or UDP packet that is forwarded unchanged to a local device. Passing any
+     * other packet, such as a GSO packet, is equivalent to calling {@link #end}.
      */
     public void begin(PacketBatch batch, int index) {
         int ip = batch.start(index);
@@ -70,14 +70,16 @@ public final class HeaderRun {
     }
 
     /**
-     * Returns whether the headers of a VXLAN datagram match those of the packet passed to {@link #begin}. If so, the
-     * datagram is decapsulated as on the slow path: it then starts with its IP header, its transport header offset and
-     * flow hash are set, and a partial checksum is marked as in {@link PeerOffloads}.
+     * Returns whether a VXLAN datagram's headers match those of the reference packet passed to {@link #begin}. A
+     * matching datagram is also decapsulated, with the same result as on the slow path. It then starts with its IP
+     * header, and its transport header offset and flow hash are set. A partial checksum is marked as such (see
+     * {@link PeerOffloads}).
      */
     public boolean goesOn(PacketBatch batch, int index) {
         if (first == PacketBatch.NO_PACKET
                 || batch.isSuperPacket(index)
-                // an unencrypted, possibly forged packet must not be accepted because it resembles an authenticated one
+                // an unencrypted packet may be forged, so it must not be accepted merely because its headers match
+                // those of an authenticated packet
                 || !batch.cameAlike(index, first)
                 || batch.peerLow(index) != batch.peerLow(first)
                 || batch.peerHigh(index) != batch.peerHigh(first)) {

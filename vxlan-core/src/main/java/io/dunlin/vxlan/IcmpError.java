@@ -8,8 +8,8 @@ import io.dunlin.vxlan.wire.Ipv6Header;
 import io.dunlin.vxlan.wire.Memory;
 
 /**
- * Rewrites a packet that passed {@link IpCheck} into an ICMP error for its sender, in place. The original packet is
- * truncated and quoted after the new headers.
+ * Rewrites a packet in place into an ICMP error addressed to its sender. The packet must have passed {@link IpCheck}.
+ * The original packet is truncated and quoted after the new headers.
  */
 final class IcmpError {
     /** The maximum length of an ICMPv4 error (RFC 1812 section 4.3.2.3). */

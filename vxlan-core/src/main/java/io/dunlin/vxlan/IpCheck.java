@@ -177,11 +177,11 @@ public final class IpCheck {
     }
 
     /**
-     * Returns whether a fragment's offset and length are valid (RFC 791, RFC 8200 section 4.5) and do not overwrite the
-     * TCP flags (RFC 1858).
+     * Returns whether a fragment's offset and length are valid (RFC 791, RFC 8200 section 4.5). A fragment that could
+     * overwrite the TCP flags during reassembly is invalid (RFC 1858).
      *
-     * @param counted the header bytes included in the reassembled packet's length field: the IPv4 header, or the IPv6
-     *     extension headers
+     * @param counted the number of header bytes that count toward the reassembled packet's length field: the IPv4
+     *     header, or the IPv6 extension headers
      */
     private static boolean isFragmentValid(int protocol, int counted, int offset, int payload, boolean more) {
         return payload > 0

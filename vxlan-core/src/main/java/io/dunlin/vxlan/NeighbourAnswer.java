@@ -13,9 +13,9 @@ import io.dunlin.vxlan.wire.NeighbourMessage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Replies in place to ARP requests (RFC 826) and neighbor solicitations (RFC 4861) that other VTEPs send for local
- * endpoints, so that a standard VXLAN device can be a peer. No addresses are learned from these messages, and nothing
- * is flooded.
+ * An ARP and neighbor discovery proxy for local endpoints. It replies in place to ARP requests (RFC 826) and neighbor
+ * solicitations (RFC 4861) from other VTEPs, which lets a standard VXLAN device act as a peer. No addresses are learned
+ * from these messages, and nothing is flooded.
  */
 public final class NeighbourAnswer {
     private static final int HOP_LIMIT = 255;
@@ -57,8 +57,8 @@ public final class NeighbourAnswer {
     }
 
     /**
-     * Returns whether the IPv6 packet is a neighbor discovery message, to be passed to {@link #answerNeighbour} instead
-     * of an endpoint.
+     * Returns whether the IPv6 packet is a neighbor discovery message. Such messages must be passed to
+     * {@link #answerNeighbour} instead of being delivered to an endpoint.
      */
     public static boolean isNeighbourDiscovery(PacketBatch batch, int index) {
         Memory memory = batch.memory();
@@ -132,8 +132,8 @@ public final class NeighbourAnswer {
     }
 
     /**
-     * Returns whether a duplicate address detection probe is sent to the solicited-node multicast address and has no
-     * source link-layer address option (RFC 4861 section 7.1.1).
+     * Returns whether a duplicate address detection probe is valid. It must be addressed to a solicited-node multicast
+     * address and must have no source link-layer address option (RFC 4861 section 7.1.1).
      */
     private static boolean isProbeValid(Memory memory, int ip, int icmp, int bytes) {
         return Ipv6Header.destinationHigh(memory, ip) == ALL_NODES_HIGH

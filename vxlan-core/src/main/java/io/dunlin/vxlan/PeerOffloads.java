@@ -20,8 +20,9 @@ public final class PeerOffloads {
     private PeerOffloads() {}
 
     /**
-     * Detects and marks a partial checksum in a packet that passed {@link IpCheck}. A packet with a partial checksum
-     * that is longer than {@code mtu} was never segmented, so it is marked as a GSO packet if it can be segmented.
+     * Detects and marks a partial (offloaded) checksum. The packet must have passed {@link IpCheck}. If the packet has
+     * a partial checksum and is longer than {@code mtu}, the sender never segmented it. It is then marked as a GSO
+     * packet, provided that it can be segmented.
      */
     public static void check(PacketBatch batch, int index, int mtu) {
         boolean isPartial = hasPartialChecksum(batch, index);

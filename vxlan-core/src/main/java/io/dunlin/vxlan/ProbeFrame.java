@@ -14,8 +14,9 @@ import io.dunlin.vxlan.wire.UdpHeader;
 import io.dunlin.vxlan.wire.VxlanHeader;
 
 /**
- * The frame in which VTEPs exchange {@linkplain BfdHeader BFD packets} to test VXLAN connectivity (RFC 8971). It uses a
- * management VNI and addresses that no workload can have, so a VTEP without BFD support drops it.
+ * The probe frame that tests VXLAN connectivity between VTEPs. It carries a {@linkplain BfdHeader BFD packet} (RFC
+ * 8971). The frame uses a management VNI, and its addresses cannot belong to a workload, so a VTEP without BFD support
+ * drops it.
  * <pre>
  * VXLAN, VNI 1 │ Ethernet to 00:00:5e:00:52:02 │ IP to loopback, TTL 255 │ UDP │ BFD │ padding
  * </pre>

@@ -17,9 +17,9 @@ public sealed interface Route {
     /**
      * A route to an endpoint behind another VTEP.
      *
-     * @param announcedMac the endpoint's explicit MAC address, or 0 if the address is derived with
-     *     {@link MacAddress#ofEndpoint}. Derived addresses let all endpoints behind a VTEP share one route, which stays
-     *     in the CPU caches
+     * @param announcedMac the endpoint's explicit MAC address, or 0 if the MAC address is derived from the IP address
+     *     with {@link MacAddress#ofEndpoint}. With derived MAC addresses, all endpoints behind a VTEP share one route
+     *     object, which stays in the CPU caches
      */
     record Remote(IpAddress vtep, long announcedMac) implements Route {
         /** Creates a route to endpoints whose MAC addresses are derived from their IP addresses. */
@@ -34,8 +34,8 @@ public sealed interface Route {
     }
 
     /**
-     * A route to the network's gateway address. The node itself handles packets for this address, and only those from
-     * local endpoints.
+     * A route to the network's gateway address. The node itself handles packets for this address, and accepts them only
+     * from local endpoints.
      */
     record Gateway() implements Route {}
 

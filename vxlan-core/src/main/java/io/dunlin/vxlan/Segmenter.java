@@ -38,8 +38,9 @@ public final class Segmenter {
     private Segmenter() {}
 
     /**
-     * Validates the offload metadata of a packet that passed {@link IpCheck}, and drops the packet if the metadata is
-     * inconsistent with it. A GSO packet whose payload fits in one segment becomes an ordinary packet.
+     * Validates a packet's offload metadata, and drops the packet if the metadata does not match its contents. The
+     * packet must have passed {@link IpCheck}. A GSO packet whose payload fits in one segment is converted to a non-GSO
+     * packet.
      */
     public static void check(PacketBatch batch, int index) {
         if (batch.isChecksumPartial(index) && !isChecksumInBounds(batch, index)) {
@@ -104,12 +105,18 @@ public final class Segmenter {
         return transport + length - batch.start(index);
     }
 
-    /** Returns the size in bytes of the largest IP packet that will be sent for a packet that passed {@link #check}. */
+    /**
+     * Returns the packet's IP length on the wire, in bytes. For a GSO packet, this is the length of its largest
+     * segment. The packet must have passed {@link #check}.
+     */
     public static int largest(PacketBatch batch, int index) {
         return batch.isSuperPacket(index) ? headers(batch, index) + batch.segmentSize(index) : batch.length(index);
     }
 
-    /** Completes the checksum, if it is partial, of a non-GSO packet that passed {@link #check}. */
+    /**
+     * Completes a partial (offloaded) checksum, if the packet has one. The packet must be a non-GSO packet that passed
+     * {@link #check}.
+     */
     public static void completeChecksum(PacketBatch batch, int index) {
         if (batch.isChecksumPartial(index)) {
             int end = batch.start(index) + batch.length(index);
@@ -129,7 +136,7 @@ public final class Segmenter {
         batch.cut(index, headers, before + headers);
         Memory memory = batch.memory();
         int ip = batch.start(index);
-        // The JIT compiles several short loops sooner and better than one long loop.
+        // Use several short loops: the JIT compiles them earlier and optimizes them better than one long loop.
         int segments = batch.segments(index);
         for (int k = 0; k < segments; k++) {
             memory.copy(ip - before, batch.head(index, k), before + headers);

@@ -13,7 +13,8 @@ import io.dunlin.vxlan.wire.UdpHeader;
 
 /**
  * Sends the segments of a GSO packet individually after a device has rejected the whole packet. Some Linux releases
- * (6.6.44 and 6.10.3) reject valid GSO packets, and some accept fewer datagrams per packet than others.
+ * (6.6.44 and 6.10.3) reject valid GSO packets, and the maximum number of datagrams per GSO packet varies between
+ * releases.
  */
 public final class SinglePackets {
     private static final int LAST_SEGMENT_FLAGS = TcpHeader.FLAG_PSH | TcpHeader.FLAG_FIN;

@@ -32,7 +32,8 @@ public final class TooBigAnswer {
     }
 
     /**
-     * Replies to a local endpoint's packet when the path MTU to its destination is lower than the network's MTU.
+     * Rewrites a local endpoint's oversized packet into an ICMP error that reports the path MTU. Use this overload when
+     * the path MTU to the destination is lower than the network's MTU.
      *
      * @param mtu the maximum inner packet size for that destination, in bytes
      */
@@ -54,10 +55,10 @@ public final class TooBigAnswer {
     }
 
     /**
-     * Rewrites an oversized packet from a remote endpoint into an ICMP error whose source is the packet's destination
-     * address. The gateway address cannot be the source: it is local to each node, so nodes drop underlay packets that
-     * come from it. The destination address passes the remote node's source check, because that node routes it to this
-     * VTEP.
+     * Rewrites an oversized packet from a remote endpoint into an ICMP error. The error uses the original destination
+     * address as its source. The gateway address cannot be used: it is local to each node, so nodes drop tunneled
+     * packets with that source address. The original destination address passes the remote node's source address
+     * validation, because that node routes the address to this VTEP.
      *
      * @return the same result as {@link #answer}
      */

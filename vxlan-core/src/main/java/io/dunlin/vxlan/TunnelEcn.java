@@ -19,12 +19,17 @@ import io.dunlin.vxlan.wire.Ecn;
 public final class TunnelEcn {
     private TunnelEcn() {}
 
-    /** Copies the ECN field of a packet that starts with its IP header, for use in the outer header. */
+    /**
+     * Records the inner packet's ECN field for use in the outer IP header. The packet must start with its IP header.
+     */
     static void encapsulate(PacketBatch batch, int index) {
         batch.setEcn(index, Ecn.of(batch.memory(), batch.start(index)));
     }
 
-    /** Merges the outer ECN field into a packet that starts with its IP header, or drops the packet. */
+    /**
+     * Merges the outer ECN field into the inner IP header. Drops the packet if the outer field is CE and the inner
+     * field is Not-ECT. The packet must start with its IP header.
+     */
     public static void decapsulate(PacketBatch batch, int index) {
         int outer = batch.ecn(index);
         if (outer != Ecn.CE && outer != Ecn.ECT_1) {

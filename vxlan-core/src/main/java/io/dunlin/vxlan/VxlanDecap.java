@@ -10,9 +10,10 @@ import io.dunlin.vxlan.wire.VxlanHeader;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The pipeline stage that strips the VXLAN and Ethernet headers from underlay datagrams. It accepts only frames for
- * this node's networks that come from member VTEPs, and on an encrypted network only {@linkplain PacketBatch#isOpened
- * decrypted} frames. The parsed fields remain available by packet index until the next batch.
+ * The pipeline stage that strips the VXLAN and Ethernet headers from underlay datagrams. A frame is accepted only if
+ * its network is configured on this node and the sending VTEP is a member of that network. On an encrypted network, the
+ * frame must also have been {@linkplain PacketBatch#isOpened decrypted}. The parsed fields remain available by packet
+ * index until the next batch.
  */
 public final class VxlanDecap {
     private final ForwardingTable.@Nullable Network[] network;
@@ -50,7 +51,7 @@ public final class VxlanDecap {
             return DropReason.VXLAN_TRUNCATED;
         }
         // Other flags and reserved fields are ignored on receipt (RFC 7348 section 5), except for the most significant
-        // bit. ESP and VXLAN share one UDP port, and that bit, which is set in every ESP SPI, tells them apart.
+        // flag bit. ESP and VXLAN share one UDP port, and this bit distinguishes them: it is set in every ESP SPI.
         int flags = VxlanHeader.flags(memory, at);
         if ((flags & VxlanHeader.FLAG_VNI) == 0 || (flags & 0x80) != 0) {
             return DropReason.VXLAN_FLAGS;

@@ -31,7 +31,9 @@ public final class VxlanEncap {
         }
     }
 
-    /** Encapsulates a reply that was written over a received packet, and clears the received packet's ECN mark. */
+    /**
+     * Encapsulates a reply that was built in place from a received packet. The received packet's ECN mark is cleared.
+     */
     static void encap(PacketBatch batch, int index, int vni, long sourceMac, long destinationMac, int type) {
         batch.setEcn(index, Ecn.NOT_ECT);
         write(batch, batch.prepend(index, OVERHEAD), vni, sourceMac, destinationMac, type);

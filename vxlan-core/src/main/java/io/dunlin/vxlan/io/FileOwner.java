@@ -12,13 +12,16 @@ public final class FileOwner {
     private static final String ROOT = "0";
 
     /**
-     * The process status file. The owner of /proc/self cannot be used instead, because it is root if the program has
-     * file capabilities (proc_pid_status(5)).
+     * The process status file, from which the process's UID is read. The owner of /proc/self cannot be used instead,
+     * because that directory is owned by root if the program has file capabilities (proc_pid_status(5)).
      */
     private static final Path STATUS = Path.of("/proc/self/status");
 
     private static final String UID_LABEL = "Uid:";
-    /** The column of the filesystem UID, which follows the label and the real, effective and saved UIDs. */
+    /**
+     * The column index of the filesystem UID in the "Uid:" line of /proc/self/status. It follows the label and the
+     * real, effective and saved UIDs.
+     */
     private static final int FILESYSTEM_UID_COLUMN = 4;
 
     private FileOwner() {}

@@ -39,7 +39,7 @@ public final class MemoryDevice implements PacketDevice {
     /** The number of readers that are waiting or about to wait. Written while holding {@link #waitLock}. */
     private volatile int waitingReaders;
 
-    /** The device that handles packets in place of the application, or null. */
+    /** The delegate device that processes packets instead of the embedding application, or null if there is none. */
     private volatile @Nullable PacketDevice delegate;
 
     private volatile boolean closed;
@@ -219,8 +219,8 @@ public final class MemoryDevice implements PacketDevice {
     }
 
     /**
-     * Returns whether the delegate device accepts GSO packets, or false if there is no delegate. The application itself
-     * always receives packets as on the wire: within the MTU and with complete checksums.
+     * Returns whether the delegate device accepts GSO packets, or false if there is no delegate. The embedding
+     * application never receives GSO packets: its packets fit the MTU and have complete checksums.
      */
     @Override
     public boolean takesSuperPackets(int protocol) {

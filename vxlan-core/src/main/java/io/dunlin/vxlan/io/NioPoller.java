@@ -61,8 +61,8 @@ public final class NioPoller implements Poller {
 
     @Override
     public int poll(long timeoutNanos) throws IOException {
-        // A raise() between checking the in-memory sources and selecting is not lost: Selector.wakeup() makes the next
-        // select return immediately.
+        // No wakeup is lost if raise() is called after the in-memory sources are checked but before select(). In that
+        // case, Selector.wakeup() makes the next select() return immediately.
         boolean inMemory = collect();
         if (inMemory || timeoutNanos == 0) {
             selector.selectNow();

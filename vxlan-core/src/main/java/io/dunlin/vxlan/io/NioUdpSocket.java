@@ -54,7 +54,7 @@ public final class NioUdpSocket implements UdpBatchSocket {
     }
 
     /**
-     * Opens a socket bound to {@code local} that sends to the same port number on its peers.
+     * Opens a socket bound to {@code local}. The local port number is also used as the destination port for peers.
      *
      * @throws IOException if the address is in use or does not belong to this host; the message names the address and
      *     the likely cause
@@ -102,8 +102,8 @@ public final class NioUdpSocket implements UdpBatchSocket {
     }
 
     /**
-     * Returns whether the selector reported the socket as readable, or the last batch was full so that more datagrams
-     * may be queued.
+     * Returns whether datagrams may be available. This is the case if the selector reported the socket as readable, or
+     * if the last receive call filled its batch.
      */
     @Override
     public boolean isReady() {
@@ -184,7 +184,8 @@ public final class NioUdpSocket implements UdpBatchSocket {
         } catch (NoRouteToHostException e) {
             batch.drop(i, DropReason.UNDERLAY_UNREACHABLE);
         } catch (IOException e) {
-            // The JDK has no specific exception types for these two errors, so match their strerror(3) messages.
+            // The JDK has no specific exception types for "message too long" and "network unreachable", so match their
+            // strerror(3) messages.
             String message = String.valueOf(e.getMessage());
             if (message.contains("too long")) {
                 batch.drop(i, DropReason.UNDERLAY_TOO_BIG);

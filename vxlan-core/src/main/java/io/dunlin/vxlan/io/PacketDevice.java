@@ -4,8 +4,8 @@ import io.dunlin.vxlan.packet.PacketBatch;
 import java.io.IOException;
 
 /**
- * A layer-3 network device that carries IPv4 and IPv6 packets without a link-layer header. {@link #receive} is called
- * by a single worker thread. So is {@link #send}, unless several workers share the device. Neither method blocks.
+ * A layer-3 network device that carries IPv4 and IPv6 packets without a link-layer header. Only one worker thread calls
+ * {@link #receive}. The same applies to {@link #send}, unless several workers share the device. Neither method blocks.
  */
 public interface PacketDevice extends Pollable, AutoCloseable {
     /** Returns the device's human-readable name: an interface name, or a name chosen by the embedding application. */
@@ -40,8 +40,8 @@ public interface PacketDevice extends Pollable, AutoCloseable {
     void send(PacketBatch batch, int from, int to);
 
     /**
-     * Returns the number of queues. With several queues, each worker has its own and each flow stays on one queue. With
-     * one queue, all workers share it.
+     * Returns the number of device queues. On a multiqueue device, each worker thread has its own queue, and each flow
+     * stays on one queue. On a single-queue device, all workers share the queue.
      */
     default int queues() {
         return 1;
@@ -52,7 +52,7 @@ public interface PacketDevice extends Pollable, AutoCloseable {
         return this;
     }
 
-    /** Returns the traffic on this queue since the device was opened. Thread-safe. */
+    /** Returns this queue's traffic counters, accumulated since the device was opened. Thread-safe. */
     default Traffic traffic() {
         return Traffic.NONE;
     }

@@ -61,8 +61,8 @@ final class PacketRing implements AutoCloseable {
     }
 
     /**
-     * Copies a packet that consists of two pieces into the ring, or returns false if there is not enough space.
-     * Producer only.
+     * Copies a packet into the ring from separate header and payload regions. Returns false if there is not enough
+     * space. Only the producer may call this method.
      */
     boolean offer(MemorySegment source, long head, int headLength, long body, int bodyLength) {
         int length = headLength + bodyLength;
@@ -109,8 +109,8 @@ final class PacketRing implements AutoCloseable {
     }
 
     /**
-     * Copies the next packet to {@code target} and frees its space. Consumer only; must directly follow a successful
-     * {@link #nextLength}.
+     * Copies the next packet to {@code target} and frees its space in the ring. Only the consumer may call this method,
+     * directly after a successful call to {@link #nextLength}.
      */
     void take(MemorySegment target, long to) {
         long at = (long) HEAD.get(this);

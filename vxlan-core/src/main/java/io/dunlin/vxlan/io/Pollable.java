@@ -12,8 +12,9 @@ public interface Pollable {
     boolean isReady();
 
     /**
-     * Sets the signal that a source without a descriptor raises when it becomes ready. Called once, before the first
-     * {@link #isReady}, by the thread that adds the source to a poller. Sources with a descriptor ignore it.
+     * Sets the wakeup signal to raise when this packet source becomes ready. Sources with a file descriptor ignore the
+     * signal. The thread that adds the source to a poller calls this method once, before the first call to
+     * {@link #isReady}.
      */
     void signalTo(Signal signal);
 }

@@ -4,7 +4,7 @@ import java.io.IOException;
 
 /**
  * Waits until one of several devices and sockets has packets to receive. All methods except {@link #raise} are confined
- * to the worker thread or, before the worker starts, to the thread that creates it.
+ * to the worker thread. Until the worker starts, the thread that creates the worker may call them instead.
  */
 public interface Poller extends Signal, AutoCloseable {
     /**
