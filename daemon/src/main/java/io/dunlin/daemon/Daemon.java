@@ -27,8 +27,8 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
- * Runs a node from a {@code node.yaml} file inside an application, as {@code overlay-node run --config node.yaml} does:
- *
+ * An embedded daemon that runs a node from a {@code node.yaml} file. It is the in-process equivalent of
+ * {@code overlay-node run --config node.yaml}:
  * <pre>{@code
  * try (Daemon daemon = Daemon.start(Path.of("/etc/dunlin/node.yaml"))) {
  *     daemon.node().networks().forEach(network -> System.out.println(network.spec()));
@@ -36,9 +36,11 @@ import java.util.function.UnaryOperator;
  * }
  * }</pre>
  *
- * <p>The daemon maintains the file's networks, endpoints and services, and serves the control socket and whatever else the file enables: metrics, the web
- * page and Docker's network driver. The {@code overlay-node} commands work against it, including {@code swarm init} and {@code swarm join}. It installs no
- * signal handler or shutdown hook, and does not {@linkplain OverlayNode#warmUp warm up} the data path. Several daemons can run in one JVM.
+ * <p>The daemon reconciles the networks, endpoints and services declared in the file, and serves the control socket. It
+ * also serves metrics, the web UI and the Docker network driver if the file enables them. The {@code overlay-node}
+ * commands work against it, including {@code swarm init} and {@code swarm join}. It installs no signal handler or
+ * shutdown hook, and does not {@linkplain OverlayNode#warmUp warm up} the data path. Several daemons can run in one
+ * JVM.
  *
  * <p>Thread-safe.
  */
@@ -57,7 +59,7 @@ public final class Daemon implements AutoCloseable {
     }
 
     /**
-     * Starts a daemon with the default state directory of {@code overlay-node run}. The daemon logs to the
+     * Starts a daemon that uses the same default state directory as {@code overlay-node run}. The daemon logs to the
      * {@link System.Logger} named {@code io.dunlin.daemon}. In all other respects this method behaves like
      * {@link #start(Path, Path, Consumer)}.
      *
@@ -182,7 +184,7 @@ public final class Daemon implements AutoCloseable {
 
     private void requireOpen() {
         if (isClosed.get()) {
-            throw new IllegalStateException("the daemon of node " + host.name() + " is closed");
+            throw new IllegalStateException("the daemon for node " + host.name() + " is closed");
         }
     }
 

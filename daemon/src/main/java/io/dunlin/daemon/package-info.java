@@ -1,4 +1,4 @@
-/** Runs the daemon of {@code overlay-node run} inside an application. Start with {@link io.dunlin.daemon.Daemon}. */
+/** Embeds the {@code overlay-node run} daemon in an application. The entry point is {@link io.dunlin.daemon.Daemon}. */
 @NullMarked
 package io.dunlin.daemon;
 

@@ -48,13 +48,13 @@ public final class Consensus {
     private volatile long lastLeaderContactMillis = Long.MIN_VALUE;
 
     /**
-     * The dependencies of a replica, which a simulation can replace.
+     * The dependencies of a Raft replica, which a simulation can replace.
      *
      * @param clock a monotonic clock
      * @param executor a single-threaded executor
      * @param send the transport, which may lose messages
-     * @param changed is called on the executor's thread after each change, with a predicate for the nodes that it may
-     *     affect
+     * @param changed a listener that is called on the executor's thread after each state change. It receives the new
+     *     state and a predicate that matches the nodes that may be affected
      */
     public record Environment(
             Clock clock,
@@ -149,20 +149,21 @@ public final class Consensus {
                 PreVotes.laterTerm(content, node.getTerm().getTerm()).ifPresent(node::handle);
             }
         } catch (MalformedBytesException e) {
-            // Drop the message, which is from a later version. This manager lags behind until it is upgraded, as its
-            // state format level indicates.
+            // Drop the message, which comes from a newer software version. This manager lags behind until it is
+            // upgraded; its state format level shows that it is outdated.
         }
     }
 
     /**
-     * Proposes a request. The future fails if this manager is not the leader or loses leadership. The request may then
-     * still take effect, and the caller retries it.
+     * Proposes a request to the Raft group. The future fails if this manager is not the leader or loses leadership. The
+     * request may still be committed after such a failure; the caller is expected to retry.
      */
     public CompletableFuture<Outcome> propose(Request request) {
         Payload payload;
         try {
             payload = Payload.of(request.toBytes());
-        } catch (MalformedBytesException e) { // An unreadable log entry would keep every manager from starting.
+            // Reject the request, because a log entry that cannot be parsed would prevent every manager from starting.
+        } catch (MalformedBytesException e) {
             return CompletableFuture.completedFuture(
                     Outcome.rejected(Outcome.Reason.INVALID, "this change cannot be stored: " + e.getMessage()));
         }
@@ -182,8 +183,8 @@ public final class Consensus {
     }
 
     /**
-     * Returns why this manager is stopped, until it has restarted. A stopped manager neither votes nor commits, but its
-     * state can be read.
+     * Returns the reason why this manager's Raft member is stopped, or empty once it has restarted. A stopped manager
+     * neither votes nor commits, but its cluster state remains readable.
      */
     public Optional<String> stoppedBy() {
         return supervisor.stoppedBy();
@@ -198,8 +199,8 @@ public final class Consensus {
     }
 
     /**
-     * Returns the voters, and those that this manager cannot reach. A follower with a live leader reports none as
-     * unreachable, because only the leader tracks that.
+     * Returns the Raft voters, and which of them are unreachable from this manager. A follower with a live leader
+     * reports no unreachable voters, because only the leader tracks reachability.
      */
     public Quorum quorum() {
         long since = clock.millis() - PEER_TIMEOUT.toMillis();
@@ -238,7 +239,8 @@ public final class Consensus {
     }
 
     /**
-     * Reads the state and waits for the result. An exception from the function is rethrown unchanged.
+     * Runs a query against the cluster state and waits for the result. An exception thrown by the query is rethrown
+     * unchanged.
      *
      * @throws IOException if this manager has been closed
      */
@@ -267,8 +269,8 @@ public final class Consensus {
     }
 
     /**
-     * Returns whether every entry that was stored at startup has been applied. After a start, the replica first needs a
-     * leader to confirm which entries are committed. Must be called on the executor's thread.
+     * Returns whether all log entries that were on disk at startup have been applied. After startup, the replica must
+     * first learn from a leader which entries are committed. Must be called on the executor's thread.
      */
     public boolean hasCaughtUp() {
         return leader().isPresent() && machine.applied() >= supervisor.member().storedIndex();
@@ -291,7 +293,8 @@ public final class Consensus {
         try {
             CompletableFuture.runAsync(supervisor::close, executor::execute).join();
             if (executor instanceof RaftNodeLifecycleAware thread) {
-                // The thread is stopped only here, because it outlives each restart of the Raft member.
+                // Stop the executor's thread only here, because the same thread is reused across restarts of the Raft
+                // member.
                 thread.onRaftNodeTerminate();
             }
         } catch (RejectedExecutionException e) {

@@ -12,10 +12,10 @@ public final class CorruptLogException extends IOException {
     private final String file;
 
     /**
-     * Creates the exception. Its message is the file name followed by the finding.
+     * Creates an exception whose message is the file name followed by a description of the problem.
      *
      * @param file the name of the file in the manager's data directory; empty for the directory itself
-     * @param finding the rest of the sentence, such as "is missing"
+     * @param finding the description of the problem, such as "is missing"
      */
     public CorruptLogException(String file, String finding) {
         super(file + " " + finding);

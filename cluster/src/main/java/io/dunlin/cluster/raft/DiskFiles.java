@@ -84,7 +84,8 @@ public final class DiskFiles implements ManagerFiles, AutoCloseable {
     public synchronized void replace(String name, byte[] content) throws IOException {
         requireOpen();
         if (hasContent(name, content)) {
-            forceDirectory(); // An earlier call may have failed after its rename.
+            // Sync the directory anyway: an earlier call may have renamed the file and then failed before syncing.
+            forceDirectory();
         } else {
             replace(name, List.of(content).iterator());
         }
@@ -96,7 +97,7 @@ public final class DiskFiles implements ManagerFiles, AutoCloseable {
                     && size(name) == content.length
                     && Arrays.equals(read(name).orElse(null), content);
         } catch (IOException e) {
-            return false; // Replacing an unreadable file repairs it.
+            return false; // Treat an unreadable file as different, so that it is rewritten and thereby repaired.
         }
     }
 
@@ -139,7 +140,7 @@ public final class DiskFiles implements ManagerFiles, AutoCloseable {
     @Override
     public synchronized void truncate(String name, long size) throws IOException {
         requireOpen();
-        close(name); // The file may have been replaced since it was opened.
+        close(name); // Close the cached channel, because the file may have been replaced since it was opened.
         if (Files.exists(directory.resolve(name))) {
             channel(name).truncate(size).force(true);
         }

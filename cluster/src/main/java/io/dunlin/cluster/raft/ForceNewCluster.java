@@ -27,9 +27,9 @@ public final class ForceNewCluster {
     }
 
     /**
-     * Converts the files of a stopped manager to those of a single-member cluster. All stored log entries are kept,
-     * including uncommitted entries, because their clients were never told that they failed. The operation can be
-     * repeated if it is interrupted. A corrupt vote file is tolerated, because no other voter is left.
+     * Converts a stopped manager's Raft files into those of a single-member cluster. All stored log entries are kept,
+     * even uncommitted ones, because their clients never received a failure response. If the operation is interrupted,
+     * it can safely be run again. A corrupt vote file is tolerated, because no other voter is left.
      *
      * @param node the ID of this manager's node
      * @return the Raft identity with which to start the manager
@@ -63,7 +63,8 @@ public final class ForceNewCluster {
         try {
             return Vote.read(files).map(vote -> vote.term().getTerm()).orElse(0);
         } catch (CorruptLogException e) {
-            return 0; // For a single-member Raft group, the term of the last log entry is sufficient.
+            // Ignore the corrupt vote file: a single-member Raft group can derive its term from the last log entry.
+            return 0;
         }
     }
 }

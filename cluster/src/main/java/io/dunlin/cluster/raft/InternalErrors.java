@@ -7,7 +7,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Counts a manager's non-fatal unexpected exceptions, and reports the latest one for a limited time. Thread-safe. */
 final class InternalErrors {
-    /** How long an error remains reported, measured on the Raft clock, which runs at twice real time. */
+    /**
+     * How long an error is reported after it occurs. Measured on the Raft clock, which runs twice as fast as real time.
+     */
     private static final Duration SHOWN_FOR = Duration.ofMinutes(10);
 
     private final LongSupplier millis;

@@ -7,10 +7,11 @@ import io.microraft.RaftConfig;
  * runs reach every limit.
  *
  * @param snapshotEntries the snapshot interval, in log entries
- * @param snapshotBytes the total size of applied entries that also triggers a snapshot
- * @param retainedBytes how much of the log before a snapshot stays in memory for lagging followers
+ * @param snapshotBytes the snapshot threshold in bytes: a snapshot is also taken when the entries applied since the
+ *     last one exceed this size
+ * @param retainedBytes how many bytes of already snapshotted entries are kept in memory for lagging followers
  * @param batchBytes the maximum size of the entries in one message; a single entry may exceed it
- * @param pendingEntries the capacity of MicroRaft's log for uncommitted entries
+ * @param pendingEntries the maximum number of uncommitted entries in MicroRaft's log
  * @param pendingBytes the maximum total size of uncommitted proposals; a single proposal may exceed it
  */
 record Limits(
@@ -31,7 +32,8 @@ record Limits(
     }
 
     /**
-     * Returns MicroRaft's configuration. Its timeouts are measured on the Raft clock, which runs at twice real time.
+     * Returns MicroRaft's configuration. Its timeouts are measured on the Raft clock, which runs twice as fast as real
+     * time.
      */
     RaftConfig config() {
         return RaftConfig.newBuilder()

@@ -28,7 +28,7 @@ final class LogTrimmer {
         try {
             this.truncate = RaftLog.class.getDeclaredMethod("truncateLogEntriesUntil", long.class);
         } catch (NoSuchMethodException e) {
-            throw new IllegalStateException("this program needs MicroRaft 0.9", e);
+            throw new IllegalStateException("unsupported MicroRaft version: expected 0.9", e);
         }
         truncate.setAccessible(true);
     }
@@ -41,7 +41,7 @@ final class LogTrimmer {
         try {
             var _ = truncate.invoke(log, index);
         } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException("cannot drop the entries up to " + index, e);
+            throw new IllegalStateException("cannot trim the in-memory Raft log up to index " + index, e);
         }
     }
 }

@@ -46,8 +46,8 @@ final class ManagerStore implements RaftStore {
     /**
      * Creates the store.
      *
-     * @param retainedBytes how much of the log before a snapshot stays in memory, so that a follower that is slightly
-     *     behind needs no snapshot
+     * @param retainedBytes how many bytes of already snapshotted log entries are kept in memory, so that a slightly
+     *     lagging follower can catch up without a snapshot transfer
      */
     ManagerStore(ManagerFiles files, String swarm, long retainedBytes) {
         this.files = files;
@@ -56,8 +56,9 @@ final class ManagerStore implements RaftStore {
     }
 
     /**
-     * Deletes all Raft files before a manager starts under a new Raft identity. The vote file is deleted last, so that
-     * after a crash the old identity is still found and the deletion is repeated.
+     * Deletes all Raft files before a manager starts under a new Raft identity. The vote file, which holds the old
+     * identity, is deleted last. If a crash interrupts the deletion, the next start finds the old identity and deletes
+     * the files again.
      */
     static void clear(ManagerFiles files) throws IOException {
         for (String name : List.of(Watermark.FILE, LOG, SNAPSHOT, Vote.FILE)) {
@@ -65,7 +66,9 @@ final class ManagerStore implements RaftStore {
         }
     }
 
-    /** Initializes the store with the state that MicroRaft is restored from. Writes nothing. */
+    /**
+     * Initializes the store's in-memory fields from the Raft state recovered at startup. Nothing is written to disk.
+     */
     void resume(Vote vote, @Nullable SnapshotEntry committed, List<LogEntry> rest) {
         self = vote.self();
         initial = vote.initial();
@@ -138,8 +141,8 @@ final class ManagerStore implements RaftStore {
     }
 
     /**
-     * Writes the Raft vote file once the local endpoint, the initial members and the term are all known. A manager that
-     * is killed before that has never participated in Raft.
+     * Writes the Raft vote file once the local endpoint, the initial members and the term are all known. If the manager
+     * crashes before then, nothing is lost, because it has not participated in Raft yet.
      */
     private void writeVote() throws IOException {
         if (self != null && initial != null && term != null) {

@@ -19,8 +19,8 @@ import io.microraft.model.message.VoteRequest;
 import io.microraft.model.message.VoteResponse;
 
 /**
- * Encodes and decodes Raft messages: receiver │ type (4) │ swarm │ sender │ term (4) │ type-specific fields. Type
- * numbers may only be appended.
+ * Encodes and decodes Raft messages. The wire format, with sizes in bytes, is: receiver │ type (4) │ swarm │ sender │
+ * term (4) │ type-specific fields. Existing type numbers must never change; new ones are appended.
  */
 final class Messages {
     private Messages() {}

@@ -16,7 +16,7 @@ final class Payload {
     /**
      * Wraps an encoded request.
      *
-     * @throws io.dunlin.cluster.bytes.MalformedBytes if this version cannot parse the bytes as a request
+     * @throws io.dunlin.cluster.bytes.MalformedBytesException if this version cannot parse the bytes as a request
      */
     static Payload of(byte[] bytes) {
         var _ = Request.read(bytes);

@@ -7,19 +7,22 @@ import io.microraft.model.message.RaftMessage;
 import java.util.Optional;
 
 /**
- * Breaks a pre-vote livelock: the manager with the longest log is rejected for its older term, and the manager with the
- * newer term is rejected for its shorter log. Unlike other implementations (openraft, pull request 1800), MicroRaft 0.9
- * does not adopt the newer term from a rejection.
+ * Breaks a Raft pre-vote livelock. The livelock occurs when one manager has the longest log but an older term, and
+ * another has a newer term but a shorter log, so each rejects the other. Other Raft implementations avoid it by
+ * adopting the newer term from a rejection (openraft, pull request 1800), but MicroRaft 0.9 does not.
  */
 final class PreVotes {
-    /** A last log term that is lower than that of any log, even an empty one, so that no vote is granted. */
+    /**
+     * A sentinel for the last log term in a vote request. It is lower than the term of any log, even an empty one, so
+     * the vote is always denied.
+     */
     private static final int NO_TERM = -1;
 
     private PreVotes() {}
 
     /**
-     * Converts a pre-vote rejection with a newer term to a vote request that cannot be granted, which makes MicroRaft
-     * adopt that term.
+     * Makes MicroRaft adopt the newer term from a pre-vote rejection. To do so, converts the rejection into a synthetic
+     * vote request that carries the newer term and is always denied.
      *
      * @param term this manager's current term. Its pre-vote request used {@code term + 1}, and ordinary rejections echo
      *     that value, so only a higher term counts as newer

@@ -98,7 +98,10 @@ final class RaftMember implements RaftNodeExecutor {
         voters.attach(node);
     }
 
-    /** Trims the in-memory log after a snapshot. MicroRaft reports a snapshot before it uses its log again. */
+    /**
+     * Trims the in-memory Raft log after a snapshot. This happens in time, because MicroRaft reports the snapshot
+     * before it next accesses the log.
+     */
     private void trimAfterSnapshot(RaftNodeReport report) {
         if (report.getReason() == RaftNodeReportReason.TAKE_SNAPSHOT) {
             trimmer.dropUntil(store.droppedIndex());
@@ -166,8 +169,8 @@ final class RaftMember implements RaftNodeExecutor {
             }
             if (proposals.size() >= limits.maxProposals()
                     || !proposals.isEmpty() && proposedBytes + bytes > limits.pendingBytes()) {
-                return CompletableFuture.failedFuture(new IllegalStateException(
-                        proposals.size() + " requests of " + proposedBytes + " bytes are pending: try again later"));
+                return CompletableFuture.failedFuture(new IllegalStateException(proposals.size() + " requests totaling "
+                        + proposedBytes + " bytes are pending: try again later"));
             }
             proposals.put(payload, result);
             proposedBytes += bytes;
@@ -235,7 +238,8 @@ final class RaftMember implements RaftNodeExecutor {
     }
 
     private void snapshotIfLarge() {
-        // MicroRaft cannot take another snapshot at the index from which it was restored.
+        // Require an entry applied after the latest snapshot, because MicroRaft cannot take a second snapshot at the
+        // index that it was restored from.
         long latest = store.snapshotIndex();
         if (!isSnapshotQueued && machine.bytesSinceSnapshot() > limits.snapshotBytes() && machine.applied() > latest) {
             isSnapshotQueued = true;

@@ -39,7 +39,10 @@ final class ReplicatedState implements StateMachine {
         return bytesSinceSnapshot;
     }
 
-    /** Returns the failure after which this replica may have diverged from the others and must be rebuilt from disk. */
+    /**
+     * Returns the state machine's failure, if any. After a failure, this replica may have diverged from the others and
+     * must be rebuilt from disk.
+     */
     Optional<Throwable> failure() {
         return Optional.ofNullable(failure);
     }
@@ -140,7 +143,7 @@ final class ReplicatedState implements StateMachine {
 
     private void requireIntact() {
         if (failure != null) {
-            throw new IllegalStateException("the state has to be rebuilt from the disk", failure);
+            throw new IllegalStateException("the cluster state must be rebuilt from disk", failure);
         }
     }
 

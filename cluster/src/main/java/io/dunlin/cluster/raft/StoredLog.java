@@ -33,8 +33,8 @@ final class StoredLog {
     private static final int ENTRY = 1;
 
     /**
-     * The log record type that discards all entries from a given index onward, because they conflict with a new
-     * leader's log.
+     * The record type for a log truncation. It discards all entries from a given index onward, because they conflict
+     * with a new leader's log.
      */
     private static final int TRUNCATE = 2;
 
@@ -175,9 +175,9 @@ final class StoredLog {
     }
 
     /**
-     * Returns the index up to which the stored entries are known to be committed.
+     * Returns the highest stored log index that is known to be committed.
      *
-     * @param applied the last entry that this process has applied
+     * @param applied the index of the last entry that this process has applied
      */
     long committedIndex(Vote vote, long applied) {
         long known = Math.max(snapshotIndex(), Math.max(watermark.committed(), applied));

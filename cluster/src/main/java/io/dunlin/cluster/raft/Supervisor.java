@@ -7,12 +7,13 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Restarts a manager's Raft member whenever it terminates, with exponential backoff. MicroRaft terminates a member when
- * a write fails, and also when the member is removed from the group, even though a removed unresponsive learner is
- * added again later. Mutable state is confined to the manager's thread; the getters are thread-safe.
+ * Restarts a manager's Raft member with exponential backoff whenever it terminates. MicroRaft terminates a member when
+ * a write fails or when the member is removed from the group. A restart is needed even after a removal, because a
+ * learner that was removed for being unresponsive is added again later. Mutable state is confined to the manager's
+ * thread; the getters are thread-safe.
  */
 final class Supervisor {
-    // These durations are measured on the Raft clock, which runs at twice real time.
+    // These durations are measured on the Raft clock, which runs twice as fast as real time.
     private static final Duration FIRST_DELAY = Duration.ofMillis(500);
     private static final Duration MAX_DELAY = Duration.ofSeconds(4);
 

@@ -21,14 +21,14 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the set of Raft voters equal to the managers in the cluster state. The leader makes one membership change at a
- * time, after each of MicroRaft's reports, which arrive at least once per second. Not thread-safe: confined to
- * MicroRaft's thread.
+ * Keeps the set of Raft voters equal to the managers in the cluster state. The leader makes at most one membership
+ * change per MicroRaft status report; reports arrive at least once per second. Not thread-safe: confined to MicroRaft's
+ * thread.
  */
 final class VoterReconciler implements RaftNodeReportListener {
     /**
-     * The maximum number of log entries by which a learner may lag and still be promoted to voter. A gap this small is
-     * closed by the next AppendEntries message.
+     * The maximum replication lag, in log entries, for promoting a learner to voter. The next AppendEntries message
+     * closes a gap of this size.
      */
     private static final long MAX_LAG = 100;
 

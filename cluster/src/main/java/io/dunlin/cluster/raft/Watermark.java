@@ -5,12 +5,12 @@ import java.io.IOException;
 
 /**
  * The content of the file {@value #FILE}, which records the last durable and the last committed index of the Raft log.
- * It is stored separately because a log that was truncated at a record boundary looks complete. The file is overwritten
- * in place after the log has been synced, without an fsync of its own, so after a power failure its values may be too
- * low but never too high.
+ * These indexes are stored outside the log to detect data loss: a log that was truncated at a record boundary looks
+ * complete. The file is overwritten in place after the log has been synced, but is not synced itself. After a power
+ * failure, its values may therefore be too low, but never too high.
  *
- * @param durable the index up to which the log and the snapshot hold all entries
- * @param committed the index up to which entries are known to be committed
+ * @param durable the highest index that is durably stored in the log or the snapshot, along with all earlier entries
+ * @param committed the highest index that is known to be committed
  */
 record Watermark(long durable, long committed) {
     static final String FILE = "watermark";

@@ -9,10 +9,10 @@ import java.util.function.Function;
 import java.util.zip.CRC32C;
 
 /**
- * Reads and encodes the records of an append-only file: magic (4) │ length (4) │ CRC-32C of the length and the payload
- * (4) │ payload. A crash may leave torn writes at the end of the file, which are truncated. An invalid record that is
- * followed by a valid record indicates that the disk has lost synced data. An instance reads one file, one record at a
- * time.
+ * Reads and encodes the records of an append-only file. The record format, with sizes in bytes, is: magic (4) │ length
+ * (4) │ CRC-32C of the length and the payload (4) │ payload. A crash may leave a torn write at the end of the file,
+ * which is truncated. An invalid record followed by a valid record indicates that the disk has lost synced data. Each
+ * instance reads one file, one record at a time.
  */
 final class WriteAheadLog {
     private static final int MAGIC = 0x444C_4F47; // "DLOG"
@@ -129,8 +129,8 @@ final class WriteAheadLog {
     }
 
     /**
-     * Returns the length of the record at an offset, or -1 if there is no intact record. The checksum is computed in
-     * blocks, because a corrupt length can be huge.
+     * Returns the length of the record at an offset, or -1 if there is no valid record there. The checksum is computed
+     * block by block to bound memory use, because a corrupt length field can be huge.
      */
     private int lengthAt(long offset) throws IOException {
         if (offset > size - HEADER_BYTES) {

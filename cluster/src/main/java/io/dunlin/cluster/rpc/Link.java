@@ -20,7 +20,10 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSocket;
 import org.jspecify.annotations.Nullable;
 
-/** A TLS connection that carries length-prefixed frames: length (4) │ bytes. One thread reads; any thread may write. */
+/**
+ * A TLS connection that carries frames, each prefixed with a 4-byte length. Only one thread may read; any thread may
+ * write.
+ */
 public final class Link implements Closeable {
     /** The maximum frame size. The largest message is a snapshot of the cluster state. */
     public static final int MAX_FRAME_BYTES = 64 << 20;
@@ -73,7 +76,7 @@ public final class Link implements Closeable {
         return Optional.empty();
     }
 
-    /** Performs the server's TLS handshake on an accepted connection. */
+    /** Performs the server side of the TLS handshake on an accepted connection. */
     static Link accept(Socket plain, SSLContext tls, Duration timeout) throws IOException {
         var socket = (SSLSocket) tls.getSocketFactory().createSocket(plain, null, true);
         return handshake(plain.getRemoteSocketAddress().toString(), plain, socket, false, timeout);

@@ -13,7 +13,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Bounds the connections and the request memory of authenticated callers, for each node and in total. Managers and
+ * Limits the connection count and request memory of authenticated RPC callers, both per node and in total. Managers and
  * workers have separate budgets, so that workers cannot starve Raft. Thread-safe.
  */
 final class Quotas {
@@ -26,13 +26,18 @@ final class Quotas {
     static final int MAX_WORKER_FRAME = 1 << 20;
     static final int MAX_CONNECTIONS_PER_WORKER = 64;
 
-    /** A manager needs many connections, because it forwards the requests of many workers concurrently. */
+    /**
+     * The connection limit per manager. It is high because a manager forwards requests from many workers concurrently.
+     */
     private static final int MAX_CONNECTIONS_PER_MANAGER = 512;
 
     /** The number of connections guaranteed to each worker: one for its long poll and one for its other requests. */
     private static final int RESERVED_CONNECTIONS = 2;
 
-    /** The maximum total number of worker connections, in addition to each worker's reserved connections. */
+    /**
+     * The connection budget shared by all workers, which is in addition to each worker's reserved
+     * connections.
+     */
     static final int MAX_SHARED_CONNECTIONS = 512;
 
     static final int BYTES_PER_WORKER = 2 * MAX_WORKER_FRAME;
@@ -148,7 +153,8 @@ final class Quotas {
         private void acquire(Semaphore budget, int bytes) throws IOException {
             try {
                 if (!budget.tryAcquire(bytes, timeout.toMillis(), TimeUnit.MILLISECONDS)) {
-                    throw new IOException("no memory for a request of node " + client.node());
+                    throw new IOException(
+                            "timed out waiting for memory quota for a request from node " + client.node());
                 }
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();

@@ -1,8 +1,8 @@
 package io.dunlin.cluster.rpc;
 
 /**
- * The RPCs of a manager, each with the role that it requires. Constants may only be appended, because the ordinal is
- * sent on the wire.
+ * The RPC methods that a manager serves, each with the role required to call it. New constants must be added at the
+ * end, because the ordinal is sent on the wire.
  */
 public enum RpcMethod {
     /** Exchanges a join token for a node's first certificate. */
@@ -13,25 +13,25 @@ public enum RpcMethod {
     DECIDE(Access.NODE),
     /** Delivers a batch of Raft messages. The response acknowledges their receipt. */
     AGREE(Access.RAFT_PEER),
-    /** Long-polls for the caller's assignments, and returns as soon as they change. */
+    /** Long-polls for the calling node's assignments; the call returns as soon as they change. */
     WATCH(Access.NODE),
     /** Looks up a network by its name. */
     FIND(Access.NODE),
     /** Exchanges the known manager addresses, which managers need before they can elect a leader. */
     MEET(Access.RAFT_PEER),
-    /** Asks whether the vote of a demoted manager may still be needed. */
+    /** Asks whether the Raft group may still need a demoted manager's vote. */
     NEED(Access.NODE),
     /** Checks that the connection is still alive. */
     PING(Access.ANYONE),
     /** Asks which of the given nodes are currently in contact with this manager. */
     HEAR(Access.MANAGER),
-    /** Asks a manager to deliver a query to a node that is polling it. */
+    /** Asks a manager to relay a query to a node that has a long poll open with that manager. */
     CARRY(Access.MANAGER),
     /** Delivers a node's reply to a manager's query. */
     RETURN(Access.NODE),
-    /** Fetches the content of a secret that a task of the caller uses. */
+    /** Fetches the value of a secret used by one of the calling node's tasks. */
     SECRET(Access.NODE),
-    /** Fetches the private key of the root CA that is about to replace the current one. */
+    /** Fetches the new root CA's private key during a CA rotation. */
     ROOT_KEY(Access.MANAGER);
 
     private final Access access;

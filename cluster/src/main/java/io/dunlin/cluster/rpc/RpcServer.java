@@ -107,7 +107,10 @@ public final class RpcServer implements Closeable {
         return (InetSocketAddress) server.getLocalSocketAddress();
     }
 
-    /** Returns why connections cannot be accepted; empty if they can. */
+    /**
+     * Returns the error that currently prevents the server from accepting connections, or an empty string if there is
+     * none.
+     */
     public String problem() {
         return problem;
     }

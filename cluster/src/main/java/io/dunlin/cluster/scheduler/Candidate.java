@@ -36,7 +36,7 @@ final class Candidate {
         return info.isLost();
     }
 
-    /** Returns whether the node's tasks must be moved elsewhere. */
+    /** Returns whether this node is being drained, so that its tasks must be rescheduled on other nodes. */
     boolean isDrained() {
         return info.node().availability() == Availability.DRAIN
                 || info.capacity().kinds().isEmpty(); // A node reports no task kinds while it is shutting down.

@@ -12,8 +12,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Selects the nodes for the tasks of one service, one task at a time. After the placement preferences, it prefers the
- * node with the fewest tasks of this service, and then the node with the fewest tasks in total.
+ * Selects a node for each task of one service, one task at a time. Placement preferences are applied first. Ties go to
+ * the node with the fewest tasks of this service, and then to the node with the fewest tasks in total.
  */
 final class NodeSelector {
     private final String service;
@@ -21,8 +21,8 @@ final class NodeSelector {
     private final Collection<Candidate> candidates;
 
     /**
-     * The spread groups of each node, outermost first, with one group for each of the service's
-     * {@linkplain ServiceTasks#spread placement preferences}.
+     * The groups that each node belongs to when tasks are spread, such as its zone and then its rack. There is one
+     * group per {@linkplain ServiceTasks#spread placement preference}, in order of precedence.
      */
     private final Map<Candidate, List<String>> groups = new HashMap<>();
 

@@ -17,8 +17,9 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Plans the tasks of one service in two passes. {@link #stopObsolete} runs for all services before {@link #startMissing} runs for
- * any, because placement must account for the tasks that other services keep.
+ * Plans the tasks of one service in two passes. The scheduler first calls {@link #stopObsolete} on all services, and
+ * only then calls {@link #startMissing}. This order lets placement account for the tasks that other services keep
+ * running.
  */
 final class ServicePlan {
     private final String service;
@@ -101,7 +102,8 @@ final class ServicePlan {
     // ------------------------------------------------------------------ existing tasks
 
     /**
-     * Stops surplus tasks and tasks whose replacement is running, and adds the remaining tasks to their nodes' counts.
+     * Stops surplus tasks, and tasks that have a running replacement. Each remaining task is then added to its node's
+     * task count.
      */
     void stopObsolete() {
         for (Slot taskSlot : slotsByKey.values()) {
@@ -233,8 +235,8 @@ final class ServicePlan {
     }
 
     /**
-     * Reschedules the tasks whose nodes are lost, drained or no longer eligible. An old task keeps running until its
-     * replacement runs.
+     * Reschedules the tasks on nodes that are lost, drained or no longer eligible. Each old task keeps running until
+     * its replacement is running.
      */
     private void replaceMisplaced(NodeSelector selector, Supplier<String> ids) {
         for (Slot taskSlot : slotsByKey.values()) {

@@ -70,8 +70,8 @@ public record ServiceTasks(
     private static final String CHANGED = "run.changedMillis";
 
     /**
-     * The monitoring period after an update starts, during which a failure triggers a rollback even if all tasks have
-     * been replaced.
+     * The monitoring period, measured from the start of a rolling update. A task failure within this period triggers a
+     * rollback, even if all tasks have already been replaced.
      */
     private static final long MONITOR_MILLIS = Duration.ofMinutes(1).toMillis();
 
@@ -96,8 +96,8 @@ public record ServiceTasks(
 
     public ServiceTasks {
         if (replicas < GLOBAL || replicas > MAX_REPLICAS || maxPerNode < 0) {
-            throw new IllegalArgumentException(
-                    replicas + " replicas with at most " + maxPerNode + " per node: expected 0 to " + MAX_REPLICAS);
+            throw new IllegalArgumentException("invalid replica count " + replicas + " or per-node limit " + maxPerNode
+                    + ": expected 0 to " + MAX_REPLICAS + " replicas and a non-negative limit");
         }
         if ((long) run.length() * Math.max(1, replicas) > MAX_TOTAL_SPEC_LENGTH) {
             throw new IllegalArgumentException("the task specification has " + run.length()
@@ -229,8 +229,8 @@ public record ServiceTasks(
     /**
      * Returns a service's settings after an automatic rollback.
      *
-     * @param failing the specification that was found to fail. If the service has been updated since, its settings are
-     *     returned unchanged
+     * @param failing the task specification that failed. If the service has since been updated to another
+     *     specification, its settings are returned unchanged
      */
     public static SortedMap<String, String> rollBackAutomatically(
             SortedMap<String, String> settings, String failing, long nowMillis) {

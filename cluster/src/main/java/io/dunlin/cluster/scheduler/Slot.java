@@ -6,9 +6,9 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * A replica slot of a service, as in Docker Swarm: one numbered replica of a replicated service, or one node of a
- * global service. A slot usually has one task. It has two while an old task keeps running until its replacement has
- * started.
+ * A replica slot of a service, as in Docker Swarm. A replicated service has one numbered slot per replica, and a global
+ * service has one slot per node. A slot usually holds one task. It holds two while the old task keeps running until its
+ * replacement has started.
  */
 final class Slot {
     /** The slot number, starting at 1; 0 for a global service. */

@@ -17,9 +17,9 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * The scheduler: it compares the existing tasks with the desired state of the services, and computes the next step. It
- * never rebalances, so a task that can stay on its node stays there. A task that must move is stopped once its
- * replacement runs.
+ * The scheduler, which compares the existing tasks with the services' desired state and computes which tasks to start
+ * and stop next. It never rebalances: a task stays on its node for as long as the node is eligible. A task that must be
+ * rescheduled is stopped once its replacement is running.
  */
 public final class TaskPlanner {
     /**
@@ -97,8 +97,8 @@ public final class TaskPlanner {
         var started = new ArrayList<TaskEntry>();
         var stopped = new ArrayList<String>();
         Duration nextStepIn = Step.NEVER;
-        // Services that are being updated come first, so that they reclaim their capacity before a pending service
-        // takes it.
+        // Plan services with a rolling update in progress first, so that they reuse the capacity that they freed before
+        // a pending service can take it.
         List<Map.Entry<String, ServicePlan>> order = plans.entrySet().stream()
                 .sorted(Comparator.comparing(each -> !each.getValue().isUpdating()))
                 .toList();

@@ -9,8 +9,8 @@ import java.util.List;
 /**
  * The addresses that are allocated to an endpoint or a service in one network.
  *
- * @param requester the identity under which the addresses are held in the IPAM pools; it does not change when the
- *     endpoint's node is replaced
+ * @param requester the owner of the addresses in the IPAM pools; it does not change when the endpoint's node is
+ *     replaced
  */
 record Allocation(Requester requester, List<Address> addresses) {
     Allocation {

@@ -1,10 +1,13 @@
 package io.dunlin.cluster.state;
 
-/** Whether the scheduler may assign tasks to a node. Constants may only be appended, because the ordinal is stored. */
+/**
+ * A node's availability, which determines whether the scheduler may assign tasks to it. New constants must be added at
+ * the end, because the ordinal is persisted.
+ */
 public enum Availability {
     ACTIVE,
-    /** The node keeps its tasks, but gets no new ones. */
+    /** The node keeps its existing tasks, but is not assigned new ones. */
     PAUSE,
-    /** The node's tasks are moved elsewhere, and it gets no new ones. */
+    /** The node's tasks are rescheduled on other nodes, and it is not assigned new ones. */
     DRAIN
 }

@@ -69,8 +69,8 @@ public final class ClusterState {
     }
 
     /**
-     * Makes a new node the only manager of a state that was restored from a backup. It replaces any node with the same
-     * name, and inherits that node's endpoints.
+     * Installs a new node as the only manager after the cluster state has been restored from a backup. The new node
+     * replaces any node with the same name, and inherits that node's endpoints.
      *
      * @param manager the new node
      */
@@ -166,7 +166,7 @@ public final class ClusterState {
         return data.trust.awaited(data.managerIds());
     }
 
-    /** Returns whether a node has yet to use a certificate from the next root CA. */
+    /** Returns whether a node still has to switch to a certificate issued by the new root CA during a CA rotation. */
     public boolean needsCertificate(String node) {
         return data.trust.uncertified().contains(node);
     }
@@ -283,7 +283,10 @@ public final class ClusterState {
         return data.runsTasks();
     }
 
-    /** Returns whether the endpoint being attached belongs to a task that is assigned to the same node and network. */
+    /**
+     * Returns whether an attach request is for a task's endpoint. The task must be assigned to the node and the network
+     * that the request names.
+     */
     boolean isTaskEndpoint(Attach attach) {
         return data.isTaskEndpoint(attach);
     }

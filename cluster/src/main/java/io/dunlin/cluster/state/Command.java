@@ -20,10 +20,10 @@ public sealed interface Command {
             implements Command {}
 
     /**
-     * Adds a node whose join token has been verified. If its name is taken, a suffix is appended.
+     * Adds a node whose join token has been verified. If its name is already in use, a suffix is appended.
      *
-     * @param replaced the ID of a node that is down and that the new node replaces, inheriting its endpoints'
-     *     addresses; empty for none
+     * @param replaced the ID of a down node to replace, or an empty string for none. The new node inherits the replaced
+     *     node's endpoint addresses
      */
     record AddNode(NodeEntry node, String replaced) implements Command {}
 
@@ -53,11 +53,11 @@ public sealed interface Command {
     record RemoveRoot(String root) implements Command {}
 
     /**
-     * Starts a legacy root CA rotation, as used before format level 6: all nodes get certificates from the next root
-     * CA, and then the old root CA is no longer trusted. Requires format level 2.
+     * Starts a legacy root CA rotation, as used before state format level 6. All nodes obtain certificates from the new
+     * root CA, after which the old root CA is no longer trusted. Requires format level 2.
      *
-     * @param root the next root CA certificate, in PEM format
-     * @param sealedKey its private key, encrypted with the key of the active root CA
+     * @param root the new root CA certificate, in PEM format
+     * @param sealedKey the new root CA's private key, encrypted with the active root CA's key
      */
     record ReplaceRoot(String root, String sealedKey) implements Command {}
 
@@ -90,7 +90,10 @@ public sealed interface Command {
      */
     record BindKey(String node, String presented, String key) implements Command {}
 
-    /** Records that a node uses a certificate from the next root CA. Requires format level 2. */
+    /**
+     * Records that a node has switched to a certificate issued by the new root CA during a CA rotation. Requires format
+     * level 2.
+     */
     record Certified(String node) implements Command {}
 
     /** Sets the validity period of new node certificates. Requires format level 2. */
@@ -107,7 +110,8 @@ public sealed interface Command {
     record RemoveNetwork(String network, boolean isForced) implements Command {}
 
     /**
-     * Allocates addresses to an endpoint. An endpoint that already has addresses keeps them unless it requests others.
+     * Allocates addresses to an endpoint. An endpoint that already has addresses keeps them, unless different addresses
+     * are requested.
      *
      * @param requested the requested addresses; if empty, one address is allocated in each subnet
      */
@@ -168,9 +172,9 @@ public sealed interface Command {
     /**
      * Stores the data encryption key for the swarm's secrets. Requires format level 5.
      *
-     * @param id distinguishes this key from a key that another manager created concurrently
-     * @param byRoot the key wrapped for each root CA that the swarm trusts or is about to trust, keyed by root CA
-     *     certificate
+     * @param id the key's ID, which distinguishes it from a key created concurrently by another manager
+     * @param byRoot the wrapped copies of the key, indexed by root CA certificate. There is one copy for each root CA
+     *     that the swarm trusts or is about to trust
      */
     record SealSecretsKey(String id, SortedMap<String, String> byRoot) implements Command {}
 

@@ -36,8 +36,8 @@ import io.dunlin.cluster.state.Command.SetRole;
 import io.dunlin.cluster.state.Command.UpdateService;
 
 /**
- * Encodes and decodes commands: a type number, followed by the record's components in order. Type numbers may only be
- * appended.
+ * Encodes and decodes cluster state commands. A command is encoded as a type number, followed by its record components
+ * in order. Existing type numbers must never change; new ones are appended.
  */
 final class CommandFormat {
     private CommandFormat() {}

@@ -9,16 +9,16 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * An overlay network in the cluster state, or the request for one. Unspecified values are allocated when the network is
- * created.
+ * An overlay network in the cluster state, or a request to create one. Unspecified values are allocated when the
+ * network is created.
  *
  * @param id the network's unique ID
- * @param name the network's name, which is unique ignoring case
+ * @param name the network's name, which must be unique (case-insensitive)
  * @param vni the VXLAN network identifier; 0 to allocate one
- * @param subnets the subnets; if empty, one is allocated for each address family in the pools
- * @param isAttachable whether users may attach endpoints; otherwise only the swarm's tasks can
- * @param isIngress whether this is the ingress network, which carries the traffic of published ports
- * @param mtu the underlay MTU; 0 to use each node's own
+ * @param subnets the subnets; if empty, one is allocated for each address family in the address pools
+ * @param isAttachable whether users may attach endpoints; otherwise only the swarm's tasks can use the network
+ * @param isIngress whether this is the ingress network, which carries traffic for published ports
+ * @param mtu the underlay MTU; 0 to use each node's own MTU
  */
 public record NetworkEntry(
         String id,

@@ -27,7 +27,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** The networks of the cluster state, and the addresses allocated in them. Not thread-safe. */
+/** The network table of the cluster state, including the addresses allocated in each network. Not thread-safe. */
 final class Networks {
     private static final int MIN_SKIP_PERCENT = 50;
     private static final int SKIP_SPREAD_PERCENT = 25;
@@ -257,7 +257,7 @@ final class Networks {
         if (network != null && allocation != null) {
             release(network, allocation, nowMillis);
         }
-        return Outcome.DONE; // Detaching an endpoint that is not attached succeeds too.
+        return Outcome.DONE; // Detaching is idempotent: it succeeds even if the endpoint is not attached.
     }
 
     /** Releases the addresses of a removed node's endpoints, or transfers them to the node that replaces it. */

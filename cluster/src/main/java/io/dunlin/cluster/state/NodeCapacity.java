@@ -5,10 +5,10 @@ import io.dunlin.cluster.bytes.ByteWriter;
 import java.util.List;
 
 /**
- * A node's capacity for tasks.
+ * The task kinds and resources that a node makes available to the scheduler.
  *
- * @param kinds the kinds of tasks that the node can run, such as programs
- * @param resources the total resources that its tasks may reserve
+ * @param kinds the task kinds that the node can run, such as programs
+ * @param resources the total resources that the node's tasks may reserve
  */
 public record NodeCapacity(List<String> kinds, Resources resources) {
     public NodeCapacity {

@@ -9,11 +9,11 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Binds node IDs to public keys, so that a certificate forged with a former root CA key cannot impersonate another
- * node. Keys are identified by their digests.
+ * Binds node IDs to public keys, so that an attacker who holds a former root CA key cannot impersonate a node with a
+ * forged certificate. Keys are identified by their digests.
  *
  * <p>A node's ID is the digest of the key that it joined with, so most nodes need no explicit binding. Versions before
- * format level 6 generated a new key for each certificate, and those keys are recorded here. Immutable.
+ * state format level 6 generated a new key for each certificate, and those keys are recorded here. Immutable.
  */
 public final class NodeKeys {
     public static final NodeKeys NONE = new NodeKeys(false, new TreeMap<>());
@@ -49,7 +49,10 @@ public final class NodeKeys {
         return byNode.getOrDefault(node, List.of()).contains(key);
     }
 
-    /** Returns whether the node may use this key. A node that runs an earlier version is trusted on first use. */
+    /**
+     * Returns whether the node may authenticate with this key. For a node that runs an older version, the key is
+     * trusted on first use.
+     */
     public boolean accepts(NodeEntry node, String key) {
         return !isEnforced
                 || owns(node.id(), key)

@@ -133,7 +133,8 @@ public record NodeView(
     /**
      * Parses the output of {@link #toBytes}.
      *
-     * @throws io.dunlin.cluster.bytes.MalformedBytes if the bytes are malformed, or were written by a later version
+     * @throws io.dunlin.cluster.bytes.MalformedBytesException if the bytes are malformed, or were written by a later
+     *     version
      */
     public static NodeView read(byte[] bytes) {
         var in = new ByteReader(bytes);

@@ -20,12 +20,12 @@ import java.util.stream.Collectors;
 
 /** The current nodes in the cluster state, and the IDs of removed nodes. Not thread-safe. */
 final class Nodes {
-    /** The number of characters of a node's ID that are appended to its name if another node has the same name. */
+    /** The length of the node ID prefix that is appended to a duplicate node name to make it unique. */
     private static final int SUFFIX_LENGTH = 6;
 
     /**
-     * The maximum number of recently removed nodes that are announced to the remaining nodes. Nodes that were removed
-     * earlier have no keys that are still in use.
+     * The maximum number of recent node removals that are announced to the remaining nodes. Older removals need no
+     * announcement, because the keys that those nodes knew are no longer in use.
      */
     private static final int MAX_ANNOUNCED_REMOVALS = 32;
 

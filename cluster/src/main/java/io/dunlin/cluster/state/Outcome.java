@@ -8,7 +8,7 @@ import io.dunlin.cluster.bytes.ByteWriter;
  * {@link ClusterState}.
  */
 public sealed interface Outcome {
-    /** The request succeeded, or was already satisfied. */
+    /** The request succeeded, or the cluster state already matched it. */
     record Done() implements Outcome {}
 
     /**
@@ -18,13 +18,16 @@ public sealed interface Outcome {
      */
     record Rejected(Reason reason, String message) implements Outcome {}
 
-    /** The machine-readable reason for a rejection. Constants may only be appended, because the ordinal is stored. */
+    /**
+     * The machine-readable reason for a rejection. New constants must be added at the end, because the ordinal is
+     * persisted.
+     */
     enum Reason {
         /** The object does not exist. */
         NOT_FOUND,
         /** Another object has the same name or number. */
         EXISTS,
-        /** Another object depends on the object. */
+        /** The object is still in use by another object. */
         IN_USE,
         /** The request is invalid regardless of the cluster state. */
         INVALID,

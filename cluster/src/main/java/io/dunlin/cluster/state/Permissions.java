@@ -5,7 +5,8 @@ final class Permissions {
     private Permissions() {}
 
     /**
-     * Returns whether a node may commit a command. A manager may change anything, and a worker only its own objects.
+     * Returns whether a node may commit a command. A manager may change anything; a worker may change only its own
+     * endpoints, tasks and membership.
      */
     static boolean allow(NodeEntry node, Command command) {
         return node.role() == Role.MANAGER || isOwn(node.id(), command);

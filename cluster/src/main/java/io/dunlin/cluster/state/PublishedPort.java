@@ -7,15 +7,16 @@ import io.dunlin.ipam.NumberSpace;
 /**
  * A port that exposes a service outside the overlay network.
  *
- * @param published the port on the hosts; if 0, it is chosen by the managers, or by each host in host mode
- * @param target the port of the service's backends
- * @param isHostMode whether the port is in host mode, in which only nodes with a backend open it and forward to their
- *     local backend; otherwise all nodes open it as part of the ingress routing mesh
+ * @param published the host port; if 0, the managers assign one, or each host assigns its own in host mode
+ * @param target the port on the service's backends
+ * @param isHostMode whether the port is published in host mode. In host mode, only nodes with a backend listen on the
+ *     port, and they forward to their local backend. Otherwise all nodes listen on it as part of the ingress routing
+ *     mesh
  */
 public record PublishedPort(Protocol protocol, int published, int target, boolean isHostMode) {
     private static final int MAX = 65_535;
 
-    /** The transport protocol. Constants may only be appended, because the ordinal is stored. */
+    /** The transport protocol. New constants must be added at the end, because the ordinal is persisted. */
     public enum Protocol {
         TCP(NumberSpace.TCP_PORT),
         UDP(NumberSpace.UDP_PORT),

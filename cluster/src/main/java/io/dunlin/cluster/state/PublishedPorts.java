@@ -38,7 +38,10 @@ final class PublishedPorts {
                 .forEach(other -> other.ports().forEach(port -> others.put(Port.of(port), other)));
     }
 
-    /** Returns why the service cannot have the requested ports; empty if it can. */
+    /**
+     * Returns a rejection if the service's requested ports are invalid or already in use, or empty if they can be
+     * published.
+     */
     Optional<Outcome> conflict() {
         if (requested.ports().size() > MAX_PORTS) {
             return rejected(
@@ -71,9 +74,9 @@ final class PublishedPorts {
     }
 
     /**
-     * Returns the published ports with the first free port number assigned wherever none was requested, or empty if
-     * there are not enough free ports. Host-mode ports are not assigned a number here, because each host chooses one
-     * for each backend.
+     * Assigns the first free port number to each published port that does not specify one. Returns the resulting ports,
+     * or empty if the port range is exhausted. Host-mode ports are skipped, because each host assigns its own port for
+     * each backend.
      */
     Optional<List<PublishedPort>> numbered() {
         Set<Port> taken = new HashSet<>(others.keySet());

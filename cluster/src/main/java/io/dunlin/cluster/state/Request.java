@@ -5,12 +5,13 @@ import io.dunlin.cluster.bytes.ByteWriter;
 import io.dunlin.cluster.bytes.MalformedBytesException;
 
 /**
- * A command with its sender and sequence number. A sender that gets no response resends the request to any manager, and
- * it takes effect only once.
+ * A command with its sender and sequence number. A sender that gets no response retries the request on any manager; the
+ * request is applied only once.
  *
  * @param sender the ID of the sending node
- * @param number the sequence number, which exceeds all earlier ones of this sender, even across restarts
- * @param answeredBelow the number below which the sender has received all responses and resends no request
+ * @param number the sequence number, which increases monotonically for each sender, even across restarts
+ * @param answeredBelow the acknowledgment watermark: the sender has received a response to every request with a lower
+ *     sequence number, and will not retry those
  * @param nowMillis the time at which a manager received the request, in milliseconds since the epoch on that manager's
  *     clock
  */

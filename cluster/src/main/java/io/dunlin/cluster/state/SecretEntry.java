@@ -7,7 +7,7 @@ import io.dunlin.cluster.bytes.ByteWriter;
  * A secret in the cluster state. Secrets are immutable.
  *
  * @param name the secret's unique name
- * @param sealed the content, encrypted with the swarm's key for secrets
+ * @param sealed the secret's value, encrypted with the swarm's data encryption key
  * @param sinceMillis when the secret was created, in milliseconds since the epoch
  */
 public record SecretEntry(String id, String name, String sealed, long sinceMillis) {

@@ -13,8 +13,8 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * The encrypted secrets in the cluster state, and their data encryption key, which is wrapped for each root CA. Not
- * thread-safe.
+ * The encrypted secrets in the cluster state, together with their data encryption key. The key is stored in wrapped
+ * form, with one copy per root CA. Not thread-safe.
  */
 public final class Secrets {
     /**
@@ -86,16 +86,16 @@ public final class Secrets {
         if (used + secret.sealed().length() > MAX_TOTAL_LENGTH) {
             return Outcome.rejected(
                     Reason.EXHAUSTED,
-                    "the swarm's secrets take " + used + " of " + MAX_TOTAL_LENGTH + " bytes, and " + secret.name()
-                            + " does not fit: remove some");
+                    "the swarm's secrets use " + used + " of " + MAX_TOTAL_LENGTH + " bytes, and " + secret.name()
+                            + " does not fit: remove some secrets first");
         }
         byName.put(secret.name(), secret);
         return Outcome.DONE;
     }
 
     /**
-     * Removes an unused secret. A secret also counts as in use by tasks that a rolling update has not replaced yet,
-     * because those tasks may restart.
+     * Removes an unused secret. During a rolling update, a secret is still in use if an old task references it, because
+     * that task may restart.
      */
     Outcome remove(String name, Services services, Tasks tasks) {
         Set<String> byTasks = tasks.all().stream()

@@ -85,8 +85,8 @@ public record ServiceEntry(
     }
 
     /**
-     * Returns a copy without the previous task specification if that specification uses the given secret. The service
-     * can then no longer be rolled back.
+     * Returns a copy of this service with its rollback specification removed, if that specification uses the given
+     * secret. The service can then no longer be rolled back.
      */
     ServiceEntry withoutSecret(String secret) {
         var others = new TreeMap<>(settings);

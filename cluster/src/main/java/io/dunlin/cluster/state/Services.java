@@ -14,7 +14,9 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** The services of the cluster state, with their virtual IPs and published ports. Not thread-safe. */
+/**
+ * The service table of the cluster state, including each service's virtual IPs and published ports. Not thread-safe.
+ */
 final class Services {
     private final IpamState pools;
     private final Networks networks;
@@ -79,7 +81,9 @@ final class Services {
 
     private static Outcome noPort(ServiceEntry requested) {
         return Outcome.rejected(
-                Reason.EXHAUSTED, "service " + requested.name() + ": no port is free, choose one with published=PORT");
+                Reason.EXHAUSTED,
+                "service " + requested.name()
+                        + ": no free port is available for automatic assignment: specify one with published=PORT");
     }
 
     Outcome update(UpdateService command) {

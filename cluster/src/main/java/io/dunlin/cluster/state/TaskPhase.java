@@ -1,18 +1,19 @@
 package io.dunlin.cluster.state;
 
 /**
- * The observed state of a task, as reported by its node. Constants may only be appended, because the ordinal is stored.
+ * The observed state of a task, as reported by its node. New constants must be added at the end, because the ordinal is
+ * persisted.
  */
 public enum TaskPhase {
     /** The node has not acknowledged the task yet. */
     ASSIGNED,
-    /** The task is starting, or does not listen on its service's ports yet. */
+    /** The task is starting, or is not yet listening on its service's ports. */
     STARTING,
     /** The task is running and ready. */
     RUNNING,
     /** The task exited or could not be started, and is restarted after a backoff. */
     FAILED,
-    /** The task exited, and its restart policy does not restart it. */
+    /** The task has exited and, under its restart policy, will not be restarted. */
     COMPLETE,
     /** The node has acknowledged the stop request, and the task is shutting down. */
     ENDING,

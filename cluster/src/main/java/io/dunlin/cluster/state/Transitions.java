@@ -189,8 +189,9 @@ final class Transitions {
     }
 
     /**
-     * Completes a root CA rotation once it no longer waits for any node. The data-path keys are rotated too, because
-     * they are distributed by gossip, which anyone with the old root CA's key could decrypt up to this point.
+     * Completes a root CA rotation once all nodes have switched to the new root CA. The data-path keys are then rotated
+     * too: they are distributed by gossip, and until this point anyone with the old root CA's key could decrypt gossip
+     * traffic.
      */
     private void completeRotation() {
         if (!data.trust.next().isEmpty() && data.trust.complete(data.managerIds())) {
@@ -230,7 +231,7 @@ final class Transitions {
         return outcome;
     }
 
-    /** Returns whether a node's version does not support the swarm's format level. */
+    /** Returns whether a node's software version is too old for the swarm's state format level. */
     private boolean isTooOld(NodeEntry node) {
         return node.level() < data.level;
     }

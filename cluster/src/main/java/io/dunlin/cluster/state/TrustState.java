@@ -33,13 +33,10 @@ final class TrustState {
      */
     private final SortedMap<String, String> encryptedKeys = new TreeMap<>();
 
-    /** The nodes that have no certificate from the next root CA yet. */
+    /** The nodes that have not yet obtained a certificate from the new root CA during a CA rotation. */
     private final SortedSet<String> uncertified = new TreeSet<>();
 
-    /**
-     * The certificate of the next root CA, from the proposal of a CA rotation until its completion; otherwise an empty
-     * string.
-     */
+    /** The new root CA certificate while a CA rotation is proposed or in progress, or an empty string otherwise. */
     private String next = "";
 
     /** The managers that have confirmed the current step of the root CA rotation. */
@@ -204,7 +201,10 @@ final class TrustState {
         return Outcome.DONE;
     }
 
-    /** Drops the old root CA if the rotation no longer waits for any node. Returns whether it did. */
+    /**
+     * Completes the CA rotation by removing the old root CA, unless some nodes are still pending. Returns whether the
+     * rotation was completed.
+     */
     boolean complete(List<String> managers) {
         if (!isRotating() || !awaited(managers).isEmpty()) {
             return false;

@@ -36,8 +36,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Computes each node's {@link NodeView}, and the nodes whose view a command affects. With thousands of polling nodes,
- * only the affected views are recomputed.
+ * Computes each node's {@link NodeView}, and determines which views a command affects. Only the affected views are
+ * recomputed, which matters when thousands of nodes are polling.
  */
 public final class Views {
     private Views() {}
@@ -108,7 +108,8 @@ public final class Views {
             case InitSwarm _, SetRole _, RemoveNode _, AddRoot _, RemoveRoot _, ReplaceRoot _, ScheduleKeys _ ->
                 _ -> true;
             case Certified(var node) -> {
-                // When the last node is certified, the old root CA is dropped, which changes every node's view.
+                // When the last node switches to the new root CA, the old root CA is removed, which changes every
+                // node's view.
                 boolean isLast = state.uncertified().equals(List.of(node));
                 yield _ -> isLast;
             }

@@ -40,7 +40,10 @@ public final class WorkerRequests {
 
     private WorkerRequests() {}
 
-    /** Returns whether a request changes only the sender's own objects, as every request of a worker must. */
+    /**
+     * Returns whether a request changes only the sender's own endpoints, tasks or membership. Workers may send only
+     * such requests.
+     */
     public static boolean isOwn(Request request) {
         return Permissions.isOwn(request.sender(), request.command());
     }
@@ -78,8 +81,8 @@ public final class WorkerRequests {
     }
 
     /**
-     * Runs the checks that depend on the cluster state, and returns a rejection if one fails. Only the leader's state
-     * is guaranteed to include the worker's latest task.
+     * Runs the checks that depend on the cluster state, and returns a rejection if one fails. Only the leader's replica
+     * is guaranteed to contain the task most recently assigned to the worker.
      */
     public static Optional<Outcome> checkAgainst(ClusterState state, Request request) {
         if (!(request.command() instanceof Attach attach)) {
