@@ -64,6 +64,9 @@
     <tests.limit>10 m</tests.limit>
     <!-- Surefire's tag filter. The profile "slow" runs the tests that are excluded here. -->
     <excludedGroups>slow</excludedGroups>
+    <!-- The default tests are short, and take a third less CPU time without the optimizing compiler and G1. The profiles
+         "slow", "long" and "fuzz" use the JVM's defaults. -->
+    <tests.jvm>-XX:+UseSerialGC -XX:TieredStopAtLevel=1</tests.jvm>
 
     <archunit.version>1.5.0</archunit.version>
     <assertj.version>3.27.7</assertj.version>
@@ -289,7 +292,7 @@
           <configuration>
             <!-- Tests run on the class path, as most embedding programs and overlay-node do. -->
             <useModulePath>false</useModulePath>
-            <argLine>--enable-native-access=ALL-UNNAMED -Xmx512m</argLine>
+            <argLine>--enable-native-access=ALL-UNNAMED -Xmx512m ${tests.jvm}</argLine>
             <systemPropertyVariables>
               <!-- Fuzz tests replay their saved inputs without Jazzer's own detectors (SQL injection and the like),
                    which cost six seconds per JVM. The profile fuzz enables them. -->
@@ -510,6 +513,7 @@
       <properties>
         <groups>slow</groups>
         <excludedGroups />
+        <tests.jvm />
       </properties>
     </profile>
     <profile>
@@ -522,6 +526,7 @@
       </activation>
       <properties>
         <excludedGroups />
+        <tests.jvm />
       </properties>
     </profile>
     <profile>
@@ -533,6 +538,7 @@
       <properties>
         <tests.limit>2 h</tests.limit>
         <excludedGroups />
+        <tests.jvm />
       </properties>
       <build>
         <plugins>
@@ -554,6 +560,7 @@
       <id>emulated</id>
       <properties>
         <excludedGroups />
+        <tests.jvm />
       </properties>
       <build>
         <plugins>
@@ -585,6 +592,7 @@
         <fuzz.seconds>60</fuzz.seconds>
         <fuzz.target>*FuzzTest</fuzz.target>
         <tests.limit>1 d</tests.limit>
+        <tests.jvm />
       </properties>
       <build>
         <plugins>

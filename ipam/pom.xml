@@ -42,7 +42,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <!-- This collector does not round large arrays up to a megabyte; IpamScaleTest measures their size. -->
-          <argLine>--enable-native-access=ALL-UNNAMED -XX:+UseSerialGC -Xmx512m</argLine>
+          <argLine>--enable-native-access=ALL-UNNAMED -XX:+UseSerialGC -Xmx512m ${tests.jvm}</argLine>
         </configuration>
       </plugin>
     </plugins>

@@ -2,22 +2,52 @@ package io.dunlin.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dunlin.daemon.api.NodeUnderControl;
+import io.dunlin.daemon.api.ControlServer;
 import io.dunlin.metrics.Exposition;
 import io.dunlin.metrics.TextFormat;
 import io.dunlin.node.EndpointSpec;
+import io.dunlin.node.NodeConfig;
+import io.dunlin.node.OverlayNode;
 import io.dunlin.node.Problem;
 import io.dunlin.node.upkeep.EndpointReconciler;
+import io.dunlin.node.upkeep.ReconcileLoop;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /** Tests that {@code status} and the metrics report the same list of problems. */
-class HealthReportTest extends NodeUnderControl {
+@Timeout(30)
+class HealthReportTest {
     private record Result(int exitCode, String output) {}
+
+    private final ReconcileLoop loop = new ReconcileLoop();
+    private Path path;
+    private OverlayNode node;
+    private ControlServer server;
+
+    @BeforeEach
+    void start(@TempDir Path directory) throws IOException {
+        path = directory.resolve("own").resolve("n.sock");
+        node = OverlayNode.start(
+                NodeConfig.named("n").dataPath("127.0.214.1").underlayMtu(1500).socket(NodeConfig.SocketKind.PORTABLE));
+        server = StandaloneControl.serve(node, loop, false, path);
+    }
+
+    @AfterEach
+    void stop() throws IOException {
+        server.close();
+        loop.close();
+        node.close();
+    }
 
     private Result status(String flag) {
         var out = new StringWriter();
@@ -50,7 +80,7 @@ class HealthReportTest extends NodeUnderControl {
     @Test
     void anEndpointThatIsNotUpIsAProblem() {
         EndpointSpec late = EndpointSpec.named("late").namespace("/run/netns/dunlin-none");
-        upkeep.register(new EndpointReconciler(late, () -> () -> {}, _ -> {}), "endpoint late")
+        loop.register(new EndpointReconciler(late, () -> () -> {}, _ -> {}), "endpoint late")
                 .settled()
                 .join();
         assertThat(status("--check").exitCode()).isOne();

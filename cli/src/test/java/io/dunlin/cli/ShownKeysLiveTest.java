@@ -7,8 +7,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import io.dunlin.daemon.api.ControlServer;
-import io.dunlin.daemon.api.NodeUnderControl;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.Profile;
 import io.dunlin.gossip.wire.KeyRing;
@@ -19,6 +17,7 @@ import io.dunlin.node.KeysConfig;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.NodeConfig;
 import io.dunlin.node.OverlayNode;
+import io.dunlin.node.upkeep.ReconcileLoop;
 import io.dunlin.testkit.Ipv4Packet;
 import io.dunlin.testkit.NamespaceLab;
 import io.dunlin.testkit.Program;
@@ -122,8 +121,8 @@ class ShownKeysLiveTest {
         var carried = new ArrayList<String>();
         try (var a = start("a", A);
                 var b = start("b", B, A);
-                var _ = ControlServer.start(NodeUnderControl.requests(a, true), onA);
-                var _ = ControlServer.start(NodeUnderControl.requests(b, false), onB)) {
+                var _ = StandaloneControl.serve(a, new ReconcileLoop(), true, onA);
+                var _ = StandaloneControl.serve(b, new ReconcileLoop(), false, onB)) {
             Endpoint atA = a.network(SECRET)
                     .attach(EndpointSpec.named("ea").address("10.0.0.2").inMemory());
             Endpoint atB = b.network(SECRET)

@@ -94,7 +94,7 @@ class SwarmNodeTest {
         SwarmNode manager = put(SwarmNode.init(config(1)));
         assertThatThrownBy(() -> SwarmNode.init(config(1)))
                 .isInstanceOf(IOException.class)
-                .hasMessageContaining("is part of a swarm");
+                .hasMessageContaining("is already part of a swarm");
         assertThatThrownBy(() -> SwarmNode.join(config(2), "token", "127.0.91.1"))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("invalid join token");

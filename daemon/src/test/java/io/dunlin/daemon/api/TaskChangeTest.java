@@ -55,7 +55,7 @@ class TaskChangeTest {
             'replicas':1                              | either an image or a program
             'image':'a','program':['b']               | either an image or a program
             'program':['b'],'mounts':['/a:/b']        | remove the mount /a:/b
-            'image':'a','mounts':['a:/b']             | mount "a:/b": allowed is
+            'image':'a','mounts':['a:/b']             | mount "a:/b": expected /on/the/host
             'image':'a','environment':['A']           | variable number 1 has no "="
             'image':'a','environment':['KEY:hunter2'] | variable KEY has no "="
             'image':'a','environment':['KEY hunter2=']| variable KEY has no "="
@@ -65,11 +65,11 @@ class TaskChangeTest {
             'image':'a','stopGrace':'9999999999999h'  | grace period must be between
             'image':'a','memory':'64X'                | memory size "64X": expected
             'image':'a','cpus':'two'                  | CPU count "two": expected
-            'image':'a','restart':'always'            | restart condition "always": allowed are
+            'image':'a','restart':'always'            | restart condition "always": expected any, on-failure or none
             'image':'a','order':'newest'              | update order "newest": expected start-first or stop-first
             'image':'a','stopSignal':'STOPP'          | signal STOPP
-            'image':'a','replicas':-1                 | -1 replicas
-            'image':'a','everyNode':true,'replicas':1 | runs on every node has no number
+            'image':'a','replicas':-1                 | must not be negative: -1
+            'image':'a','everyNode':true,'replicas':1 | replica count of a global service
             'image':'a','replica':1                   | unknown field "replica": expected one of
             """)
     void rejectsInvalidOptions(String tasks, String reason) {

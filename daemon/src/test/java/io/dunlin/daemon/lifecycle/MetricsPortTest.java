@@ -1,11 +1,10 @@
-package io.dunlin.cli;
+package io.dunlin.daemon.lifecycle;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.daemon.api.ControlSocket;
 import io.dunlin.daemon.api.NodeUnderControl;
 import io.dunlin.daemon.api.RouteTable;
-import io.dunlin.daemon.lifecycle.MonitoringPorts;
 import io.dunlin.gossip.transport.HostPort;
 import java.io.IOException;
 import java.net.Socket;
@@ -23,13 +22,13 @@ class MetricsPortTest extends NodeUnderControl {
     @Test
     void aScraperReadsTheNodesMetrics() throws Exception {
         var steps = new ArrayList<String>();
-        try (var desk = new ControlSocket(directory.resolve("desk").resolve("n.sock"), RouteTable.of());
+        try (var socket = new ControlSocket(directory.resolve("socket").resolve("n.sock"), RouteTable.of());
                 var ports = new MonitoringPorts(Optional.of(new HostPort("127.0.0.1", 0)), Optional.empty())) {
-            ports.open(desk, steps::add);
+            ports.open(socket, steps::add);
             assertThat(steps).singleElement().asString().startsWith("metrics at http://127.0.0.1:");
             URI metrics = URI.create(steps.getFirst().substring("metrics at ".length()));
             assertThat(get(metrics).statusCode()).isEqualTo(503);
-            desk.serve(requests(node, false));
+            socket.serve(requests(node, false));
             HttpResponse<String> answer = get(metrics);
             assertThat(answer.statusCode()).isEqualTo(200);
             assertThat(answer.headers().firstValue("content-type"))

@@ -1,0 +1,37 @@
+package io.dunlin.cli;
+
+import io.dunlin.daemon.api.ControlServer;
+import io.dunlin.daemon.config.NodePlan;
+import io.dunlin.daemon.desired.FileReload;
+import io.dunlin.daemon.handlers.Routes;
+import io.dunlin.ipsec.SecurityAssociations;
+import io.dunlin.node.NodeOptions;
+import io.dunlin.node.OverlayNode;
+import io.dunlin.node.reconcile.JoinPolicy;
+import io.dunlin.node.upkeep.ReconcileLoop;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Serves the control socket of a node that a test has started itself, so that commands can be run against it. */
+final class StandaloneControl {
+    private StandaloneControl() {}
+
+    static ControlServer serve(OverlayNode node, ReconcileLoop loop, boolean mayRevealKeys, Path socket)
+            throws IOException {
+        var plan = new NodePlan(
+                "node.yaml:1: ",
+                Map.of(),
+                node.config(),
+                NodeOptions.DEFAULT,
+                Optional.empty(),
+                SecurityAssociations.NONE,
+                List.of(),
+                List.of());
+        var reload = FileReload.of(node, plan, () -> plan, loop, _ -> {});
+        return ControlServer.start(
+                Routes.forNode(node, reload, mayRevealKeys, JoinPolicy.STATIC, Optional.empty()), socket);
+    }
+}
