@@ -5,19 +5,19 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Detects that a member is reachable only by UDP or only by TCP, which usually means that a firewall admits just one
- * protocol on the gossip port.
+ * Detects that a member is reachable only by UDP or only by TCP. This usually means that a firewall allows only one of
+ * the two protocols on the gossip port.
  */
 final class BlockedTransportDetector {
     /**
-     * The number of consecutive probes answered only over TCP after which UDP is considered blocked. A single lost
-     * packet is normal.
+     * The threshold for considering UDP blocked: the number of consecutive probes that were acked only over TCP. A
+     * single lost packet is normal.
      */
     private static final int LOST_PROBES = 3;
 
     /**
-     * The number of consecutive stream failures, each followed by a UDP ack, after which TCP is considered blocked. A
-     * restarting member refuses some connections.
+     * The threshold for considering TCP blocked: the number of consecutive TCP failures that were each followed by a
+     * UDP ack. One failure is not enough, because a member refuses connections while it restarts.
      */
     private static final int FAILED_STREAMS = 2;
 
@@ -90,7 +90,8 @@ final class BlockedTransportDetector {
 
     private FailureHistory historyOf(InetSocketAddress address) {
         if (members.size() >= MAX_TRACKED_MEMBERS && !members.containsKey(address)) {
-            // bound the map: failures of this many members are not caused by a firewall, so discard the history
+            // Keep the map bounded. When this many members fail, a firewall is not the cause, so the history can be
+            // discarded.
             members.clear();
         }
         return members.computeIfAbsent(address, _ -> new FailureHistory());

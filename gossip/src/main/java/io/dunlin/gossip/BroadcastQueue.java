@@ -10,11 +10,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The queue of membership updates that are waiting to be gossiped. Each update is transmitted a limited number of
- * times. Updates with the fewest transmissions go first, and among those the newest. A newer update about a member
- * replaces the queued one, so the queue holds at most one per member.
+ * times. Updates with the fewest transmissions are sent first, and ties go to the newest. A newer update about a member
+ * replaces the queued one, so the queue holds at most one update per member.
  *
- * <p>The local member's own update goes into every packet first until it reaches the retransmit limit, so a flood of
- * newer updates from other members cannot starve it.
+ * <p>The local member's own update is placed first in every packet until it reaches the retransmit limit. A flood of
+ * newer updates from other members therefore cannot starve it.
  */
 final class BroadcastQueue {
     /**
@@ -23,8 +23,8 @@ final class BroadcastQueue {
      */
     static final int MAX_QUEUED = 1 << 14;
     /**
-     * The maximum number of queued updates to skip because they do not fit in the remaining space of a packet. After
-     * that many, the packet is considered full.
+     * The maximum number of updates that may be skipped for lack of space while a packet is being filled. After that
+     * many, the packet is considered full.
      */
     private static final int MAX_SKIPPED = 8;
 

@@ -6,13 +6,13 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Detects that two separate clusters are merging. The sign is a state exchange between two members that both have (or
- * had) peers and whose member lists are disjoint. This happens when an IP address is reassigned from a machine in one
- * cluster to a machine in the other.
+ * Detects that two separate clusters are merging. A merge shows up as a push/pull exchange with disjoint member lists,
+ * where both sides have or once had peers. This happens when an IP address is reassigned from a machine in one cluster
+ * to a machine in the other.
  *
- * <p>The merge is only reported. Two partitions of one cluster that have purged each other's members look exactly the
- * same when they reconnect through a seed, and those must merge. Only distinct cluster labels or encryption keys keep
- * clusters apart.
+ * <p>The merge is reported but not prevented. Two partitions of one cluster look exactly the same if they have purged
+ * each other's members and then reconnect through a seed, and such partitions must merge. Only distinct cluster labels
+ * or encryption keys keep clusters apart.
  */
 final class ClusterMergeDetector {
     /**

@@ -10,14 +10,14 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * Resolves conflicting views of a member, which memberlist leaves unresolved until the member has been dead for long
- * enough. For example, if one host changes its address while another is partitioned, each rejects the other's messages
- * afterwards. Two cases are handled:
+ * Resolves conflicting views of a member's address. HashiCorp's memberlist leaves such a conflict unresolved until the
+ * member has been dead for long enough. For example, if one host changes its address while another is partitioned, the
+ * two hosts reject each other's messages afterwards. Two cases are handled:
  * <ul>
  *   <li>A member is announced at a new address. Its old address is pinged. If the member responds there, it keeps its
  *       name; otherwise the announcement is accepted.
- *   <li>A member is suspected or declared dead by a peer that knows only an older incarnation, and hence not the new
- *       address. That peer is sent the current state.
+ *   <li>A peer reports a member as suspect or dead, but knows only an older incarnation and hence not the new address.
+ *       That peer is sent the member's current state.
  * </ul>
  */
 final class ConflictResolver {
@@ -60,7 +60,7 @@ final class ConflictResolver {
     }
 
     /**
-     * Checks whether a member has left its known address.
+     * Pings a member's known address to check whether the member has really moved to a newly announced address.
      *
      * @param accept applies the announcement; called if the old address does not respond
      */
@@ -73,8 +73,8 @@ final class ConflictResolver {
     }
 
     /**
-     * Sends a member's current alive message to a peer that reported an older incarnation of that member as suspect or
-     * dead.
+     * Corrects a peer that reported an outdated incarnation of a member as suspect or dead. The peer is sent the
+     * member's current alive message.
      */
     void correctAccuser(String accuser, NodeState known) {
         NodeState to = table.get(accuser);

@@ -6,18 +6,19 @@ import io.dunlin.gossip.wire.Message.Versions;
 import java.util.List;
 
 /**
- * Negotiates the version of the application layer on top of membership, which memberlist calls the delegate version.
- * memberlist's {@code verifyProtocol} (state.go) allows a state exchange only if every member uses a version that all
- * members support. Programs without a delegate support only version 0, and Serf supports 2 to 5. This library does not
- * interpret foreign messages, so it accepts any version and uses the one that the other members require.
+ * Negotiates the delegate version, which is memberlist's term for the version of the application protocol on top of
+ * membership. In memberlist, {@code verifyProtocol} (state.go) allows a state exchange only if every member uses a
+ * version that all members support. Programs without a delegate support only version 0, and Serf supports 2 to 5. This
+ * library does not interpret other applications' messages, so it accepts any version and adopts the one that the other
+ * members require.
  */
 final class DelegateVersions {
-    /** The maximum version advertised by a member that accepts any version. */
+    /** The value that a member advertises as its maximum delegate version to signal that it accepts any version. */
     static final int ANY = 255;
 
     /**
-     * The maximum version advertised by a member that accepts any version and also supports tables. This is a
-     * capability flag, not a real version.
+     * The value that a member advertises as its maximum delegate version to signal that it accepts any version and also
+     * supports replicated tables. This is a capability flag, not a real version.
      */
     static final int ANY_AND_TABLES = 254;
 
@@ -62,8 +63,8 @@ final class DelegateVersions {
 
     /**
      * Returns the member list to send to a peer in a push/pull exchange. Members that accept any delegate version are
-     * listed with the local member's delegate version, because they will switch to that version as soon as they learn
-     * that the cluster requires it.
+     * listed with the local member's version. They will switch to that version anyway, as soon as they learn that the
+     * cluster requires it.
      */
     static List<NodeState> normalize(int current, List<NodeState> members) {
         boolean isAlike = members.stream().noneMatch(member -> differs(current, member.versions()));

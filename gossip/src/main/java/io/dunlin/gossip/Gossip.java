@@ -51,7 +51,8 @@ public final class Gossip implements AutoCloseable {
     private static final PrintableLog LOG = PrintableLog.of(Gossip.class.getName());
 
     /**
-     * The source of encryption nonces. All other randomness comes from a faster generator that is seeded from this one.
+     * The secure random source for encryption nonces. It also seeds a faster generator that supplies all other
+     * randomness.
      */
     private static final Supplier<SecureRandom> ENTROPY = SecureRandom::new;
 
@@ -219,8 +220,8 @@ public final class Gossip implements AutoCloseable {
     }
 
     /**
-     * Returns whether the first attempt to contact each configured seed has succeeded or failed. Until then, a member
-     * that knows no other members cannot assume that it is the only one.
+     * Returns whether the initial join attempt has completed, successfully or not, for every configured seed. Until
+     * then, an empty peer list does not mean that this member is alone in the cluster.
      */
     public boolean hasCalledSeeds() {
         return hasCalledSeeds || config.seeds().isEmpty();
@@ -250,7 +251,7 @@ public final class Gossip implements AutoCloseable {
     }
 
     /**
-     * Returns the tables that this member shares with the cluster.
+     * Returns the replicated tables that this member shares with the cluster.
      *
      * @throws IllegalStateException if tables are not enabled in the configuration
      */
@@ -295,11 +296,13 @@ public final class Gossip implements AutoCloseable {
     }
 
     /**
-     * Rotates the encryption keys: replaces the keys installed by the previous call, and announces the fingerprints of
-     * the new keys to the cluster. Traffic to a member that announces one of these keys is encrypted with the newest
-     * key that both members have. Traffic to all other members, and to unknown peers, uses the key ring's primary key.
-     * Members need not receive a new key at the same time. However, an old key should be removed only after every
-     * member has had the next key for longer than the gossip propagation time.
+     * Rotates the encryption keys. The given keys replace those installed by the previous call, and their fingerprints
+     * are announced to the cluster.
+     *
+     * <p>If a peer announces any of these keys, traffic to it is encrypted with the newest key that both sides have.
+     * Traffic to all other members, and to unknown peers, uses the key ring's primary key. Members need not receive a
+     * new key at the same time. However, remove an old key only after every member has had the next key for longer than
+     * the gossip propagation time.
      *
      * @param newestFirst the keys, 16, 24 or 32 bytes each; they are copied. All members must have the same keys,
      *     except during a rotation
@@ -315,8 +318,8 @@ public final class Gossip implements AutoCloseable {
     }
 
     /**
-     * Returns the number of packets and stream messages that this member has encrypted with the newest key passed to
-     * {@link #turnKeys}, or 0 if there is no such key.
+     * Returns how many packets and stream messages this member has encrypted with its newest rotating key (see
+     * {@link #turnKeys}). Returns 0 if no rotating key is installed.
      */
     public long sealedByNewestKey() {
         return keys == null ? 0 : keys.sealedByNewest();
@@ -338,8 +341,8 @@ public final class Gossip implements AutoCloseable {
     }
 
     /**
-     * Sends a user message to one member in a packet, on a best-effort basis. The message is discarded if there is no
-     * such member.
+     * Sends a user message to one member in a single UDP packet, on a best-effort basis. The message is discarded if
+     * there is no such member.
      *
      * @throws IllegalArgumentException if the message does not fit in a packet
      */

@@ -13,7 +13,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The identity of a member and how it finds the cluster. Immutable; each setter returns a modified copy:
+ * The configuration of a gossip member, including its identity and seeds. Immutable; each setter returns a modified
+ * copy:
  * <pre>{@code GossipConfig.named("node-01").listen("192.168.39.1").join("192.168.39.2", "seed.example:7946")}</pre>
  *
  * <p>An address is {@code HOST:PORT}, or {@code HOST} for port {@value #DEFAULT_PORT}. IPv6 addresses are written as
@@ -26,12 +27,12 @@ import org.jspecify.annotations.Nullable;
  * @param advertise the address announced to other members if it differs from the listen address, for example behind NAT
  *     or with a wildcard listen address. Port 0 means the listen port
  * @param seeds the members to join through, some of which should always be running. Host names are resolved on every
- *     attempt. Unresponsive seeds are retried indefinitely at low cost, which also reunites partitions that have
- *     forgotten each other. With no seeds, the member waits for others to join it
+ *     attempt. Unresponsive seeds are retried indefinitely at low cost, which also reconnects partitions that have
+ *     purged each other's members. With no seeds, the member waits for others to join it
  * @param profile the protocol's intervals and timeouts
  * @param label the cluster's name, up to {@value #MAX_LABEL} bytes, or empty for none. Packets with a different label
  *     are rejected. The label is not secret. memberlist supports labels since version 0.3
- * @param keyRing the keys that encrypt all traffic for which no rotating key applies ({@link Gossip#turnKeys}). The
+ * @param keyRing the encryption keys to use whenever no rotating key applies ({@link Gossip#turnKeys}). The
  *     caller still owns the ring and may modify it while in use. If null, traffic is sent in plaintext and encrypted
  *     traffic is rejected
  * @param compression whether to compress messages when that makes them shorter. This halves the traffic in large
@@ -62,7 +63,7 @@ public record GossipConfig(
     public static final int MIN_PROTOCOL = 1;
     /** The highest supported memberlist protocol version. */
     public static final int MAX_PROTOCOL = 5;
-    /** The protocol version that is sent by default, the same as memberlist's. */
+    /** The default protocol version for outgoing messages, the same as memberlist's. */
     public static final int DEFAULT_PROTOCOL = 2;
     /** The maximum length of the cluster label, in bytes of UTF-8. */
     public static final int MAX_LABEL = 255;

@@ -27,7 +27,7 @@ public interface GossipListener {
     default void failed(Member member) {}
 
     /**
-     * Called when a user message arrives. A message may be delivered more than once, and one sent in a packet may be
+     * Called when a user message arrives. A message may be delivered more than once, and a message sent over UDP may be
      * lost. The memberlist protocol carries neither a sender nor a message ID, so include them in the payload if you
      * need them.
      */

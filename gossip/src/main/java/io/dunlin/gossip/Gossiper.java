@@ -50,8 +50,8 @@ final class Gossiper {
 
     /**
      * Returns whether a member is a valid gossip target. Members declared dead remain targets until they are purged, so
-     * that they can refute a false declaration. While the local member is leaving, it skips dead members: it sends only
-     * a few more packets, and after a mass failure all of those could otherwise go to dead members.
+     * that they can refute a false positive. However, dead members are skipped while the local member is leaving. A
+     * leaving member sends only a few more packets, and after a mass failure they could all go to dead members.
      */
     private boolean isGossipTarget(NodeState state) {
         if (roster.isSelf(state.name())) {

@@ -4,8 +4,8 @@ import io.dunlin.gossip.transport.Clock;
 import java.util.function.BooleanSupplier;
 
 /**
- * A clock that keeps a failing task from terminating the thread: exceptions are counted and reported to the observer.
- * No task runs after the protocol has stopped.
+ * A {@link Clock} wrapper that catches exceptions from scheduled tasks, so that they cannot terminate the protocol
+ * thread. The exceptions are counted and reported to the observer. No task runs after the protocol has stopped.
  */
 final class GuardedClock implements Clock {
     private final Clock clock;

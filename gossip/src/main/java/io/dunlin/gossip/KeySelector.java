@@ -7,9 +7,9 @@ import java.net.InetSocketAddress;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Selects the encryption key for messages to a member. A null result stands for the key ring's primary key. The primary
- * key is used for peers known only by address, and for members that have not announced any rotating key that the local
- * member also has.
+ * Selects the encryption key for messages to a member. A null result means the key ring's primary key. The primary key
+ * is used for peers known only by address, and for members that have no announced rotating key in common with the local
+ * member.
  */
 final class KeySelector {
     private final @Nullable TurningKeys keys;

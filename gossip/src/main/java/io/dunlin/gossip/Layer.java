@@ -33,8 +33,8 @@ interface Layer {
     /**
      * Returns the layer's state to send in a push/pull exchange, or an empty array if there is none.
      *
-     * @param to the candidate members for the peer's identity, which an inbound connection reveals only by IP address;
-     *     empty if the peer is unknown
+     * @param to the members that the peer might be, or empty if the peer is unknown. There can be several, because an
+     *     inbound connection identifies the peer only by IP address
      */
     byte[] localState(boolean join, List<Member> to);
 
@@ -78,7 +78,8 @@ interface Layer {
         void send(Member to, byte[] data);
 
         /**
-         * Sends a user message over a stream. {@code done} receives whether the peer's operating system accepted it.
+         * Sends a user message over a stream. {@code done} is called with true if the peer's operating system accepted
+         * the message, and with false otherwise.
          */
         void sendReliably(Member to, byte[] data, Consumer<Boolean> done);
 

@@ -12,8 +12,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Implements the membership operations that an application layer (tables or user messages) uses to look up members and
- * send messages.
+ * Gives an application layer (replicated tables or user messages) access to the membership protocol, for looking up
+ * members and sending messages.
  */
 final class LayerMembership implements Layer.Membership {
     private final ProtocolConfig config;

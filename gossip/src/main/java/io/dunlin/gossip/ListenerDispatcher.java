@@ -64,7 +64,7 @@ final class ListenerDispatcher implements Observer {
     @Override
     public void transportBlocked(InetSocketAddress member, boolean packets) {
         LOG.warn(
-                "gossip {}: {} does not get through to {}, although {} does: updates are delayed and members may be reported as failed; check the firewalls on"
+                "gossip {}: {} traffic to {} is blocked, although {} works: updates are delayed and members may be reported as failed; check the firewalls on"
                         + " both hosts and between them",
                 name,
                 packets ? "UDP" : "TCP",

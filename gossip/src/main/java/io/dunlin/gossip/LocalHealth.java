@@ -4,9 +4,9 @@ import java.time.Duration;
 
 /**
  * Lifeguard's local health score, which estimates how reliable this member's own observations are. A score of 0 is
- * healthy. The score rises with each sign of a local fault: a probe that gets neither an ack nor the expected nacks, or
- * a suspicion of this member. Each successful probe lowers it by one. A member with a high score probes less often and
- * uses longer timeouts.
+ * healthy. The score rises with each sign of a local fault: a probe gets neither an ack nor the expected nacks, or a
+ * peer suspects this member. Each successful probe lowers the score by one. A member with a high score probes less
+ * often and uses longer timeouts.
  */
 final class LocalHealth {
     private final int max;
@@ -33,7 +33,7 @@ final class LocalHealth {
         score = Math.max(0, score - 1);
     }
 
-    /** Returns {@code duration} multiplied by the score plus one, in nanoseconds. */
+    /** Scales a timeout or interval by the health score. Returns {@code duration * (score + 1)}, in nanoseconds. */
     long scale(Duration duration) {
         return duration.toNanos() * (score + 1);
     }

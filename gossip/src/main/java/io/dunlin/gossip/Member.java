@@ -15,8 +15,8 @@ import java.net.InetSocketAddress;
  */
 public record Member(String name, InetSocketAddress address, Bytes meta, Versions versions, State state) {
     /**
-     * The state of a member. A suspect member still counts as a member. A member that is dead or has left is listed
-     * until it is purged.
+     * A member's state according to the failure detector. A suspect member is still part of the cluster. A member that
+     * is dead or has left remains in the member list until it is purged.
      */
     public enum State {
         ALIVE,

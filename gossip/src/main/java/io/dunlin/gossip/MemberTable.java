@@ -23,12 +23,12 @@ import org.jspecify.annotations.Nullable;
  * <p>Confined to the protocol thread, except that {@link #snapshot} is thread-safe.
  */
 final class MemberTable {
-    /** The maximum number of members. The table must be bounded because any sender can invent member names. */
+    /** The maximum number of members. The table must be bounded because any sender can forge member names. */
     static final int MAX_MEMBERS = 1 << 17;
 
     /**
-     * The heap size budgeted per member, in bytes, from which the member limit is derived. A member's state takes at
-     * most 1.5 KB, and typically a quarter of that.
+     * The heap budget per member, in bytes, which is used to derive the member limit. A member's state takes at most
+     * 1.5 KB, and typically a quarter of that.
      */
     private static final int HEAP_PER_MEMBER = 4096;
 
@@ -68,7 +68,10 @@ final class MemberTable {
         this.maxMembers = (int) Math.min(MAX_MEMBERS, maxHeap / HEAP_PER_MEMBER);
     }
 
-    /** The members at one point in time: {@code all} members, and the {@code live} ones, which are alive or suspect. */
+    /**
+     * A point-in-time copy of the member list. {@code all} holds every member, and {@code live} holds those that are
+     * alive or suspect.
+     */
     record Snapshot(List<Member> all, List<Member> live) {}
 
     int size() {

@@ -8,10 +8,10 @@ import io.dunlin.gossip.wire.Message.Suspect;
 import org.jspecify.annotations.Nullable;
 
 /**
- * SWIM's rules for merging an update about a member, as implemented by memberlist. An alive message needs a greater
- * incarnation than the known one, and an accusation (suspect or dead) needs an equal or greater one. At equal
- * incarnations, dead overrides suspect, which overrides alive. An accused member refutes the accusation with a greater
- * incarnation. All methods are pure functions.
+ * SWIM's rules for merging a membership update, as implemented by memberlist. An alive message takes effect only if its
+ * incarnation is greater than the known one. A suspect or dead message takes effect if its incarnation is equal or
+ * greater. At equal incarnations, dead overrides suspect, and suspect overrides alive. A member refutes a suspect or
+ * dead message about itself by announcing a greater incarnation. All methods are pure functions.
  */
 final class MergeRules {
     private MergeRules() {}
@@ -29,7 +29,8 @@ final class MergeRules {
         /** Mark the member as dead, or as having left gracefully if the dead message came from that member itself. */
         GONE,
         /**
-         * Refute the update with a higher incarnation number, because it is incorrect and concerns the local member.
+         * Refute the update by announcing a higher incarnation number. This applies to incorrect updates about the
+         * local member.
          */
         REFUTE,
         /** Report that another process is using the name of a live member. */

@@ -25,7 +25,7 @@ interface Observer {
     default void departed(Member member) {}
 
     /**
-     * Called when a cluster with a disjoint member list has merged with this one, at most once a minute.
+     * Called when another cluster, with a disjoint member list, has merged with this one. Called at most once a minute.
      *
      * @param newMembers some of the other cluster's members
      */

@@ -16,16 +16,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * The table rows written by one member (their owner) in one generation, that is, since the owner last started.
  *
- * <p>The owner gives each row update the next version number, starting at 1 and counting across all tables, so a single
- * version describes how up to date a replica is. A range of updates is applied only if it leaves no gap after that
- * version ({@link #accepts}). Hence no row at or below {@link #version} is ever added, and a delayed message cannot
- * resurrect a removed row. A range omits updates that a later version has overwritten, so partway through a series of
- * ranges the rows match no single version. They are consistent again when the last range has arrived
+ * <p>The owner assigns each row update the next version number, starting at 1 and counting across all tables. A single
+ * version therefore describes how up to date a replica is. A range of updates is applied only if it leaves no gap after
+ * that version ({@link #accepts}). Hence no row at or below {@link #version} is ever added, and a delayed message
+ * cannot resurrect a removed row. A range omits updates that a later version has overwritten. Partway through a series
+ * of ranges, the rows therefore match no single version. They are consistent again once the last range has arrived
  * ({@link #isConsistent}).
  *
- * <p>Rows are indexed by key, and by version in a sorted list. The list costs 4 bytes per row and one memory move per
- * update (20 µs for 100,000 rows); a tree would cost 60 bytes per row and a sparse log 12. Confined to the protocol
- * thread.
+ * <p>Rows are indexed by key, and by version in a sorted list. The list costs 4 bytes per row and one array shift per
+ * update (20 µs for 100,000 rows). A tree would cost 60 bytes per row, and a sparse log 12 bytes. Confined to the
+ * protocol thread.
  */
 final class OwnerRows {
     private final String owner;
@@ -129,8 +129,8 @@ final class OwnerRows {
     }
 
     /**
-     * Returns whether a range of row updates can be applied: it must belong to this generation, extend the known
-     * version without a gap, and not omit a removal that this replica has missed.
+     * Returns whether a range of row updates can be applied. The range must belong to this generation and extend the
+     * known version without a gap. It also must not omit any row removal that this replica has yet to see.
      */
     boolean accepts(RowRange range) {
         return range.generation() == generation
@@ -149,7 +149,7 @@ final class OwnerRows {
         if (range.from() < range.horizon()) {
             horizon = Math.max(horizon, Math.min(range.horizon(), range.to()));
         }
-        // A replica at version 0 is empty, so it cannot hold a row whose removal it has missed.
+        // A replica at version 0 is empty, so missed removals cannot have left stale rows in it.
         removalsKnown = Math.min(version == 0 ? Long.MAX_VALUE : removalsKnown(), range.asOf());
         version = range.to();
         asOf = Math.max(asOf, range.asOf());
@@ -213,7 +213,8 @@ final class OwnerRows {
 
     /**
      * Returns as many of the requested row updates as fit in {@code space}. The range starts at version 0 (a full
-     * transfer) if the requester has an older generation, or has missed removals whose tombstones were discarded.
+     * transfer) in two cases: the requester has an older generation, or it needs tombstones that have already been
+     * discarded.
      *
      * @param space the space available for the encoded updates, in bytes; at least one update is always included
      * @return the range, or null if the requester is up to date or this replica is itself in the middle of a transfer

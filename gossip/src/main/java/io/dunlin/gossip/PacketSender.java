@@ -14,8 +14,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds and sends packets. Free space in a packet is filled first with membership updates and then with messages of
- * the application layer.
+ * Builds and sends gossip packets. Free space in a packet is filled first with membership updates and then with
+ * application-layer messages.
  */
 final class PacketSender {
     /**
@@ -65,8 +65,8 @@ final class PacketSender {
     }
 
     /**
-     * Sends messages without piggybacking membership updates. Used for members that may be down, because each update is
-     * transmitted only a few times and a transmission to such a member could be wasted.
+     * Sends messages without piggybacking membership updates. Use this for members that may be down: each update is
+     * transmitted only a few times, and a transmission to such a member could be wasted.
      */
     void sendWithoutGossip(NodeState to, Message... messages) {
         var parts = new ArrayList<byte[]>();
@@ -77,9 +77,9 @@ final class PacketSender {
     }
 
     /**
-     * Sends a message to the named member at the given address without piggybacking membership updates. Otherwise,
-     * heavy traffic to one member would use up the limited number of transmissions that must spread each update to the
-     * whole cluster.
+     * Sends a message to the named member at the given address, without piggybacking membership updates. Each update is
+     * transmitted only a few times. With piggybacking, heavy traffic to one member would use up those transmissions
+     * before the update reached the rest of the cluster.
      */
     void sendWithoutGossip(String name, InetSocketAddress to, Message message) {
         transport.send(to, codec.encode(List.of(MessageCodec.encode(message)), false, keys.of(name, to)));

@@ -3,15 +3,15 @@ package io.dunlin.gossip;
 import io.dunlin.gossip.transport.Clock;
 
 /**
- * Detects that the local process was paused (a stopped process, a garbage collection, a suspended laptop) by noticing
- * that a task runs much later than scheduled. A response that appears to be missing may then be unread in the socket
- * buffer, so callers allow more time for it. This extends Lifeguard, which detects a local problem only after responses
- * have been missed.
+ * Detects pauses of the local process, such as a stop signal, a garbage collection or a system suspend. A pause is
+ * assumed when a task runs much later than scheduled. After a pause, a response that seems to be missing may still be
+ * unread in the socket buffer, so callers allow more time for it. This extends Lifeguard, which detects a local problem
+ * only after responses have been missed.
  */
 final class PauseDetector {
     /**
-     * The process is assumed to have been paused if a task runs late by more than the probe timeout divided by this
-     * value.
+     * The divisor that derives the pause threshold from the probe timeout. If a task is delayed by more than that
+     * threshold, the process is assumed to have been paused.
      */
     private static final int TOLERANCE_DIVISOR = 5;
 

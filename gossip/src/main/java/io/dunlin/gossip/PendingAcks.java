@@ -10,8 +10,8 @@ import java.util.random.RandomGenerator;
  */
 final class PendingAcks {
     /**
-     * The maximum number of pings awaiting an ack. Each ping is removed when it times out; this limit bounds how many
-     * indirect pings peers can request within that time.
+     * The maximum number of pings awaiting an ack. Each ping is removed when it times out, so this limit caps the
+     * number of indirect pings that peers can request per timeout period.
      */
     static final int MAX_PENDING = 2048;
 
@@ -24,13 +24,13 @@ final class PendingAcks {
 
     /** Receives the responses to a ping. */
     interface Waiter {
-        /**
-         * Called at most once, when the ack arrives. The ping has already been removed from the pending pings at that
-         * point.
-         */
+        /** Called at most once, when the ack arrives. By then, the ping has already been unregistered. */
         void ack();
 
-        /** Called when a member asked for an indirect ping reports that it got no ack. May be called more than once. */
+        /**
+         * Called when the intermediary of an indirect ping reports that the target did not ack. May be called more than
+         * once.
+         */
         default void nack() {}
     }
 

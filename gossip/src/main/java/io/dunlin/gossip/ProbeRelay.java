@@ -29,8 +29,8 @@ final class ProbeRelay {
     }
 
     /**
-     * Returns how long to wait for the target's ack, in nanoseconds. The timeout expires before the requester's probe
-     * ends, which is one probe interval after its first ping.
+     * Returns how long to wait for the target's ack, in nanoseconds. The timeout is chosen to expire before the
+     * requester's probe ends. That probe ends one probe interval after the requester's first ping.
      */
     private static long timeoutNanos(Profile profile) {
         long left = profile.probeInterval().minus(profile.probeTimeout()).toNanos();

@@ -179,8 +179,8 @@ final class Prober {
 
         /**
          * Updates the local health score after a failed probe, based on the number of missing nacks. This runs after a
-         * delay so that late nacks are counted: memberlist waits a full probe timeout before it sends a nack
-         * ({@code handleIndirectPing} in net.go), so with its default timing the nack is sent just as the probe ends.
+         * delay, so that late nacks are counted. A memberlist agent waits a full probe timeout before it sends a nack
+         * ({@code handleIndirectPing} in net.go), so with default timing its nack is sent just as the probe ends.
          */
         private void updateHealth() {
             acks.unregister(sequence);

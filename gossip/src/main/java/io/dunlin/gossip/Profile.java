@@ -16,13 +16,13 @@ import java.time.Duration;
  * @param suspicionMult the multiplier of the suspicion timeout. A confirmed suspect is declared dead after
  *     {@code suspicionMult · max(1, log10 n) · probeInterval}. A larger value tolerates slower members but delays
  *     detection
- * @param suspicionMaxTimeoutMult the factor by which the suspicion timeout is longer without confirmations, because a
- *     lone accuser may itself be partitioned
+ * @param suspicionMaxTimeoutMult the factor that extends the suspicion timeout while there are no confirmations,
+ *     because a single reporting member may itself be partitioned
  * @param awarenessMax the highest local health score plus 1. A member that misses responses slows its probes by up to
  *     this factor
  * @param gossipInterval the time between gossip rounds, in which updates are sent to {@code gossipNodes} random members
  * @param gossipNodes the number of members contacted in each gossip round
- * @param gossipToTheDead how long a dead member still receives gossip, so that it can learn of its death and refute it
+ * @param gossipToTheDead how long a dead member still receives gossip, so that it can refute a false positive
  * @param pushPullInterval the time between full state exchanges with a random member, multiplied by {@code ceil(log2 n
  *     − 5) + 1} above 32 members
  * @param streamTimeout the timeout for a complete request and response on a stream
@@ -43,7 +43,10 @@ public record Profile(
         Duration streamTimeout,
         int retransmitMult) {
 
-    /** Returns the preset for one data center, where round trips take milliseconds and loss is rare. */
+    /**
+     * Returns the preset for a LAN or a single data center, where round trips take milliseconds and packet loss is
+     * rare.
+     */
     public static Profile lan() {
         return new Profile(
                 Duration.ofSeconds(1),

@@ -208,8 +208,8 @@ final class Protocol {
     record JoinResult(int answered, List<String> errors) {}
 
     /**
-     * Exchanges state with each of {@code seeds} and replaces the previous seeds with them. Seeds that are not live
-     * members are retried indefinitely. The transport resolves unresolved addresses.
+     * Joins a cluster through a push/pull exchange with each of {@code seeds}, which replace the previous seeds. Seeds
+     * that are not live members are retried indefinitely. Host names are resolved by the transport.
      */
     void join(List<InetSocketAddress> seeds, Consumer<JoinResult> done) {
         rejoin.seeds(seeds);
@@ -256,7 +256,10 @@ final class Protocol {
         }
     }
 
-    /** Announces new metadata. If encryption is enabled, the metadata must leave space for the key announcement. */
+    /**
+     * Announces new metadata. If encryption is enabled, the metadata must leave space for the key fingerprints that are
+     * announced with it.
+     */
     void updateMeta(Bytes meta) {
         this.meta = meta;
         roster.updateMeta(keys == null ? meta : keys.announce(meta));
@@ -302,8 +305,7 @@ final class Protocol {
     }
 
     /**
-     * Returns the component that reconnects to failed members, so that simulations can check that its memory use is
-     * bounded.
+     * Returns the component that reconnects to failed members. Simulations use it to verify that memory use is bounded.
      */
     Rejoin rejoin() {
         return rejoin;

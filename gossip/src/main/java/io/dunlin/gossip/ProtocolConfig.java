@@ -48,7 +48,10 @@ record ProtocolConfig(
      */
     static final Versions DEFAULT_VERSIONS = new Versions(1, 5, 2, 0, DelegateVersions.ANY_AND_TABLES, 0);
 
-    /** memberlist's default packet size, which fits in an Ethernet frame with space for tunnel headers. */
+    /**
+     * The default maximum packet size in bytes, the same as memberlist's. It fits in an Ethernet frame with space for
+     * tunnel headers.
+     */
     static final int MAX_PACKET = 1400;
 
     /**

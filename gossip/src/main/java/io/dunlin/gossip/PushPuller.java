@@ -23,26 +23,27 @@ import org.jspecify.annotations.Nullable;
  * Exchanges happen periodically with a random member, on a join, and in rapid succession after a burst of updates.
  *
  * <p>The last case is called epidemic mode. Gossip carries only a few dozen updates per second per member, so it would
- * take minutes to heal a partition between hundreds of members. A member that has received more updates than gossip can
- * carry therefore starts back-to-back exchanges with random members, until two in a row transfer almost nothing. Each
- * round doubles the number of up-to-date members, and the wire format is still memberlist's.
+ * take minutes to heal a partition between hundreds of members. When a member receives more updates than gossip can
+ * carry, it therefore starts back-to-back exchanges with random members. It stops once two consecutive exchanges
+ * transfer almost nothing. Each round doubles the number of up-to-date members, and the wire format remains compatible
+ * with memberlist.
  */
 final class PushPuller {
     /**
-     * The cluster size above which the push/pull interval grows with the cluster size, to keep the load per member
-     * constant.
+     * The cluster size threshold for scaling the push/pull interval. In larger clusters the interval grows, to keep the
+     * load per member constant.
      */
     private static final int SCALE_FROM = 32;
     /**
-     * The minimum number of membership updates in a burst that triggers back-to-back push/pull exchanges (epidemic
-     * mode). In a large cluster the threshold is the cluster size divided by {@link #BURST_DIVISOR}. Gossip alone
-     * spreads smaller bursts within seconds.
+     * The minimum burst size, in membership updates, that triggers back-to-back push/pull exchanges (epidemic mode). In
+     * a large cluster the threshold is the cluster size divided by {@link #BURST_DIVISOR}. Gossip alone spreads smaller
+     * bursts within seconds.
      */
     private static final int MIN_BURST_SIZE = 32;
 
     private static final int BURST_DIVISOR = 32;
     /**
-     * The length of the window in which membership updates are counted to detect a burst, in gossip intervals. Gossip
+     * The length of the burst detection window, in gossip intervals. Membership updates are counted per window; gossip
      * can keep up with updates that arrive more slowly.
      */
     private static final int WINDOW = 10;
@@ -73,8 +74,8 @@ final class PushPuller {
     private final BlockedTransportDetector blockedTransports;
 
     /**
-     * The value of the membership change counter when the current burst detection window began. Earlier changes have
-     * already been spread by push/pull, or were too few to count as a burst.
+     * The value of the membership change counter at the start of the current burst detection window. Earlier changes
+     * have already been spread by push/pull, or were too few to count as a burst.
      */
     private long changesSpread;
 
@@ -253,8 +254,8 @@ final class PushPuller {
     }
 
     /**
-     * Returns the members that may have sent a push/pull request: the alive members in the received list whose IP
-     * address equals the request's source address.
+     * Returns the members that may have sent a push/pull request. These are the alive members in the received list that
+     * have the request's source IP address.
      */
     private static List<NodeState> possibleSenders(PushPull state, Sender from) {
         InetAddress host = from.address().getAddress();

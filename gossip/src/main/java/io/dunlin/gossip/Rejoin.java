@@ -15,7 +15,7 @@ import java.util.random.RandomGenerator;
  * indefinitely, so even partitions that have purged each other's members reconnect through a seed.
  *
  * <p>The cost is low at any cluster size: each member skips most rounds at random, so the cluster as a whole makes only
- * a few attempts per interval. After a partition in which at least half of the members are missing, every member tries
+ * a few attempts per interval. If a partition has cut off at least half of the members, every member makes an attempt
  * in every round.
  */
 final class Rejoin implements Observer {
@@ -27,7 +27,10 @@ final class Rejoin implements Observer {
 
     static final Duration REMEMBERED_FOR = Duration.ofDays(3);
 
-    /** The minimum expected number of reconnection attempts per round, summed over all members of the cluster. */
+    /**
+     * The cluster-wide target for reconnection attempts per round. On average, the members together make at least this
+     * many attempts.
+     */
     private static final int ATTEMPTS = 8;
     /** The number of reconnection rounds per push/pull interval. */
     private static final int ROUNDS = 3;

@@ -8,9 +8,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The local replica of the table rows written by one member (their owner), together with row updates that cannot be
- * applied yet. An update that arrives out of order is buffered until its predecessor arrives. When all rows must be
- * transferred again, because the owner restarted or removals were missed, the new rows are staged next to the old ones
- * and swapped in when the transfer is complete. Unchanged rows therefore do not disappear and reappear.
+ * applied yet. An update that arrives out of order is buffered until its predecessor arrives. If the owner has
+ * restarted or removals were missed, all rows must be transferred again. The new rows are then staged next to the old
+ * ones, and swapped in when the transfer is complete. Unchanged rows therefore do not disappear and reappear.
  */
 final class Replica {
     /** The maximum number of buffered out-of-order updates. Further updates are dropped and must be fetched. */
@@ -66,8 +66,8 @@ final class Replica {
     }
 
     /**
-     * Returns the row set, current or staged, to which a range of row updates can be applied, or null if it applies to
-     * neither.
+     * Returns the row set that accepts the given range of row updates: either the current rows or the staged rows.
+     * Returns null if neither accepts it.
      */
     @Nullable
     OwnerRows targetFor(RowRange range) {

@@ -8,18 +8,20 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * A queue of messages that are each transmitted a limited number of times. Messages with the fewest transmissions go
- * first, and among those the newest. When the queue is full, the most transmitted message is dropped, because it has
- * spread the furthest. Messages also expire, so that a burst of updates is not retransmitted for minutes after every
- * member has learned of it.
+ * A queue of messages that are each transmitted a limited number of times. Messages with the fewest transmissions are
+ * sent first, and ties go to the newest. When the queue is full, the message with the most transmissions is dropped,
+ * because it has spread the furthest. Messages also expire, so that a burst of updates is not retransmitted for minutes
+ * after every member has received it.
  */
 final class RetransmitQueue {
-    /** The minimum free space in a packet, in bytes. With less space left, no further queued messages are tried. */
+    /**
+     * The free space threshold for filling a packet, in bytes. Once less space remains, the packet is considered full.
+     */
     private static final int MIN_SPACE = 32;
 
     /**
-     * The time after which a queued message expires. This is three times as long as all its transmissions take under
-     * light load.
+     * The maximum age of a queued message. Under light load, a message completes all its transmissions in a third of
+     * this time.
      */
     static final Duration MAX_AGE = Duration.ofSeconds(3);
 

@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Maintains the local view of cluster membership, and announces the local member's own state. Every membership update
- * from gossip or push/pull passes through this class, which evaluates it with {@link MergeRules}, applies it, relays
- * it, and reports it to the observer.
+ * from gossip or push/pull passes through this class. The update is evaluated with {@link MergeRules}, and then
+ * applied, relayed and reported to the observer.
  */
 final class Roster {
     private final ProtocolConfig config;
@@ -192,8 +192,8 @@ final class Roster {
     }
 
     /**
-     * Merges one member's state from a push/pull exchange. A member that the peer lists as dead is only marked as
-     * suspect, because the member may have refuted that state in the meantime.
+     * Merges one member's state from a push/pull exchange. If the peer lists the member as dead, it is marked only as
+     * suspect, because it may have refuted the report in the meantime.
      */
     void merge(NodeState remote, @Nullable InetSocketAddress from) {
         NodeState known = table.get(remote.name());

@@ -8,8 +8,8 @@ public sealed interface RowChange {
     record Added(Row row) implements RowChange {}
 
     /**
-     * The member that owns the row changed its value, or wrote it again in a new generation (typically after a
-     * restart). {@code before} and {@code row} have the same key and owner.
+     * An update of an existing row. The owning member either changed the value, or rewrote the row in a new generation
+     * (typically after a restart). {@code before} and {@code row} have the same key and owner.
      */
     record Updated(Row before, Row row) implements RowChange {}
 

@@ -26,16 +26,16 @@ final class RowFetch {
     private static final int MAX_REQUESTS = 4;
 
     /**
-     * The maximum number of members whose rows are requested in one fetch request. The response includes the rows of as
-     * many of them as fit.
+     * The maximum number of row owners (writing members) in one fetch request. The response covers as many of them as
+     * fit.
      */
     private static final int MAX_WANTS = 256;
 
-    /** The maximum number of candidate members to track as sources for one pending fetch. */
+    /** The maximum number of candidate source members tracked per pending fetch. */
     private static final int MAX_SOURCES = 4;
 
     /**
-     * The number of unsuccessful requests after which a fetch is abandoned. It starts again when the rows are next
+     * The maximum number of failed attempts before a fetch is abandoned. The fetch restarts when the rows are next
      * announced.
      */
     private static final int MAX_ATTEMPTS = 4;
@@ -46,12 +46,14 @@ final class RowFetch {
     /** How long a late response is still accepted, so that slow links also make progress. */
     private static final Duration LATE_RESPONSE_TIMEOUT = Duration.ofSeconds(15);
 
-    /** The maximum number of timed-out requests whose responses are still accepted. */
+    /** The maximum number of timed-out requests that are tracked so that a late response can still be accepted. */
     private static final int MAX_LATE = 64;
 
     private static final Duration BUSY_BACKOFF = Duration.ofMillis(200);
 
-    /** How long to stop fetching a member's rows after they were rejected for exceeding the table limits. */
+    /**
+     * The backoff before a member's rows are fetched again, after they were rejected for exceeding the table limits.
+     */
     private static final Duration REJECTION_BACKOFF = Duration.ofSeconds(30);
 
     private final TablePeers peers;
@@ -69,7 +71,7 @@ final class RowFetch {
         /** Applies a range of row updates from a fetch response. */
         TableStore.ApplyResult apply(RowRange range, boolean reset);
 
-        /** Called when all announced row updates written by the member {@code owner} have been fetched. */
+        /** Called when the local replica has caught up with all announced row updates from the member {@code owner}. */
         void caughtUp(String owner);
     }
 
@@ -184,8 +186,8 @@ final class RowFetch {
     }
 
     /**
-     * Picks the member to fetch from. This is usually a member known to have the rows, but sometimes the member that
-     * wrote them, which spreads the load when many members need the same rows.
+     * Picks the member to fetch from. Usually this is a peer known to have the rows. Sometimes the rows' original
+     * writer is picked instead, which spreads the load when many members need the same rows.
      */
     private @Nullable String pick(String owner, PendingFetch want) {
         boolean isOwnerLive = peers.isMember(owner);

@@ -15,16 +15,16 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Disseminates row updates. Each member relays updates that are new to it, first immediately to a few members and then
- * piggybacked on membership packets. Small changes are sent in full. For many or large changes only an announcement is
- * sent; each recipient fetches the rows from the announcer and then announces them itself. Large changes thus spread
- * just as quickly, without every member querying the owner.
+ * Disseminates table row updates. A member relays each update that it has not seen before: it pushes the update to a
+ * few members immediately, and then piggybacks it on membership packets. Small changes are sent in full. For many or
+ * large changes, only an announcement is sent. Each recipient fetches the rows from the announcer, and then announces
+ * them in turn. Large changes thus spread just as quickly, without every member querying the original writer.
  */
 final class RowGossip {
     /** The window within which local changes are coalesced into one message. */
     private static final Duration COALESCE_WINDOW = Duration.ofMillis(2);
 
-    /** The minimum interval between announcements that newer rows are available for fetching. */
+    /** The minimum interval between new-version announcements, which tell peers that there are newer rows to fetch. */
     private static final Duration ANNOUNCE_INTERVAL = Duration.ofMillis(50);
 
     /**
@@ -34,8 +34,8 @@ final class RowGossip {
     private static final int MAX_BURST = 16;
 
     /**
-     * The number of members to which an update is pushed immediately. They can relay it without waiting for the next
-     * gossip interval.
+     * The fanout for eager pushes: the number of members that are sent an update immediately. They can relay it without
+     * waiting for the next gossip interval.
      */
     private static final int EAGER_FANOUT = 3;
 
@@ -120,8 +120,8 @@ final class RowGossip {
     }
 
     /**
-     * Announces which version of the rows written by the member {@code owner} is available locally, so that peers can
-     * fetch them.
+     * Announces the version of the local replica of {@code owner}'s rows, so that peers can fetch the rows from this
+     * member.
      */
     void announce(String owner) {
         if (toAnnounce.add(owner) && !announcing) {
@@ -189,8 +189,8 @@ final class RowGossip {
      * third of the space is reserved for relayed updates if any are queued.
      */
     void fill(int overhead, int space, Consumer<byte[]> out) {
-        // In a large cluster, use half the retransmit limit of membership updates: anti-entropy repairs any gaps within
-        // a second or two.
+        // In a large cluster, use half of the membership retransmit limit. Anti-entropy repairs any gaps within a
+        // second or two.
         int limit = Math.max(2 * EAGER_FANOUT, peers.retransmitLimit() / 2);
         long now = peers.nanoTime();
         int others = relayed.isEmpty() ? 0 : space / 3;

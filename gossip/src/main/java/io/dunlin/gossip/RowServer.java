@@ -15,8 +15,8 @@ import java.util.ArrayList;
  */
 final class RowServer {
     /**
-     * The maximum number of fetch responses being sent concurrently. Further requests get a busy response, so that the
-     * requester retries later or with another member.
+     * The maximum number of fetch responses in flight. Further requests get a busy response, so that the requester
+     * retries later or tries another member.
      */
     private static final int MAX_IN_FLIGHT = 8;
 

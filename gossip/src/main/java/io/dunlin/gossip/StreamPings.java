@@ -8,7 +8,7 @@ import io.dunlin.gossip.wire.Message.Ping;
 import io.dunlin.gossip.wire.ProtocolException;
 import io.dunlin.gossip.wire.StreamCodec;
 
-/** Sends pings over TCP, as a fallback for members that UDP does not reach. */
+/** Sends pings over TCP, as a fallback for members that are unreachable over UDP. */
 final class StreamPings {
     /** The first protocol version that supports pings over TCP. */
     private static final int PROTOCOL = 3;

@@ -6,9 +6,9 @@ import java.util.Set;
 
 /**
  * Computes how long a member stays suspect before it is declared dead, using Lifeguard's dynamic suspicion timeout. The
- * timeout starts at a multiple of the plain SWIM timeout and decreases logarithmically as other members confirm the
- * suspicion, reaching the SWIM timeout at {@code k} confirmations. It starts high because a single member that reports
- * a suspicion may itself be partitioned.
+ * timeout starts at a multiple of the plain SWIM timeout, because a single reporting member may itself be partitioned.
+ * It decreases logarithmically as other members confirm the suspicion, and reaches the SWIM timeout at {@code k}
+ * confirmations.
  */
 final class Suspicion {
     private final int k;

@@ -5,7 +5,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** Holds the {@link Suspicion} and the timer of each suspect member. */
+/** Tracks the {@link Suspicion} and the suspicion timer for each suspect member. */
 final class Suspicions {
     private final Clock clock;
     private final Profile profile;

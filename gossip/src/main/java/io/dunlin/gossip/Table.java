@@ -50,8 +50,8 @@ public final class Table {
     /**
      * Removes this member's row with the given key.
      *
-     * @return a future for whether the row existed; it completes on the protocol thread, or never if the member is
-     *     closed first
+     * @return a future that yields true if the row existed. It completes on the protocol thread, or never if the member
+     *     is closed first
      */
     public CompletableFuture<Boolean> remove(String key) {
         checkKey(key);
@@ -84,9 +84,10 @@ public final class Table {
 
     /**
      * Registers a watcher. The watcher first receives each existing row as {@link RowChange.Added}, and then each
-     * change exactly once, in order. {@link #rows} may be ahead of the watcher, but is never behind it.
+     * change exactly once, in order. {@link #rows} may already reflect changes that the watcher has yet to receive, but
+     * never lags behind the watcher.
      *
-     * @return a handle whose closing unregisters the watcher; a notification already in progress on another thread
+     * @return a handle that unregisters the watcher when closed. A notification already in progress on another thread
      *     still completes
      */
     public Watching watch(TableWatcher watcher) {

@@ -22,16 +22,16 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Implements replicated tables on top of membership. Received rows go to {@link TableStore}. {@link RowGossip}
- * disseminates updates, {@link TableSync} detects missed ones, {@link RowFetch} fetches them, and {@link RowServer}
- * serves fetch requests. Messages and push/pull state of other applications are ignored.
+ * Implements replicated tables on top of the membership protocol. Received rows are stored in {@link TableStore}.
+ * {@link RowGossip} disseminates updates, {@link TableSync} detects missed ones, {@link RowFetch} fetches them, and
+ * {@link RowServer} serves fetch requests. Messages and push/pull state from other memberlist applications are ignored.
  */
 final class TableLayer implements Layer {
     private static final Duration PRUNE_INTERVAL = Duration.ofSeconds(10);
 
     /**
-     * The minimum interval between generation increments. This member starts a new generation of its rows when it
-     * detects row updates forged in its name.
+     * The minimum interval between generation increments. When this member detects forged row updates in its name, it
+     * overrides them by rewriting its rows under a new generation number.
      */
     private static final Duration MIN_GENERATION_INTERVAL = Duration.ofSeconds(1);
 

@@ -3,18 +3,18 @@ package io.dunlin.gossip;
 import java.time.Duration;
 
 /**
- * The limits on the table data that a member stores. All members should use the same limits: a member with lower limits
- * than a writer misses rows, and counts that in {@link TableStats#refused}. The maximum size of a row is fixed, so that
- * every member can read what any member writes (see {@link Table#put}). The limits are also capped by the heap size:
- * one row per KiB of heap, and a quarter of the heap for keys and values.
+ * The limits on the table data that a member stores. All members should use the same limits: a member that has lower
+ * limits than the writer may reject rows, which is counted in {@link TableStats#refused}. The maximum size of a row is
+ * fixed, so that every member can read what any member writes (see {@link Table#put}). The limits are also capped by
+ * the heap size: one row per KiB of heap, and a quarter of the heap for keys and values.
  *
  * @param rowsPerOwner the maximum number of rows per member, across all tables
- * @param rows the maximum number of rows of all members together
+ * @param rows the maximum total number of rows across all members
  * @param bytes the maximum total size of all keys and values, in bytes. Each row takes about 200 additional bytes of
  *     memory
- * @param removals the maximum number of tombstones (remembered removals) per owner. A member that missed more removals,
- *     or was away for longer than {@code removalsKept}, fetches all of that owner's rows again. A larger value costs
- *     memory; a smaller one costs traffic after a partition
+ * @param removals the maximum number of tombstones (deletion markers) per row owner. A member that missed more
+ *     removals, or was disconnected for longer than {@code removalsKept}, fetches all of that owner's rows again. A
+ *     larger value costs memory; a smaller one costs traffic after a partition
  * @param removalsKept how long tombstones are kept; should exceed the propagation time of an update, which is seconds
  * @param absentKept how long the rows of a failed member are kept in case it returns; should exceed the longest
  *     partition that must heal without fetching them again

@@ -7,8 +7,8 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Selects the members that support tables, and sends messages to them. The other members of the cluster may be any
- * memberlist application.
+ * Selects the members that support replicated tables, and sends messages to them. The remaining cluster members may be
+ * running any other memberlist application.
  */
 final class TablePeers {
     /**
@@ -61,7 +61,7 @@ final class TablePeers {
         return membership.member(name) != null;
     }
 
-    /** Returns a random other member that supports tables, or null if none was found. */
+    /** Returns a random peer that supports replicated tables, or null if none was found. */
     @Nullable
     Member random() {
         for (int i = 0; i < TRIES; i++) {
@@ -79,8 +79,8 @@ final class TablePeers {
 
     /**
      * Returns whether a member accepts table messages. A member without table support would pass them to its
-     * application, which logs them as errors. Members running Dunlin 0.1.0 do not advertise table support, so any
-     * member whose table data has been received also qualifies.
+     * application, which logs them as errors. Dunlin 0.1.0 does not advertise table support, so a member also qualifies
+     * if table data written by it has been received.
      */
     boolean supportsTables(Member member) {
         return DelegateVersions.supportsTables(member.versions()) || store.isPresent(member.name());

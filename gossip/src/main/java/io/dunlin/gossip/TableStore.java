@@ -20,7 +20,10 @@ import org.jspecify.annotations.Nullable;
  * and membership changes are passed in. Confined to the protocol thread, except for {@link #view}.
  */
 final class TableStore {
-    /** The maximum number of absent (failed or not yet joined) members whose rows are retained. */
+    /**
+     * The maximum number of absent members for which rows are retained. A member is absent if it has failed or has not
+     * joined yet.
+     */
     static final int MAX_ABSENT = 16_384;
 
     private final String localName;
@@ -28,8 +31,8 @@ final class TableStore {
     private final Map<String, TableView> views = new ConcurrentHashMap<>();
     private final Map<String, OwnerState> owners = new HashMap<>();
     /**
-     * The members whose rows are stored but hidden because they are not live, mapped to the time at which they became
-     * absent, in nanoseconds, oldest first.
+     * The time at which each absent member became absent, in nanoseconds, oldest first. An absent member is not live,
+     * so its rows are stored but hidden.
      */
     private final LinkedHashMap<String, Long> absent = new LinkedHashMap<>();
 
@@ -43,7 +46,8 @@ final class TableStore {
         Replica replica;
         boolean present;
         /**
-         * The hash of this member's row digest, which is one term of the sum that forms its anti-entropy bucket's hash.
+         * The hash of this member's row digest. The hash of an anti-entropy bucket is the sum of these values over the
+         * bucket's members.
          */
         long digestHash;
 
@@ -90,10 +94,7 @@ final class TableStore {
         return known == null ? null : known.replica;
     }
 
-    /**
-     * Returns whether the local replica of the rows written by the member {@code owner} is behind the given generation
-     * and version.
-     */
+    /** Returns whether the local replica of {@code owner}'s rows is older than the given generation and version. */
     boolean isBehind(String owner, long generation, long version) {
         OwnerState known = owners.get(owner);
         return known == null || known.replica.isBehind(generation, version);
@@ -174,8 +175,8 @@ final class TableStore {
     }
 
     /**
-     * Rewrites all local rows in a new generation, which overrides every earlier copy of them in the cluster. Called
-     * when a peer reports a higher generation or version of this member's rows than this member has written.
+     * Rewrites all local rows under a new generation number, which overrides every earlier copy in the cluster. Called
+     * when a peer reports this member's rows at a higher generation or version than this member has written.
      */
     void supersede(long generation, long nowNanos) {
         Replica renewed = emptyReplica(localName, generation);
@@ -224,8 +225,8 @@ final class TableStore {
     }
 
     /**
-     * Starts a full transfer of the named member's rows, because a digest sent by that member itself does not match the
-     * local replica.
+     * Starts a full transfer of the named member's rows. Called when that member's own digest does not match the local
+     * replica.
      */
     void refetch(String name) {
         OwnerState known = owners.get(name);
@@ -294,8 +295,8 @@ final class TableStore {
     }
 
     /**
-     * Notifies watchers that any rows of a failed member that are still hidden are permanently removed, because the
-     * member has rejoined without them or has been purged.
+     * Notifies watchers that a failed member's hidden rows are permanently removed. This happens when the member
+     * rejoins without those rows, or is purged.
      */
     private void notifyForgotten(String name) {
         views.values().forEach(view -> view.forgot(name));
@@ -318,7 +319,7 @@ final class TableStore {
 
     /**
      * Returns whether the rows in {@code range} fit within the table limits. If necessary, frees capacity by evicting
-     * the rows of members that are not live, starting with the member that has been absent the longest.
+     * the rows of absent (non-live) members, longest absent first.
      */
     private boolean ensureCapacity(@Nullable OwnerState known, RowRange range) {
         OwnerRows held = known == null ? null : known.replica.targetFor(range);
@@ -384,10 +385,7 @@ final class TableStore {
         known.digestHash = digestHash;
     }
 
-    /**
-     * Returns the hash of each anti-entropy bucket, which covers the row digests of the live members assigned to that
-     * bucket.
-     */
+    /** Returns the anti-entropy bucket hashes. Each hash covers the row digests of the live members in that bucket. */
     List<Long> bucketHashes() {
         var hashes = new ArrayList<Long>(buckets.length);
         for (long bucket : buckets) {

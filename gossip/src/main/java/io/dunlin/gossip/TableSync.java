@@ -13,18 +13,18 @@ import java.util.HashSet;
 import java.util.List;
 
 /**
- * Anti-entropy for the replicated tables. Once a second, a member sends a random peer a summary hash in a message of
- * about 40 bytes; a push/pull exchange carries 512 bytes of hashes for the same purpose. Members are assigned to 64
- * buckets by name. If the summaries differ, the two peers compare the bucket hashes, and then the per-member row
- * digests in the buckets that differ. Every lost update is thus detected, and almost nothing is sent when the replicas
- * agree.
+ * Anti-entropy for the replicated tables. Members are assigned to 64 buckets by name, and each bucket has a hash over
+ * its members' rows. Once a second, a member sends a random peer a summary of these hashes, in a message of about 40
+ * bytes. If the summaries differ, the two peers compare the bucket hashes, and then the per-member row digests in the
+ * buckets that differ. A push/pull exchange also carries the bucket hashes (512 bytes). Every lost update is thus
+ * detected, and almost nothing is sent when the replicas agree.
  */
 final class TableSync {
     private static final Duration INTERVAL = Duration.ofSeconds(1);
 
     /**
-     * The delay before an extra anti-entropy round after a member joins, when peers may have row updates that this
-     * member missed.
+     * The delay between a member's join and the extra anti-entropy round that it triggers. After a join, peers may have
+     * row updates that this member missed.
      */
     private static final Duration REJOIN_DELAY = Duration.ofMillis(200);
 
@@ -37,9 +37,7 @@ final class TableSync {
      */
     private static final Duration IMMEDIATE_DELAY = Duration.ofMillis(20);
 
-    /**
-     * The maximum number of versions by which a replica may lag and still be expected to catch up through gossip alone.
-     */
+    /** The maximum replica lag, in versions, that gossip alone is expected to make up. */
     private static final long MAX_GOSSIP_LAG = 16;
 
     private final TablePeers peers;
@@ -51,20 +49,20 @@ final class TableSync {
     /** Receives the discrepancies found by anti-entropy, other than missing rows. */
     interface Listener {
         /**
-         * Applies an empty range of row updates, which creates the local replica for a member or generation that only
-         * the peer knew of.
+         * Applies an empty range of row updates. This creates the local replica when a peer reports a previously
+         * unknown member or generation.
          */
         void apply(RowRange range);
 
         /**
-         * Called when a peer reports a generation or version of the local member's rows that the local member never
+         * Called when a peer reports the local member's rows at a generation or version that the local member never
          * wrote.
          */
         void superseded(long generation);
 
         /**
-         * Called when two digests of the rows written by the member {@code owner} have equal versions but different
-         * hashes. {@code fromOwner} is true if that member sent the digest itself.
+         * Called when two digests of {@code owner}'s rows have equal versions but different hashes. {@code fromOwner}
+         * is true if the conflicting digest came from {@code owner} itself.
          */
         void contradicted(String owner, boolean fromOwner);
     }

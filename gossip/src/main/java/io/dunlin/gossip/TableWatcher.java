@@ -12,11 +12,13 @@ public interface TableWatcher {
     void changed(RowChange change);
 
     /**
-     * Called when the removal of a failed member's rows becomes final. The rows were reported as
-     * {@link RowChange.Removed} when the member failed, and any that have not been reported again by now will not
-     * reappear. This happens when the member has rejoined and all its current rows have been reported, when it has
-     * left, or when it has been absent for too long. This is useful for watchers that keep using a member's rows after
-     * it fails. Called on the same thread as {@link #changed}, in event order.
+     * Called when the removal of a failed member's rows becomes final. The rows were already reported as
+     * {@link RowChange.Removed} when the member failed. Any rows that have not been added back by the time of this call
+     * will not reappear.
+     *
+     * <p>The removal becomes final when the member has rejoined and all its current rows have been reported, when it
+     * has left, or when it has been absent for too long. This callback is useful for watchers that keep using a
+     * member's rows after it fails. Called on the same thread as {@link #changed}, in event order.
      */
     default void forgot(String owner) {}
 }

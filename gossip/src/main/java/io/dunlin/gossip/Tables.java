@@ -6,11 +6,12 @@ import java.util.random.RandomGenerator;
 
 /**
  * The eventually consistent tables shared by the members of a cluster. Each member writes its own rows and sees the
- * rows of all members. There is no ordering between the rows of different members and no locking, so tables are
+ * rows of all members. There is no locking, and no ordering between writes by different members, so tables are
  * unsuitable for data that requires consensus.
  *
- * <p>Any holder of the cluster's key is trusted. A member can forge rows in another member's name. The owner detects
- * this as a generation or version that it never had, and repairs it by starting a new generation.
+ * <p>Anyone who holds the cluster's key is trusted, so a member can forge rows in another member's name. The
+ * impersonated member detects the forgery when it sees a generation or version that it never wrote. It then overrides
+ * the forged rows by starting a new generation.
  */
 public final class Tables {
     private final TableLayer layer;

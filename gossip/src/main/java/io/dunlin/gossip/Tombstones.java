@@ -6,8 +6,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The tombstones for the rows that one member has removed, which let a briefly disconnected peer receive the removals
- * incrementally. Tombstones are limited in number and age. A peer that was disconnected for longer fetches all rows
+ * The tombstones for one member's removed rows. They let a briefly disconnected peer receive the removals
+ * incrementally. Tombstones are limited in number and age. A peer that has missed discarded tombstones fetches all rows
  * again, and treats the missing ones as removed.
  */
 final class Tombstones {

@@ -11,12 +11,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends and receives the user messages of the embedding application.
+ * Sends and receives the embedding application's user messages.
  *
- * <p>A broadcast is sent as one packet per member, in batches. memberlist's own queue piggybacks broadcasts on gossip
- * instead, but a member transmits each message only {@link Layer.Membership#retransmitLimit} times. Most of a large
- * cluster would therefore miss the message unless the recipients relayed it, which memberlist applications are not
- * required to do.
+ * <p>A broadcast is sent as one packet per member, in batches. By contrast, memberlist piggybacks broadcasts on gossip,
+ * where a member transmits each message only {@link Layer.Membership#retransmitLimit} times. Most of a large cluster
+ * would then miss the message unless the recipients relayed it, and memberlist applications are not required to relay.
  */
 final class UserMessages implements Layer {
     /**

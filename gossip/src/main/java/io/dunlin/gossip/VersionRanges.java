@@ -7,9 +7,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Computes the ranges of protocol and delegate versions that all alive members support, and checks that every member,
- * even a dead one, uses versions within those ranges. A peer's state is merged only if this check passes for the local
- * and remote member lists combined.
+ * Checks version compatibility before a peer's state is merged. It first computes the protocol and delegate version
+ * ranges that all alive members support. Every member, even a dead one, must then use versions within those ranges. The
+ * check covers the local and remote member lists combined.
  */
 final class VersionRanges {
     private int protocolMin;

@@ -4,8 +4,8 @@ import io.dunlin.gossip.wire.PrintableText;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A sanitized copy of an exception, which is logged in place of the original if the message of the original or of one
- * of its causes contains unprintable characters.
+ * A sanitized copy of an exception. It is logged instead of the original if any message in the cause chain contains
+ * unprintable characters.
  */
 final class PrintableFailure extends Exception {
     private static final long serialVersionUID = 1;

@@ -6,9 +6,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A logger that sanitizes its arguments, used by gossip members and overlay nodes. Many logged values come from other
- * machines or from files, so every value is made {@linkplain PrintableText printable} here, regardless of the embedding
- * application and the logging backend.
+ * A logger that sanitizes its arguments. It is used by gossip members and overlay nodes. Many logged values come from
+ * other machines or from files, so this class makes every value {@linkplain PrintableText printable}, without relying
+ * on the embedding application or the logging backend.
  *
  * <p>Messages use the SLF4J format: {@code {}} is a placeholder for the next value, and the last value may be an
  * exception.

@@ -1,4 +1,4 @@
-/** Logging for members and nodes, which sanitizes text received from other machines before it is logged. */
+/** Logging for gossip members and overlay nodes. Text received from other machines is sanitized before it is logged. */
 @NullMarked
 package io.dunlin.gossip.log;
 

@@ -143,7 +143,8 @@ final class InboundStream extends ChannelInboundHandlerAdapter implements PeerSt
         byte[] answer = receiver.call(peer, message);
         if (answer == null) {
             context.close();
-            // responses are charged to a budget, because a peer that never reads pins this memory until the deadline
+            // Responses are charged to a memory budget, because a peer that never reads would pin the response in
+            // memory until the deadline.
         } else if (!responseBudget.reserve(answer.length)) {
             reject(TransportCounter.STREAMS_REFUSED_NO_MEMORY);
         } else {

@@ -6,9 +6,9 @@ import java.util.Arrays;
 import java.util.function.IntFunction;
 
 /**
- * Accumulates the bytes of a stream until its message is complete. Memory is reserved according to the bytes received,
- * not the declared length, and never exceeds twice what the peer has sent. {@link #release} frees all of it, even after
- * a failure. Confined to the event loop.
+ * Buffers the bytes of a TCP stream until its message is complete. Memory is reserved according to the bytes received
+ * rather than the declared length, and never exceeds twice what the peer has sent. {@link #release} frees all reserved
+ * memory, even after a failure. Confined to the event loop.
  */
 final class MessageCollector {
     /** A hard limit on the message size, in bytes. It is larger than any message length that the framer accepts. */
@@ -50,9 +50,8 @@ final class MessageCollector {
     }
 
     /**
-     * Appends the readable bytes of {@code input}; the caller remains responsible for releasing the buffer. The
-     * beginning of the message is read separately first, because its length prefix, if any, determines how much memory
-     * is needed.
+     * Appends the readable bytes of {@code input}. The caller remains responsible for releasing the buffer. The start
+     * of the message is processed first, because any length prefix determines how much memory is needed.
      */
     Progress add(ByteBuf input) {
         Progress progress = Progress.INCOMPLETE;
@@ -82,7 +81,8 @@ final class MessageCollector {
             return Progress.TOO_LONG;
         }
         if (messageLength > length && !memory.canEverHold(messageLength)) {
-            return Progress.NO_MEMORY; // fail before other streams are evicted for a message that can never fit
+            // Fail early, so that other streams are not evicted for a message that can never fit.
+            return Progress.NO_MEMORY;
         }
         return messageLength >= 0 && messageLength <= length ? Progress.WHOLE : Progress.INCOMPLETE;
     }
@@ -118,7 +118,7 @@ final class MessageCollector {
         return reserved;
     }
 
-    /** Returns the memory that the message is known to need, in bytes. */
+    /** Returns a lower bound on the memory needed for the complete message, in bytes. */
     long needed() {
         return Math.max(reserved, messageLength);
     }

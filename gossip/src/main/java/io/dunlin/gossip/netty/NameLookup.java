@@ -18,15 +18,16 @@ final class NameLookup {
     /**
      * Creates a resolver.
      *
-     * @param own the local address. Addresses of the same family are preferred, because UDP packets must reach them too
+     * @param own the local address. Results in the same address family are preferred, because they must also be
+     *     reachable from the local UDP socket
      */
     NameLookup(InetAddress own) {
         this.preferred = own.getClass();
     }
 
     /**
-     * Resolves {@code name} and runs either {@code found} or {@code failed} on {@code executor}, possibly long after
-     * the caller has timed out.
+     * Resolves {@code name}, and then runs either {@code found} or {@code failed} on {@code executor}. The callback may
+     * run long after the caller has timed out.
      */
     void find(
             InetSocketAddress name,

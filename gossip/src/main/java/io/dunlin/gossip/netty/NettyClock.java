@@ -7,8 +7,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * A clock backed by a Netty event loop, whose thread is the protocol thread. Tasks that are pending or submitted when
- * the loop has shut down never run. Exceptions thrown by tasks are logged by Netty and not propagated.
+ * A clock backed by a Netty event loop, which serves as the protocol thread. Once the loop has shut down, pending and
+ * newly submitted tasks never run. Exceptions thrown by tasks are logged by Netty and not propagated.
  */
 public final class NettyClock implements Clock {
     private static final Timer NEVER = () -> {};

@@ -28,12 +28,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A transport that carries packets over UDP and streams over TCP on one address and port. It runs on a single event
- * loop, whose thread is the protocol thread. Regardless of what peers do, it holds at most
- * {@value #MAX_INBOUND_STREAMS} inbound streams, {@value #MAX_STREAMS_PER_ADDRESS} per IP address, and a small share of the
- * heap ({@link StreamLimits}). No stream outlives its deadline, and every rejection is counted. {@link PeerStreams}
- * decides which streams are evicted.
+ * loop, which serves as the protocol thread.
  *
- * <p>The sockets are bound before they are handed to Netty. This lets {@link #start} bind synchronously although it
+ * <p>Resource use is bounded regardless of what peers do. At most {@value #MAX_INBOUND_STREAMS} inbound streams are
+ * open, and at most {@value #MAX_STREAMS_PER_ADDRESS} per IP address. Streams may use only a small share of the heap
+ * ({@link StreamLimits}). No stream outlives its deadline, and every rejection is counted. {@link PeerStreams} decides
+ * which streams are evicted.
+ *
+ * <p>The sockets are bound before they are handed to Netty. This lets {@link #start} bind synchronously even though it
  * runs on the event loop, where Netty would defer the bind.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // failures are observed when the channel closes, or in the write listener

@@ -13,17 +13,17 @@ import org.jspecify.annotations.Nullable;
  * An attacker could open many streams and never complete them, so a new stream is not rejected merely because a limit
  * has been reached.
  *
- * <p>Usage is totaled per source IP address. A stream may be evicted if its address uses more than twice as much as the
- * requesting address. A stream that has been incomplete for {@value #GRACE_SECONDS} s may be evicted if its address
- * uses at least as much as the requesting address. Legitimate members send their messages promptly. When many connect
- * at once, each uses about the same amount, so they are handled in arrival order.
+ * <p>Usage is totaled per source IP address. A stream may be evicted if its source address uses more than twice as much
+ * as the address that needs the resource. Once a stream has been incomplete for {@value #GRACE_SECONDS} s, equal usage
+ * is enough to evict it. Legitimate members send their messages promptly. When many connect at once, each uses about
+ * the same amount, so they are handled in arrival order.
  *
  * <p>Confined to the event loop.
  */
 final class PeerStreams {
     /**
-     * The time after which a stream with an incomplete message is overdue and can be evicted more easily, in seconds. A
-     * legitimate member sends its message in less time, even over a slow link.
+     * The grace period for receiving a complete message, in seconds. After that, the stream is overdue and can be
+     * evicted more easily. A legitimate member needs less time, even over a slow link.
      */
     static final int GRACE_SECONDS = 2;
 
@@ -35,7 +35,7 @@ final class PeerStreams {
     private final List<Stream> streams = new ArrayList<>(); // oldest first
     private long bytes;
 
-    /** The view of a stream that the eviction policy needs. */
+    /** An inbound stream, as seen by the eviction policy. */
     interface Stream {
         InetAddress peer();
 
@@ -44,7 +44,7 @@ final class PeerStreams {
         /** Returns the memory {@linkplain #reserve reserved} for the stream's message, in bytes. */
         long reservedBytes();
 
-        /** Returns the memory that the complete message is known to need, in bytes. */
+        /** Returns a lower bound on the memory needed for the complete message, in bytes. */
         long requiredBytes();
 
         /**
@@ -138,8 +138,8 @@ final class PeerStreams {
     }
 
     /**
-     * Returns the oldest evictable stream of the IP address with the highest usage, or null if no stream may be evicted
-     * in favor of {@code requester}.
+     * Selects a stream to evict in favor of {@code requester}: the oldest evictable stream from the IP address with the
+     * highest usage. Returns null if no stream may be evicted.
      *
      * @param own the number of bytes or connections that {@code requester} would use
      * @param forMemory true if usage is measured in bytes, false if in connections

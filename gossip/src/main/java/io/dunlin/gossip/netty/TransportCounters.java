@@ -10,7 +10,8 @@ import java.util.Map;
  * The counters of a transport. Written only on the transport's event loop, and readable from any thread. Opaque
  * accesses keep readers from seeing torn values.
  */
-@SuppressWarnings("EnumOrdinal") // constants are only appended, and an array is the fastest map
+// Indexing by ordinal is safe because enum constants are only ever appended, and an array is faster than a map.
+@SuppressWarnings("EnumOrdinal")
 public final class TransportCounters {
     private static final VarHandle CELL = MethodHandles.arrayElementVarHandle(long[].class);
     private static final TransportCounter[] COUNTERS = TransportCounter.values();

@@ -4,10 +4,9 @@ import io.dunlin.gossip.wire.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The latest update of a table row, as replicated between members.
+ * The latest update to a table row, as replicated between members.
  *
- * @param version the sequence number of the update among all row updates by the same member, across all tables,
- *     starting at 1
+ * @param version the update's sequence number. Each writing member has one sequence for all its tables, starting at 1
  * @param value the new value, or null if the row was removed
  */
 public record Entry(

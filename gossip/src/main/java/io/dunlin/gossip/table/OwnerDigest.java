@@ -1,7 +1,7 @@
 package io.dunlin.gossip.table;
 
 /**
- * A digest of the sender's replica of the table rows written by one member (their owner).
+ * A digest of the table rows written by one member (their owner). It describes the sender's replica of those rows.
  *
  * @param version the version up to which the sender has all of the owner's row updates
  * @param hash a hash of the rows as of {@code version}, equal on all members at that version; 0 if the sender is in the

@@ -14,9 +14,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Encodes and decodes {@link TableMessage}s: a four-byte magic number, a type byte, and the fields in declaration
- * order. The magic number distinguishes them from the user messages and push/pull state of other memberlist
- * applications, which start with a type number (Serf), text or MessagePack.
+ * Encodes and decodes {@link TableMessage}s. A message consists of a four-byte magic number, a type byte, and the
+ * fields in declaration order. The magic number distinguishes table messages from other memberlist applications' user
+ * messages and push/pull state. Those start with a type number (Serf), text or MessagePack.
  */
 public final class TableCodec {
     /** The maximum length of a message that is sent or accepted, in bytes. */

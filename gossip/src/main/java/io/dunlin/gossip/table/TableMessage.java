@@ -15,7 +15,7 @@ public sealed interface TableMessage {
     int BUCKETS = Long.SIZE;
 
     /**
-     * A gossiped batch of row updates written by one member. Each member relays the batch when it first receives it.
+     * A gossiped batch of row updates from a single writer. Each member relays the batch the first time it receives it.
      */
     record Update(RowRange range) implements TableMessage {}
 
@@ -35,11 +35,11 @@ public sealed interface TableMessage {
     }
 
     /**
-     * Digests of the sender's replicas, one for each listed member's rows.
+     * A list of row digests, each describing the sender's replica of one member's rows.
      *
-     * @param buckets a bit mask in which bit i means that the list is complete for anti-entropy bucket i, so the
-     *     receiver should respond with any digests of that bucket that are not listed. If 0, the message announces new
-     *     rows, and the receiver should fetch those it is missing
+     * @param buckets a bit mask of anti-entropy buckets. If bit i is set, the list is complete for bucket i, and the
+     *     receiver should respond with any unlisted digests that it has in that bucket. A mask of 0 marks the message
+     *     as an announcement of new rows instead, and the receiver should fetch those it is missing
      */
     record Digests(String sender, long buckets, List<OwnerDigest> digests) implements TableMessage {
         public Digests {
@@ -55,7 +55,7 @@ public sealed interface TableMessage {
     }
 
     /**
-     * The part of a fetch request that asks for the row updates written by one member after a given version.
+     * One item of a fetch request. It asks for one member's row updates after a given version.
      *
      * @param since the version up to which the requester already has that member's row updates
      * @param removalsKnown the version up to which the requester has seen every removal that affects its replica; at

@@ -9,7 +9,7 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.CharsetDecoder;
 import java.util.Arrays;
 
-/** Reads the format of {@link WireWriter} from untrusted input. */
+/** Decodes untrusted input in the format written by {@link WireWriter}. */
 final class WireReader {
     private final byte[] data;
     private final CharsetDecoder utf8 = UTF_8.newDecoder(); // rejects malformed UTF-8
@@ -52,8 +52,8 @@ final class WireReader {
     }
 
     /**
-     * Reads an element count, and checks that this many elements of at least {@code minSize} bytes each fit in the
-     * remaining input.
+     * Reads an element count, and checks that the remaining input can hold that many elements of at least
+     * {@code minSize} bytes each.
      */
     int count(int minSize) throws ProtocolException {
         long count = varint();

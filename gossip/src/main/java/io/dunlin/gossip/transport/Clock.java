@@ -1,9 +1,9 @@
 package io.dunlin.gossip.transport;
 
 /**
- * The time source and the single thread of a cluster member. The protocol runs in tasks of this clock and in callbacks
- * of its {@link Transport}, one at a time. In production the thread is an event loop; in a simulation, both thread and
- * time are simulated.
+ * The time source and single-threaded task scheduler of a cluster member. All protocol code runs on this scheduler's
+ * thread, either as a task or as a {@link Transport} callback. In production the thread is an event loop; in a
+ * simulation, both the thread and time are simulated.
  */
 public interface Clock {
     /** Returns the monotonic time in nanoseconds, from an arbitrary origin. */

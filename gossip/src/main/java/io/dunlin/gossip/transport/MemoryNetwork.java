@@ -18,7 +18,8 @@ public final class MemoryNetwork {
     /**
      * Creates an empty network.
      *
-     * @param passes decides whether packets and streams can currently travel from the first address to the second
+     * @param passes tests whether the second address is currently reachable from the first, for both packets and
+     *     streams
      */
     public MemoryNetwork(BiPredicate<InetAddress, InetAddress> passes) {
         this.passes = passes;

@@ -7,10 +7,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries a member's packets and calls. A packet is unordered, unreliable, and at most the size of a UDP datagram. A
- * call is a reliable stream that carries one request and at most one response. Bytes are passed through unchanged;
- * labels and encryption are applied above the transport. All methods and callbacks run on the protocol thread
- * ({@link Clock}).
+ * The network transport of a gossip member, which carries packets and calls. A packet is unordered, unreliable, and at
+ * most the size of a UDP datagram. A call is a reliable stream that carries one request and at most one response. Bytes
+ * are passed through unchanged; cluster labels and encryption are applied above the transport. All methods and
+ * callbacks run on the protocol thread ({@link Clock}).
  */
 public interface Transport extends AutoCloseable {
     /**
