@@ -3,7 +3,7 @@
  * applications use {@code io.dunlin.swarm}.
  */
 @SuppressWarnings({"module", "requires-automatic"
-}) // The target modules are built later, and MicroRaft is an automatic module.
+}) // The modules named in the qualified exports are built after this one, and MicroRaft is an automatic module.
 module io.dunlin.cluster {
     exports io.dunlin.cluster.bytes to
             io.dunlin.swarm;

@@ -5,8 +5,8 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 
 /**
- * Runs {@code overlay-node} commands against the demo's hosts and prints them as a user would type them. The commands
- * run inside this JVM, because starting a JVM for each would take longer than the commands themselves. {@link #run} is
+ * Runs {@code overlay-node} commands against the demo hosts, and echoes each command line as a user would type it. The
+ * commands run in this JVM, because JVM startup would take longer than the commands themselves. {@link #run} is
  * thread-safe; printing is confined to one thread.
  */
 final class Console {

@@ -13,7 +13,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.stream.Collectors;
 
 /**
- * Runs the demo: creates the hosts, forms a swarm from their nodes, sends traffic through it, and removes everything.
+ * Runs the demo: creates simulated hosts, forms a swarm from their nodes, sends traffic over the overlay network, and
+ * cleans up.
  */
 public final class Demo {
     private final Options options;

@@ -26,7 +26,7 @@ public final class DemoLauncher {
     }
 
     /**
-     * Runs the demo, directly as root and otherwise in a user namespace.
+     * Runs the demo. Root runs it directly; for any other user it is re-executed in a user namespace.
      *
      * @return the exit code
      */

@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * Reports the results of the checks: one line as each finishes, a table at the end, and optionally a JSON file. Not
- * thread-safe.
+ * Reports the results of the demo's checks. Prints one line per completed check and a summary table at the end, and
+ * optionally writes a JSON file. Not thread-safe.
  */
 final class DemoReport {
     private final PrintWriter out;
@@ -64,7 +64,7 @@ final class DemoReport {
         }
     }
 
-    /** Prints a command with the prompt of the host that runs it. */
+    /** Prints a command line, prefixed with a shell prompt that names the host. */
     void command(String host, String text) {
         out.println("  " + host + "$ " + text);
     }
@@ -74,7 +74,7 @@ final class DemoReport {
     }
 
     /**
-     * Adds several results that are printed as one line.
+     * Records a group of results, and prints a single summary line for the group.
      *
      * @param summary the summary for the terminal
      * @param each the individual results for the JSON report

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
 
-/** Downloads a file from one workload's web server to another workload, and verifies its SHA-256 hash. */
+/** Checks an HTTP download between two workloads by verifying the file's SHA-256 hash. */
 final class FetchCheck {
     static final int HTTP_PORT = 8080;
 
@@ -29,13 +29,13 @@ final class FetchCheck {
         return curl ? "" : "curl is not installed; using the JDK's HTTP client instead (apt-get install curl)";
     }
 
-    /** Starts the JDK's web server for {@code directory} in a workload's namespace. */
+    /** Starts the JDK's web server in a workload's network namespace, serving the files in {@code directory}. */
     ServerProcess serve(Topology.Workload at, int port, Path directory, Path errors) throws IOException {
         var command = Jvm.withC1Only(
                 Jvm.module("jdk.httpserver", "-b", "::", "-p", Integer.toString(port), "-d", directory.toString()));
         return ServerProcess.start(
                 programs,
-                "web server of " + at.name(),
+                "web server on " + at.name(),
                 namespaces.inside(at.namespace(), command),
                 "port " + port,
                 errors);

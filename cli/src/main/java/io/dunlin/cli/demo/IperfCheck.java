@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 
-/** Measures throughput with iperf3 for three seconds, if it is installed. */
+/** Runs a three-second iperf3 throughput test. The check is skipped if iperf3 is not installed. */
 final class IperfCheck {
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
     private static final String CHECK = "throughput, one TCP stream";
@@ -31,7 +31,7 @@ final class IperfCheck {
         }
         var serving = ServerProcess.start(
                 programs,
-                "iperf3 server of " + to.name(),
+                "iperf3 server on " + to.name(),
                 namespaces.inside(to.namespace(), List.of("iperf3", "-s", "-1", "--forceflush")),
                 "listening",
                 errors);

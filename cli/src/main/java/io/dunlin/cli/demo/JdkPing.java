@@ -5,9 +5,9 @@ import java.net.InetAddress;
 import java.util.Locale;
 
 /**
- * A replacement for ping(8) that uses the JDK's ICMP echo. It is a separate program so that it can run in a workload's
- * namespace. For each address, it prints the address, the number of replies to three requests, and the minimum
- * round-trip time in milliseconds.
+ * A replacement for ping(8), based on {@code InetAddress.isReachable}. It is a separate program so that it can run in a
+ * workload's network namespace. It sends three ICMP echo requests to each address. It then prints the address, the
+ * reply count and the minimum round-trip time in milliseconds.
  */
 final class JdkPing {
     private static final int REQUESTS = 3;

@@ -23,8 +23,8 @@ final class Jvm {
     }
 
     /**
-     * Restricts a lightly loaded JVM to the C1 compiler. Five nodes and their web servers start at once, and on a
-     * machine with two processors C2 compilation would take half a minute.
+     * Adds the flag that limits JIT compilation to C1, for lightly loaded JVMs. The demo starts five nodes and their
+     * web servers at once, and C2 compilation for all of them would take half a minute on two CPUs.
      */
     static List<String> withC1Only(List<String> java) {
         var command = new ArrayList<>(java);

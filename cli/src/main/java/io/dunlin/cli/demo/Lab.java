@@ -75,8 +75,8 @@ final class Lab implements AutoCloseable {
     }
 
     /**
-     * Shuts down the demo environment in response to a signal, and records that any later failures are caused by the
-     * shutdown.
+     * Shuts down the demo environment in response to a signal. Also sets the {@code stopped} flag, so that later
+     * failures are attributed to the shutdown.
      */
     void stop() throws IOException {
         stopped = true;

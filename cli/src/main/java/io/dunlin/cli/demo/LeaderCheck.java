@@ -15,8 +15,8 @@ import java.util.Locale;
 import java.util.concurrent.Callable;
 
 /**
- * Kills the leader's node under load, and checks that traffic continues, another manager becomes leader, and the killed
- * node rejoins.
+ * Checks Raft leader failover by killing the leader under load. Traffic must continue, another manager must be elected,
+ * and the killed node must rejoin after a restart.
  */
 final class LeaderCheck {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
@@ -92,9 +92,10 @@ final class LeaderCheck {
     }
 
     /**
-     * Waits until one of the given managers has the given status, as reported by the last manager in the list.
+     * Waits until one of the given managers has the given manager status, such as {@code leader}, and returns it. The
+     * status is polled from the last manager in the list.
      *
-     * @throws IOException if none has the status within 30 seconds
+     * @throws IOException if no manager has the status within 30 seconds
      */
     private Workload manager(String status, List<Workload> managers) throws IOException {
         long end = System.nanoTime() + TIMEOUT.toNanos();

@@ -40,7 +40,8 @@ final class LockedDirectory implements AutoCloseable {
     }
 
     /**
-     * Creates and locks the directory {@code name} in {@code parent}, or {@code name.2} and so on if the name is taken.
+     * Creates and locks a directory called {@code name} in {@code parent}. If that name is taken, a numeric suffix is
+     * appended, starting with {@code .2}.
      */
     static LockedDirectory create(Path parent, String name) throws IOException {
         var ownerOnly = PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"));
@@ -70,8 +71,8 @@ final class LockedDirectory implements AutoCloseable {
     }
 
     /**
-     * Returns the unlocked directories in {@code parent} that start with {@code prefix} and are not owned by another
-     * user.
+     * Returns the abandoned subdirectories of {@code parent}. A subdirectory is abandoned if its name starts with
+     * {@code prefix}, it is unlocked, and it is not owned by another user.
      */
     static List<Path> abandoned(Path parent, String prefix) throws IOException {
         var found = new ArrayList<Path>();

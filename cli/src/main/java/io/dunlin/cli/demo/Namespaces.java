@@ -64,7 +64,7 @@ final class Namespaces {
 
     /**
      * Deletes every network namespace with this prefix, after killing any processes still running in it. Also deletes
-     * the resolv.conf that a killed node leaves behind for its workload.
+     * any per-namespace resolv.conf left behind by a killed node.
      */
     void removeAll() throws IOException {
         for (String name : all(prefix + "-")) {

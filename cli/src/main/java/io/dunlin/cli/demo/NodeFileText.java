@@ -2,7 +2,10 @@ package io.dunlin.cli.demo;
 
 import java.nio.file.Path;
 
-/** Generates the configuration file of a node that shares a network with a host outside the swarm. */
+/**
+ * Generates the YAML configuration for a demo worker node. The configured network connects the node to a host outside
+ * the swarm.
+ */
 final class NodeFileText {
     private NodeFileText() {}
 

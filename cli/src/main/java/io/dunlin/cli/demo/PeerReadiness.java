@@ -28,10 +28,10 @@ final class PeerReadiness {
     }
 
     /**
-     * Waits until the node has discovered one endpoint for each of the given number of nodes, and has encryption keys
-     * for all its peers.
+     * Waits until the node has discovered one endpoint per swarm node and has encryption keys for all its peers.
      *
-     * @return the addresses of the endpoints, keyed by endpoint name
+     * @param nodes the number of nodes in the swarm, including this one
+     * @return the endpoint addresses, keyed by endpoint name
      * @throws IOException if this takes longer than a minute; the message reports the progress so far
      */
     Map<String, List<String>> await(int nodes) throws IOException {

@@ -28,7 +28,10 @@ final class PingCheck {
     private static final Pattern JDK_LINE = Pattern.compile("(?m)^(\\S+) (\\d+) ([\\d.]+)$");
 
     private static final String PING_LOOPBACK = "ping -n -q -c20 -i0.01 -w1 127.0.0.1";
-    /** A script that pings the loopback address from each CPU, skipping those that this process may not use. */
+    /**
+     * A shell script that pings the loopback address while pinned to each CPU in turn. CPUs that are unavailable to
+     * this process are skipped.
+     */
     private static final String PING_LOOPBACK_PER_CPU = "for cpu in $(seq 0 $(($(nproc --all) - 1))); do"
             + " taskset -c $cpu true 2>/dev/null || continue; taskset -c $cpu " + PING_LOOPBACK + " || exit; done";
 
@@ -107,9 +110,9 @@ final class PingCheck {
     }
 
     /**
-     * Returns whether the kernel answers 20 loopback echo requests on each CPU. After hours of network tests, a kernel
-     * has been seen to stop answering pings on some or all CPUs (docs/adr/0009). In that case, a failed ping does not
-     * indicate a problem in the overlay.
+     * Returns whether the kernel answers IPv4 pings, by sending 20 echo requests to loopback from each CPU. After hours
+     * of network tests, a kernel has been seen to stop answering pings on some or all CPUs (docs/adr/0009). In that
+     * case, a failed ping does not indicate a problem in the overlay.
      */
     private boolean kernelAnswersIpv4(Topology.Workload workload, DemoReport report) throws IOException {
         if (!ping) {

@@ -13,8 +13,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Runs child processes with timeouts. Closing this object stops all of its child processes that are still running, and
- * prevents new ones from being started, so that no process escapes the cleanup. Thread-safe.
+ * Runs child processes with timeouts. {@link #close} terminates any remaining child processes and prevents new ones
+ * from starting, so none are leaked. Thread-safe.
  */
 final class Programs implements AutoCloseable {
     /** The maximum captured output per stream, in bytes. The rest is discarded. */
@@ -25,7 +25,7 @@ final class Programs implements AutoCloseable {
     private final Set<Process> running = new HashSet<>();
     private boolean closed;
 
-    /** Thrown when a child process cannot be started or is stopped because the demo is shutting down. */
+    /** Thrown when the demo's shutdown terminates a child process or prevents it from starting. */
     static final class StoppedException extends IOException {
         private static final long serialVersionUID = 1;
 
@@ -149,7 +149,10 @@ final class Programs implements AutoCloseable {
         return task;
     }
 
-    /** Returns the captured output. The wait is limited, because a descendant of the program may keep the pipe open. */
+    /**
+     * Returns a child process's captured output. Waits with a timeout, because a descendant process may keep the pipe
+     * open.
+     */
     private static String text(FutureTask<String> captured) throws InterruptedException {
         try {
             return captured.get(GRACE.toMillis(), TimeUnit.MILLISECONDS);

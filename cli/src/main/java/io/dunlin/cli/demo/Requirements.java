@@ -11,7 +11,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Checks the demo's requirements by trying each one, before anything is set up. */
+/** Checks the demo's prerequisites, such as TUN and namespace support, before anything is set up. */
 final class Requirements {
     private static final Path TUN = Path.of("/dev/net/tun");
     private static final Duration TIMEOUT = Duration.ofSeconds(10);

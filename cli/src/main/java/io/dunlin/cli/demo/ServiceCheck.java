@@ -21,8 +21,8 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Sends repeated requests from a workload to a service name. It checks that the backends answer in round-robin order,
- * and that killing a backend's node loses requests only until the failure is detected.
+ * Checks load balancing by sending HTTP requests from a workload to a service name. The backends must respond in
+ * round-robin order. After a backend's node is killed, requests may fail only until the failure is detected.
  */
 final class ServiceCheck {
     static final int HTTP_PORT = 80;
@@ -34,10 +34,13 @@ final class ServiceCheck {
     /** The number of requests to send before the leader's node is killed: one per backend. */
     private static final int REQUESTS_BEFORE_KILL = 3;
 
-    /** The request timeout in seconds while a node is being killed. A slower request counts as lost. */
+    /** The request timeout during the failover check, in seconds. A request that times out counts as lost. */
     private static final String FAILOVER_TIMEOUT = "1";
 
-    /** The normal request timeout in seconds. It allows for a web server's slow first responses on a busy machine. */
+    /**
+     * The default request timeout, in seconds. It is long enough for a web server that is still warming up on a busy
+     * machine.
+     */
     private static final String REQUEST_TIMEOUT = "10";
 
     private static final Duration TIMEOUT = Duration.ofSeconds(30);

@@ -77,7 +77,7 @@ final class SwarmSetup {
         return reachable();
     }
 
-    /** Returns a shell comment that lists the other hosts that run the same command. */
+    /** Returns a shell comment that names the remaining hosts in the group, to show that they run the same command. */
     private static String also(List<Workload> group) {
         return "      # " + group.stream().skip(1).map(Workload::host).collect(Collectors.joining(", ")) + " too";
     }

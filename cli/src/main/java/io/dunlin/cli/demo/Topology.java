@@ -20,10 +20,12 @@ import java.util.stream.IntStream;
  * <p>All workloads but the last are in the encrypted network {@link #BACKEND}, and the last three in the network {@link #OPEN}.
  */
 final class Topology {
-    /** The encrypted network, to which all nodes are attached. */
+    /** The name of the encrypted network, which spans all nodes. */
     static final String BACKEND = "backend";
 
-    /** The unencrypted network that connects the worker nodes with the host that uses only a Linux VXLAN device. */
+    /**
+     * The name of the unencrypted network. It connects the worker nodes to the host that has only a Linux VXLAN device.
+     */
     static final String OPEN = "open";
 
     static final int VNI = 5000;
@@ -114,8 +116,8 @@ final class Topology {
     }
 
     /**
-     * Configures the last host with a Linux VXLAN device and no Dunlin process. The device floods broadcasts to every
-     * VTEP to resolve addresses.
+     * Configures the last host with a Linux VXLAN device instead of a Dunlin node. For address resolution, the device
+     * floods broadcast frames to every VTEP.
      */
     private void kernelVxlan() throws IOException {
         var kernel = kernel();

@@ -11,11 +11,13 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.Function;
 
-/** Runs the demo's traffic checks in sequence, using real programs. */
+/** Runs the demo's traffic checks in sequence, using standard tools such as ping, curl and iperf3. */
 final class Traffic {
     static final int SMALL_MEGABYTES = 20;
 
-    /** The duration, in seconds, of the transfer during which the leader is killed. */
+    /**
+     * The duration of the rate-limited file transfer, in seconds. The leader is killed while this transfer is running.
+     */
     private static final int SLOW_TRANSFER_SECONDS = 6;
 
     private final Lab lab;
@@ -29,9 +31,9 @@ final class Traffic {
     private final Path small;
 
     /**
-     * Prepares the checks.
+     * Prepares the traffic checks.
      *
-     * @param endpoints the endpoints of all nodes' workloads in the encrypted network
+     * @param endpoints the workload endpoints in the encrypted network, one per node
      */
     Traffic(Lab lab, Topology topology, List<Endpoint> endpoints, int megabytes, DemoReport report) throws IOException {
         this.lab = lab;
@@ -85,7 +87,7 @@ final class Traffic {
                 SMALL_MEGABYTES + " MB into a node, IPv6", files.workload(), plain, outside.address6(), small, report);
     }
 
-    /** Checks load balancing and a long transfer while the leader is killed. */
+    /** Checks that load balancing and a long-running file transfer continue when the Raft leader is killed. */
     void balance(LeaderCheck leader, HostNodes nodes) throws IOException {
         report.heading("Load balancing across three web servers while the leader is killed");
         var servers = topology.managers();

@@ -8,8 +8,8 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Lets an unprivileged user run the demo by re-executing it as root in a new user namespace, with its own network,
- * mount and PID namespaces. They all disappear when the last process exits.
+ * Lets an unprivileged user run the demo, by re-executing it as root in a new user namespace. The process also gets its
+ * own network, mount and PID namespaces. The kernel destroys these namespaces when their last process exits.
  */
 final class UserNamespace {
     /**
@@ -22,10 +22,7 @@ final class UserNamespace {
 
     private UserNamespace() {}
 
-    /**
-     * Returns the PID of the original demo process, or empty if the current process is not the one re-executed inside
-     * the user namespace.
-     */
+    /** Returns the PID of the original demo process when called inside the user namespace, and empty otherwise. */
     static Optional<String> outside() {
         return Optional.ofNullable(System.getenv(OUTSIDE));
     }

@@ -103,7 +103,7 @@ final class EventLines implements AutoCloseable {
         }
     }
 
-    /** Prints the queued events, and gives up after a timeout if the output is not being read. */
+    /** Flushes the queued events and stops the printer thread. The wait times out if nothing is reading the output. */
     @Override
     public void close() {
         if (!queue.offer(Optional.empty())) {

@@ -43,7 +43,7 @@ public final class GossipAgent {
     private final CountDownLatch closed = new CountDownLatch(1);
 
     /**
-     * Starts the member and joins its seeds.
+     * Starts the gossip member and joins the cluster through the configured seed addresses.
      *
      * @throws BadInput if the listen address cannot be bound
      */

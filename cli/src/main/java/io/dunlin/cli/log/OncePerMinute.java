@@ -8,7 +8,7 @@ import java.util.logging.Handler;
 import java.util.logging.Level;
 import java.util.logging.LogRecord;
 
-/** A log handler that suppresses repeated events and reports their count once a minute. Thread-safe. */
+/** A log handler that suppresses duplicate messages and logs their repeat count once a minute. Thread-safe. */
 final class OncePerMinute extends Handler {
     private static final Executor DELAYED_EXECUTOR = CompletableFuture.delayedExecutor(
             RepeatedEvents.WINDOW.toMillis(),

@@ -10,7 +10,7 @@ import java.util.logging.Level;
 import java.util.logging.LogRecord;
 
 /**
- * Detects log events that repeat within a minute, and counts them for a summary at the end of that minute. Not
+ * Deduplicates log events over a one-minute window. Repeats are counted and summarized when the window ends. Not
  * thread-safe.
  */
 final class RepeatedEvents {
@@ -66,7 +66,10 @@ final class RepeatedEvents {
         return recent.values().stream().anyMatch(occurrences -> occurrences.repeats > 0);
     }
 
-    /** Expires the events first seen at least a minute ago, and returns a summary for each one that was repeated. */
+    /**
+     * Expires the log events that were first seen at least a minute ago. Returns a summary record for each expired
+     * event that had repeats.
+     */
     List<LogRecord> due(Instant now) {
         return expire(now.minus(WINDOW), now);
     }

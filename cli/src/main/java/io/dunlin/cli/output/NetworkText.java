@@ -10,7 +10,7 @@ import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Formats networks, their endpoints, their address pools and their encryption keys. */
+/** Formats networks, endpoints, address pools and key rotation status for terminal output. */
 public final class NetworkText {
     private NetworkText() {}
 
@@ -40,7 +40,10 @@ public final class NetworkText {
                 .collect(Collectors.joining(","));
     }
 
-    /** Returns the network's row, followed by the endpoints of all nodes if a manager has supplied them. */
+    /**
+     * Returns the lines that {@code network inspect} prints: the network's table row and, if the reply came from a
+     * manager, its endpoints on all nodes.
+     */
     public static List<String> details(NetworksReply.Network network) {
         var lines = new ArrayList<>(table(new NetworksReply(List.of(network))));
         NetworksReply.SwarmDetails swarm = network.swarm();
@@ -96,7 +99,7 @@ public final class NetworkText {
 
     public static String keys(KeysReply keys) {
         return (keys.epoch() == 0 ? "none yet" : "epoch " + keys.epoch() + ", next due " + keys.due())
-                + ", nodes to send to " + keys.peers()
+                + ", peers with keys " + keys.peers()
                 + (keys.waitingFor().isEmpty() ? "" : ", waiting for " + String.join(", ", keys.waitingFor()));
     }
 }

@@ -10,7 +10,7 @@ import java.util.Objects;
 public final class SwarmText {
     private SwarmText() {}
 
-    /** Returns the nodes in the columns of {@code docker node ls}. */
+    /** Formats the nodes as a table with the column layout of {@code docker node ls}. */
     public static List<String> nodes(NodesReply reply) {
         var table = new Table("ID", "HOSTNAME", "STATUS", "AVAILABILITY", "MANAGER STATUS");
         for (NodesReply.Node node : reply.nodes()) {

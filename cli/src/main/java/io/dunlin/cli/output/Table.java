@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Rows of text under headings. Each column is as wide as its widest value. */
+/** A plain-text table with a header row. Each column is as wide as its widest value. */
 public final class Table {
     private static final String GAP = "   ";
 

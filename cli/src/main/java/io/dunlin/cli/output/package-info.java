@@ -1,4 +1,7 @@
-/** Formats the replies of the control API as text. Scripts parse the output of the {@code ls} commands, so its form must not change. */
+/**
+ * Formats control API replies as text. Scripts parse the output of the {@code ls} commands, so its format must not
+ * change.
+ */
 @NullMarked
 package io.dunlin.cli.output;
 

@@ -14,8 +14,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Strictly decodes the output of {@link ByteWriter}. Every method throws {@link MalformedBytesException} for input that a writer
- * cannot have produced.
+ * A strict decoder for the output of {@link ByteWriter}. Every method throws {@link MalformedBytesException} if the
+ * input is not a valid encoding.
  */
 public final class ByteReader {
     private final ByteBuffer bytes;
@@ -26,8 +26,8 @@ public final class ByteReader {
 
     private void require(int more) {
         if (more < 0 || bytes.remaining() < more) {
-            throw new MalformedBytesException("truncated input: it ends at byte " + bytes.limit() + ", but "
-                    + Integer.toUnsignedString(more) + " bytes are needed at byte " + bytes.position());
+            throw new MalformedBytesException("truncated input: expected " + Integer.toUnsignedString(more)
+                    + " bytes at offset " + bytes.position() + ", but the input length is " + bytes.limit());
         }
     }
 
@@ -93,7 +93,7 @@ public final class ByteReader {
     }
 
     /**
-     * Constructs a value, and converts an {@link IllegalArgumentException} from its constructor to
+     * Calls a factory for a decoded value, and rethrows any {@link IllegalArgumentException} as a
      * {@link MalformedBytesException}.
      */
     public static <T> T valid(Supplier<T> value) {

@@ -31,7 +31,10 @@ public final class ByteWriter {
         return this;
     }
 
-    /** Writes an enum constant as its ordinal, so new constants must be appended. */
+    /**
+     * Writes an enum constant as its ordinal. To keep the encoding stable, add new constants only at the end of the
+     * enum.
+     */
     @SuppressWarnings("EnumOrdinal") // Tests pin the ordinals of each enum.
     public ByteWriter constant(Enum<?> constant) {
         bytes.write(constant.ordinal());

@@ -1,4 +1,4 @@
-/** The binary encoding of everything that managers store or send. */
+/** The binary encoding for all data that swarm managers persist or send over the network. */
 @NullMarked
 package io.dunlin.cluster.bytes;
 

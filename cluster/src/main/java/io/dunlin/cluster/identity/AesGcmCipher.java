@@ -43,8 +43,8 @@ public final class AesGcmCipher {
     }
 
     /**
-     * Encrypts bytes. The label is authenticated as associated data, so that one ciphertext cannot be substituted for
-     * another.
+     * Encrypts the plaintext. The label is used as additional authenticated data (AAD), so a ciphertext cannot be
+     * substituted for one with a different label.
      */
     public String encrypt(String label, byte[] plain, SecureRandom random) throws GeneralSecurityException {
         var nonce = new byte[NONCE_BYTES];

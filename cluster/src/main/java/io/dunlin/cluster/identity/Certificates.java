@@ -59,8 +59,8 @@ public final class Certificates {
     }
 
     /**
-     * Returns whether {@code endorsement} is a certificate that the given root CA issued for the same subject and
-     * public key as the presented certificate.
+     * Returns whether {@code endorsement} certifies the same identity as the presented certificate. It must be signed
+     * by the given root CA, and have the same subject and public key.
      */
     public static boolean endorses(byte[] endorsement, X509Certificate presented, X509Certificate root) {
         try {

@@ -83,7 +83,10 @@ public final class Credentials {
         return new Credentials(content.keys().getFirst(), all.getFirst(), all.subList(1, all.size()));
     }
 
-    /** Encodes the credentials including the private key, for a file that only the node can read. */
+    /**
+     * Encodes the credentials in PEM format. The result includes the private key, so it must be stored in a file that
+     * only this node can read.
+     */
     public String toPem() throws GeneralSecurityException {
         var text = new StringBuilder(Pem.of(key)).append(Pem.of(certificate));
         for (X509Certificate root : roots) {

@@ -4,7 +4,7 @@ import java.math.BigInteger;
 import java.util.random.RandomGenerator;
 
 /**
- * Generates the IDs of swarms, nodes, networks and services in Docker's format: 128 random bits as 25 base-36 digits.
+ * Generates swarm, node, network and service IDs. As in Docker, an ID is 128 random bits encoded as 25 base-36 digits.
  */
 public final class Identifiers {
     private static final int BYTES = 16;

@@ -15,7 +15,7 @@ import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.bouncycastle.pkcs.jcajce.JcaPKCS10CertificationRequestBuilder;
 
-/** Generates the key pairs of nodes and root CAs: ECDSA on the curve P-256. */
+/** Generates ECDSA P-256 key pairs for nodes and root CAs. */
 public final class Keys {
     static final String SIGNATURE = "SHA256withECDSA";
 
@@ -29,11 +29,11 @@ public final class Keys {
     }
 
     /**
-     * Checks that a private key matches a certificate. A file with a flipped bit may still parse, and every handshake
-     * would then fail without a clear reason.
+     * Checks that a private key matches a certificate. A corrupt key file may still parse, and every TLS handshake
+     * would then fail with an obscure error.
      */
     static void requirePair(PrivateKey key, X509Certificate certificate) throws IOException {
-        String mismatch = "the key does not belong to the certificate";
+        String mismatch = "the private key does not match the certificate";
         try {
             byte[] message = certificate.getEncoded();
             var signature = Signature.getInstance(SIGNATURE);

@@ -35,7 +35,7 @@ final class Pem {
         try {
             return encode(new PemObject(CERTIFICATE, certificate.getEncoded()));
         } catch (CertificateEncodingException e) {
-            throw new IllegalStateException("cannot encode a certificate that was parsed from its encoding", e);
+            throw new IllegalStateException("cannot re-encode a parsed certificate", e);
         }
     }
 

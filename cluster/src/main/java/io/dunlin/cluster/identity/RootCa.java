@@ -35,7 +35,7 @@ import org.bouncycastle.pkcs.jcajce.JcaPKCS10CertificationRequest;
 
 /**
  * The swarm's root CA. It issues node certificates, and the join tokens are derived from its private key. Only managers
- * hold that key, and it never enters the Raft log.
+ * hold that key, and it is never written to the Raft log.
  */
 public final class RootCa {
     /** How far certificates are backdated, so that a new certificate is valid on a host whose clock is behind. */
@@ -49,10 +49,16 @@ public final class RootCa {
     private static final int SERIAL_BITS = 127; // RFC 5280 section 4.1.2.2: positive, and at most 20 bytes
     private static final int SECRET_BYTES = 16;
 
-    /** The key derivation label for the key that encrypts the next root CA's private key during a CA rotation. */
+    /**
+     * The key derivation label for the key-wrapping key. During a CA rotation, the derived key encrypts the next root
+     * CA's private key.
+     */
     private static final String NEXT_KEY_LABEL = "key of the next root";
 
-    /** The number of gossip keys in use: nodes keep using the previous key until they receive the new one. */
+    /**
+     * The number of gossip keys that are valid at the same time. The previous key stays valid, because nodes use it
+     * until they receive the new one.
+     */
     private static final int GOSSIP_KEYS = 2;
 
     private final PrivateKey key;
@@ -127,7 +133,7 @@ public final class RootCa {
 
     // ------------------------------------------------------------------ rotation
 
-    /** Returns the root CA that replaces this one, during a rotation. */
+    /** Returns the next root CA during a CA rotation, and empty otherwise. */
     public Optional<RootCa> successor() {
         return successor;
     }
@@ -183,8 +189,8 @@ public final class RootCa {
     }
 
     /**
-     * Returns the ID of the node that joins with this certificate signing request. The ID is the digest of the public
-     * key, so a retried join yields the same node ID.
+     * Derives a joining node's ID from its certificate signing request. The ID is the digest of the public key, so a
+     * retried join yields the same node ID.
      */
     public static String node(byte[] request) throws IOException, GeneralSecurityException {
         return node(keyOf(request));

@@ -22,8 +22,9 @@ import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
  * Configures TLS 1.3 (RFC 8446) for a swarm. The client verifies the server during the handshake. The server accepts
- * any client certificate, or none, and validates it afterwards with {@link Certificates#check}. That lets it explain a
- * rejection, and lets a node without a certificate request one.
+ * any client certificate, or none, and validates it afterwards with {@link Certificates#check}. Deferred validation
+ * lets the server tell a client why it was rejected. It also lets a joining node connect to request its first
+ * certificate.
  */
 public final class Tls {
     private static final char[] IN_MEMORY = "memory".toCharArray();
@@ -69,7 +70,10 @@ public final class Tls {
         }));
     }
 
-    /** Requires a manager's certificate. Otherwise a worker could pose as a manager and collect tokens and requests. */
+    /**
+     * Verifies that the server presented a manager certificate. Without this check, a worker could impersonate a
+     * manager and capture join tokens and requests.
+     */
     private static void requireManager(X509Certificate presented, List<X509Certificate> roots, Clock clock)
             throws IOException {
         Subject subject = Certificates.check(presented, roots, false, clock.instant());

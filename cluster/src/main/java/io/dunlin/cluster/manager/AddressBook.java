@@ -10,9 +10,11 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The manager addresses known to a node. They are not part of the replicated state, because a manager whose address has
- * changed must be reachable before it can take part in committing a change. Each manager announces its own address, and
- * its latest announcement wins. Thread-safe.
+ * The manager addresses known to a node. Each manager announces its own address, and its latest announcement wins.
+ * Thread-safe.
+ *
+ * <p>The addresses are not replicated through Raft. A manager whose address has changed must be reachable before it can
+ * help commit anything, including its new address.
  */
 public final class AddressBook {
     /** The maximum number of manager addresses. No real swarm reaches this limit, even counting former managers. */
@@ -46,15 +48,19 @@ public final class AddressBook {
     }
 
     /**
-     * Records the address at which this node has reached another manager. The timestamp is left unchanged, so the
-     * correction does not propagate to other nodes, and that manager's next announcement replaces it.
+     * Overrides a manager's address locally, after this node has reached the manager at the given address. The entry
+     * keeps its timestamp, so the override does not propagate to other nodes, and the manager's next announcement
+     * replaces it.
      */
     synchronized void correct(String node, String host, int port) {
         Entry before = entries.get(node);
         entries.put(node, new Entry(host, port, before == null ? 0 : before.since));
     }
 
-    /** Merges the newer entries of another node's address book, encoded by {@link #toBytes}. */
+    /**
+     * Merges another node's address book, as encoded by {@link #toBytes}, into this one. For each manager, the newer
+     * entry wins.
+     */
     synchronized void merge(ByteReader received) {
         received.list(in -> {
             String node = in.string();

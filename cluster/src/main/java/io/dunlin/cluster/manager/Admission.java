@@ -18,7 +18,7 @@ final class Admission {
 
     /** The additional data that is sent only to a node with the manager role. */
     static final class ManagerData {
-        /** The root CA including its private key, in PEM format, which the manager stores. */
+        /** The root CA certificate and private key, in PEM format, for the new manager to store. */
         final String root;
 
         final RaftIdentity identity;

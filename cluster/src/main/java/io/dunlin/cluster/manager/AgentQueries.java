@@ -97,7 +97,7 @@ record AgentQueries(
         }
     }
 
-    /** Delivers a query with the node's next assignments, if the node is polling this manager. */
+    /** Piggybacks a query on the node's long-poll response, if the node is polling this manager. */
     void deliver(String node, byte[] query) throws IOException {
         var _ = consensus.readNow(_ -> watches.deliver(node, query));
     }

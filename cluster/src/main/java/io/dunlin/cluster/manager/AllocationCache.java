@@ -22,8 +22,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Caches the {@link NetworkAllocations} derived from the cluster state, so that they are computed at most once per
- * network and state change, no matter how many nodes watch the network. Not thread-safe: confined to the thread that
+ * Caches the {@link NetworkAllocations} derived from the cluster state. Each network's allocations are computed at most
+ * once per state change, regardless of how many nodes watch the network. Not thread-safe: confined to the thread that
  * owns the cluster state.
  */
 final class AllocationCache {
@@ -58,8 +58,9 @@ final class AllocationCache {
     private record Cached(long epoch, Source source, NetworkAllocations allocations) {}
 
     /**
-     * Returns the address allocations of the networks in a node's view. Returns empty while the swarm has a manager of
-     * an earlier version, because a node that polls that manager would miss updates and reject valid endpoints.
+     * Returns the address allocations for each network that is visible to a node. Returns empty while any manager runs
+     * a version that does not publish allocations. A node polling such a manager would miss allocation updates and
+     * reject valid endpoints.
      */
     Optional<List<NetworkAllocations>> of(ClusterState state, NodeView view) {
         advanceTo(state);

@@ -70,17 +70,17 @@ public final class Assignments {
     }
 
     /**
-     * Returns a content digest, from which a manager can tell whether the node is up to date and which parts it is
-     * missing.
+     * Returns a digest of these assignments. A manager uses the digest to determine whether a node is up to date, and
+     * which parts the node is missing.
      */
     byte[] digest() {
         return digest(view, allocations);
     }
 
     /**
-     * Returns the digest of the node's view, followed by the digests of the allocation shards. To a manager of version
-     * 0.2.0 this longer digest never matches, so that manager responds immediately without allocations. This prevents a
-     * node from keeping stale allocations that no manager updates.
+     * Returns the digest of the node's view, followed by the digests of the allocation shards. A version 0.2.0 manager
+     * expects only the view digest, so it sees a mismatch and responds immediately, without allocations. The node then
+     * discards its allocations, which would otherwise go stale.
      */
     static byte[] digest(NodeView view, Optional<List<NetworkAllocations>> allocations) {
         var out = new ByteWriter().bytes(view.digest());

@@ -19,12 +19,12 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Authorizes each RPC on one connection by checking that the caller has the role that the RPC requires. A connection
- * can outlive demotions, removals and root CA rotations, so only the certificate's signature check is cached.
+ * Authorizes each RPC on one connection by checking the caller's role. A connection can outlive demotions, removals and
+ * root CA rotations, so only the certificate's signature check is cached. Not thread-safe.
  *
- * <p>A {@link RejectedException} exception is a permanent error for the caller. Any other {@link IOException} closes the
- * connection, so that the caller retries or fails over to another manager; it is thrown whenever this manager's state
- * may be stale. Not thread-safe.
+ * <p>A {@link RejectedException} is a permanent error for the caller. Any other {@link IOException} closes the
+ * connection, so that the caller retries or fails over to another manager. Such a retryable error is thrown whenever
+ * this manager's state may be stale.
  */
 final class Authorizer {
     private final ClusterStore store;
@@ -134,9 +134,9 @@ final class Authorizer {
     }
 
     /**
-     * Returns whether the caller's public key can be accepted without reading the cluster state. A manager that
-     * restarts during a CA rotation learns of the rotation from its stored root CA, before it has replayed its Raft
-     * log.
+     * Returns whether the caller's public key can be accepted without reading the cluster state. Key checks are
+     * enforced from the first CA rotation on. After a restart, the Raft log may not have been replayed yet, so the
+     * stored root CA is also checked for a rotation in progress.
      */
     private boolean hasOwnKey(Verified caller) {
         NodeKeys keys = roots.nodeKeys();

@@ -19,8 +19,8 @@ import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 
 /**
- * A backup of a swarm: the root CA with its private key, and the cluster state. Anyone who has it can admit nodes. This
- * class is not a record, because a record's {@code toString} would reveal the key.
+ * A swarm backup, which contains the cluster state and the root CA with its private key. Anyone with the backup can add
+ * nodes to the swarm. This class is not a record, because a record's {@code toString} would reveal the key.
  * <pre>
  * "dunlin swarm" │ version │ root CA (PEM) │ Raft log index │ state │ SHA-256 of the preceding bytes (since version 2)
  * </pre>
@@ -32,8 +32,8 @@ public final class Backup {
     private static final int MAX_ROOT_BYTES = 64 << 10;
 
     /**
-     * The approximate number of copies of the state in memory during a restore: as read, as parsed, and as encoded for
-     * the snapshot.
+     * The approximate heap needed for a restore, as a multiple of the encoded cluster state's size. The raw bytes, the
+     * parsed state and the encoded Raft snapshot are all in memory at once.
      */
     private static final int COPIES_OF_STATE = 6;
 
@@ -88,7 +88,7 @@ public final class Backup {
     }
 
     /**
-     * Reads a backup file. A file that is not a backup is rejected by its header, without reading the rest.
+     * Reads a backup file. The header is validated first, so an unrelated file is rejected without being read in full.
      *
      * @throws IOException if the file is not a backup, is corrupt, or was written by a later version
      */
@@ -117,14 +117,14 @@ public final class Backup {
             int checksumBytes = version == VERSION ? digest.getDigestLength() : 0;
             int rootBytes = in.readInt();
             if (rootBytes < 0 || rootBytes > MAX_ROOT_BYTES) {
-                throw corrupt("its root CA claims to have " + rootBytes + " bytes");
+                throw corrupt("invalid root CA length of " + rootBytes + " bytes");
             }
             String root = new String(readFully(in, rootBytes), StandardCharsets.UTF_8);
             long index = in.readLong();
             int stateBytes = in.readInt();
             long header = MAGIC.length + 3L * Integer.BYTES + rootBytes + Long.BYTES;
             if (stateBytes < 0 || header + stateBytes + checksumBytes != size) {
-                throw corrupt("it has " + size + " bytes, and should have " + (header + stateBytes + checksumBytes));
+                throw corrupt("it has " + size + " bytes, expected " + (header + stateBytes + checksumBytes));
             }
             requireHeapFor(stateBytes);
             byte[] state = readFully(in, stateBytes);
@@ -133,7 +133,7 @@ public final class Backup {
             }
             return new Backup(root, index, state);
         } catch (EOFException e) {
-            throw corrupt("it ends after " + size + " bytes");
+            throw corrupt("it is truncated after " + size + " bytes");
         }
     }
 

@@ -4,9 +4,9 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Detects two running processes with the same node identity, for example because a disk was cloned. Polls from two
- * clones alternate, whereas after a restart the old process never polls again. Not thread-safe: confined to the
- * manager's thread.
+ * Detects two running processes with the same node identity, for example because a disk was cloned. A clone shows up as
+ * two processes that take turns polling for assignments. A restart looks different, because the old process never polls
+ * again. Not thread-safe: confined to the manager's thread.
  */
 final class CloneDetector {
     /**

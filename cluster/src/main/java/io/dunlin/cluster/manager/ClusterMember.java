@@ -79,14 +79,20 @@ public interface ClusterMember {
     /** Returns whether the swarm has removed this node, which is permanent. */
     boolean isRemoved();
 
-    /** Returns why this node has no contact with the managers or cannot run its own manager; empty if it is healthy. */
+    /**
+     * Returns an error message if this node cannot reach the managers or cannot run its local manager. Returns an empty
+     * string if the node is healthy.
+     */
     String problem();
 
-    /** Returns this node's manager; empty if the node is a worker or its manager has not started yet. */
+    /**
+     * Returns the manager running on this node. Returns empty if the node is a worker or the manager has not started
+     * yet.
+     */
     Optional<? extends ClusterStore> manager();
 
     /**
-     * Returns this node's manager, after waiting for it to apply its stored Raft log.
+     * Returns the manager running on this node, after waiting for it to replay its Raft log.
      *
      * @throws RejectedException if this node is not a manager
      */
@@ -98,7 +104,7 @@ public interface ClusterMember {
                     + managers().stream()
                             .map(each -> each.getHostString() + ":" + each.getPort())
                             .toList()
-                    + ", or promote this node there");
+                    + ", or promote this node from one of them");
         }
         local.get().catchUp();
         return local.get();

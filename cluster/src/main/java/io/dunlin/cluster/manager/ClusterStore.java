@@ -10,7 +10,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 
-/** One manager's access to the replicated cluster state: local reads, and changes through Raft. Thread-safe. */
+/**
+ * A manager's interface to the replicated cluster state. Reads are served from the local replica, and writes go through
+ * Raft. Thread-safe.
+ */
 public interface ClusterStore {
     /** Reads this manager's replica, which may lag behind the leader's. */
     <T> T read(Function<ClusterState, T> query) throws IOException;
@@ -21,13 +24,16 @@ public interface ClusterStore {
      */
     void catchUp() throws IOException;
 
-    /** Waits until a committed change is visible in this manager's replica, which may lag behind the leader's. */
+    /**
+     * Repeats a query against the local replica until it returns a value. Use this to read back a committed change,
+     * because the replica may lag behind the leader.
+     */
     <T> T find(Function<ClusterState, Optional<T>> query) throws IOException;
 
     /**
      * Commits a command through Raft and returns its outcome.
      *
-     * @throws io.dunlin.cluster.rpc.Refused if there is no quorum
+     * @throws io.dunlin.cluster.rpc.RejectedException if there is no quorum
      */
     Outcome change(Command command) throws IOException;
 
@@ -62,6 +68,8 @@ public interface ClusterStore {
     /** Returns the node IDs of the managers that this manager cannot reach. */
     Collection<String> unreachableManagers();
 
-    /** Encrypts the content of a secret for a {@link io.dunlin.cluster.state.SecretEntry} of this name. */
+    /**
+     * Encrypts a secret's content for storage in the {@link io.dunlin.cluster.state.SecretEntry} with the given name.
+     */
     String encryptSecret(String name, byte[] secret) throws IOException;
 }

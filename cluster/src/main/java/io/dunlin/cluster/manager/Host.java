@@ -11,11 +11,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * The clocks, sleep function and source of randomness of a swarm node, which tests can replace.
+ * The clocks, sleep function and random number generator that a swarm node uses. Tests can substitute their own.
  *
  * @param clock the wall clock, which may jump
  * @param nanoClock a monotonic clock, in nanoseconds
- * @param pause the function that sleeps
+ * @param pause the sleep function
  */
 public record Host(Clock clock, LongSupplier nanoClock, Sleeper pause, SecureRandom random) {
     /** Blocks the calling thread for a duration. */

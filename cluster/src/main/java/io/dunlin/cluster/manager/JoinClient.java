@@ -30,8 +30,8 @@ public final class JoinClient {
      * was lost.
      *
      * @param manager the address of any manager
-     * @throws io.dunlin.cluster.rpc.Refused if the token is invalid
-     * @throws io.dunlin.cluster.identity.Untrusted if the peer does not belong to the token's swarm
+     * @throws io.dunlin.cluster.rpc.RejectedException if the token is invalid
+     * @throws io.dunlin.cluster.identity.UntrustedPeerException if the peer does not belong to the token's swarm
      */
     public static Member join(JoinToken token, InetSocketAddress manager, String name, KeyPair keys, Clock clock)
             throws IOException {

@@ -6,9 +6,11 @@ import io.dunlin.cluster.state.NodeKeys;
 import java.io.IOException;
 
 /**
- * Records node public keys in the cluster state's {@link NodeKeys} when the key cannot be verified from the node ID.
- * Keys are recorded as early as possible, because a node that is offline during the first root CA rotation can later be
- * authenticated only by its recorded key.
+ * Binds public keys to node IDs in the cluster state's {@link NodeKeys}. A binding is needed when the key cannot be
+ * verified from the node ID alone.
+ *
+ * <p>Keys are bound as early as possible. If a node is offline during the first root CA rotation, only its recorded key
+ * can authenticate it afterwards.
  */
 record KeyBinder(ClusterStore store) {
     /**
@@ -28,8 +30,8 @@ record KeyBinder(ClusterStore store) {
     }
 
     /**
-     * Returns whether the node's public key must be recorded. A node of an earlier version is trusted on first use, so
-     * even its original key is recorded.
+     * Returns whether the node's public key must be recorded. Nodes that run an earlier version are authenticated by
+     * trust on first use (TOFU), so even their original key is recorded.
      */
     private static boolean isNeeded(ClusterState state, String node, String key) {
         return !state.nodeKeys().isRecorded(node, key)

@@ -6,8 +6,8 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 
 /**
- * Stores the Raft ID under which this node last voted, outside the manager's data directory. Without this file, a
- * manager that has lost its data directory would look newly promoted, and would vote again with an empty log.
+ * Persists the Raft ID that this node last voted with. The file is kept outside the manager's data directory. Without
+ * it, a manager that has lost its data directory would look newly promoted, and would vote again with an empty log.
  *
  * @param directory the worker's data directory
  */

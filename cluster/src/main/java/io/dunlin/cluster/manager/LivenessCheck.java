@@ -32,8 +32,8 @@ record LivenessCheck(
     private static final Duration RPC_TIMEOUT = Duration.ofSeconds(1);
 
     /**
-     * The maximum age of the previous probe, in nanoseconds, for which polls received since that probe still prove
-     * liveness. A node with a slow disk may poll only between two probes.
+     * How long a probe's poll count remains usable as the baseline for the next probe, in nanoseconds. Using the
+     * earlier baseline counts polls that arrive between two probes, as they may from a node with a slow disk.
      */
     private static final long RECENT_NANOS = Duration.ofSeconds(1).toNanos();
 
@@ -44,7 +44,7 @@ record LivenessCheck(
         this(consensus, watches, book, rpc, host, new ConcurrentHashMap<>());
     }
 
-    /** Returns the given nodes that send a long-poll request to this manager during the probe window. */
+    /** Probes the given nodes, and returns those that poll this manager within the probe window. */
     Set<String> probeLocally(Collection<String> nodes) throws IOException {
         Map<String, Long> before = consensus.readNow(_ -> {
             Map<String, Long> polls = watches.pollCounts(nodes);
@@ -66,8 +66,8 @@ record LivenessCheck(
     }
 
     /**
-     * Returns the given nodes that send a long-poll request to any manager during the probe window. Managers that do
-     * not respond are ignored.
+     * Probes the given nodes from all managers, and returns those that poll any manager within the probe window.
+     * Unresponsive managers are ignored.
      */
     Set<String> probeAll(String self, Set<String> nodes) throws IOException {
         Set<String> alive = ConcurrentHashMap.newKeySet();

@@ -44,8 +44,8 @@ import java.util.stream.Stream;
 /** A swarm manager: it replicates the cluster state with Raft, admits nodes, and serves their RPCs. */
 public final class Manager implements ClusterStore, Closeable {
     /**
-     * The speed of MicroRaft's clock relative to real time. MicroRaft's timeouts have a granularity of one second, and
-     * it detects a failed leader after two seconds. At double speed, that takes one real second.
+     * The speedup factor for MicroRaft's clock. MicroRaft's timeouts have one-second granularity, and it takes two
+     * seconds to detect a failed leader. Running its clock at double speed reduces that to one second of real time.
      */
     private static final int CLOCK_SPEED = 2;
 
@@ -147,7 +147,7 @@ public final class Manager implements ClusterStore, Closeable {
         this.rotation = new RootRotation(components, rpc, host);
     }
 
-    /** Announces the host's new address, and closes the connections from its old address. */
+    /** Announces this manager's new address, and closes connections that were opened from the old address. */
     void updateAddress(String host) throws IOException {
         setup.book().put(node(), host, address().getPort(), setup.host().clock().millis());
         rpc.reset();
@@ -158,7 +158,7 @@ public final class Manager implements ClusterStore, Closeable {
      *
      * @param pools the address pools from which networks get their subnets
      * @param dataPathPort the default UDP port of the nodes' data path
-     * @throws Rejected if the pools are invalid
+     * @throws RejectedException if the pools are invalid
      */
     public static Manager init(Setup setup, IpamConfig pools, int dataPathPort) throws IOException {
         try {
@@ -188,8 +188,8 @@ public final class Manager implements ClusterStore, Closeable {
     }
 
     /**
-     * Restores a swarm from a backup, with this node as its only manager. The former managers become workers if they
-     * return.
+     * Restores a swarm from a backup, with this node as its only manager. Former managers become workers if they
+     * reconnect.
      */
     static Manager restore(Setup setup, Backup backup) throws IOException {
         try {
@@ -207,9 +207,9 @@ public final class Manager implements ClusterStore, Closeable {
             X509Certificate certificate = root.sign(request, subject, now, RootCa.DEFAULT_NODE_VALIDITY, host.random());
             RaftIdentity raftIdentity;
             try (var files = new DiskFiles(setup.directory())) {
-                // Nodes ignore a manager whose log index is lower than their own, and their index may have advanced
-                // beyond the backup's, perhaps through earlier restores. Use the current time in microseconds as the
-                // index: no log grows by one entry per microsecond, so it exceeds every existing index.
+                // Nodes ignore a manager whose Raft log index is lower than the last index they saw. That index may be
+                // higher than the backup's, for example after an earlier restore. The current time in microseconds
+                // exceeds every existing index, because no log grows by one entry per microsecond.
                 long index = Math.max(backup.index(), TimeUnit.MILLISECONDS.toMicros(now.toEpochMilli()));
                 raftIdentity = ForceNewCluster.bootstrap(files, state, self, index);
             }
@@ -305,7 +305,8 @@ public final class Manager implements ClusterStore, Closeable {
     }
 
     /**
-     * Returns why this manager is stopped, or its most recent internal error; empty if it is healthy. Does not block.
+     * Returns the reason that this manager is stopped, or else its most recent internal error. Returns an empty string
+     * if the manager is healthy. Does not block.
      */
     public String problem() {
         return proposer.stopped()

@@ -4,16 +4,16 @@ import io.dunlin.cluster.rpc.RejectedException;
 import java.time.Duration;
 
 /**
- * Tracks whether a node is in contact with its managers and, if it is not, the reason. One thread updates this object;
- * any thread may read it.
+ * Tracks a node's connectivity to the managers, and the reason for any outage. One thread updates this object; any
+ * thread may read it.
  */
 final class ManagerContact {
     /** Outages shorter than this are not reported, so that a leader election or a manager restart raises no error. */
     static final Duration GRACE = Duration.ofSeconds(5);
 
     /**
-     * The suffix of the error message that managers send to a node that has a valid certificate but is missing from the
-     * cluster state. Released versions send and match this string, so it must not change.
+     * The suffix of the "unknown node" error message. Managers send this error when a node has a valid certificate but
+     * is missing from the cluster state. Released versions send and match this string, so it must not change.
      */
     private static final String UNKNOWN = " is no part of this swarm";
 
@@ -51,7 +51,7 @@ final class ManagerContact {
     static String explain(RejectedException rejection) {
         String text = String.valueOf(rejection.getMessage());
         return text.endsWith(UNKNOWN)
-                ? "the managers do not know this node, which joined after the backup that they were restored from:"
+                ? "the managers do not know this node, because they were restored from a backup taken before it joined:"
                         + " run \"overlay-node swarm leave --force\" here, and join again"
                 : text;
     }

@@ -18,8 +18,8 @@ import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A manager's certificate and the root CAs that it trusts. A manager holds the root CA's key, so it renews its own
- * certificate when that is due or when the root CA changes. Its private key never changes. Thread-safe.
+ * A manager's certificate and trusted root CAs. A manager holds the root CA key, so it reissues its own certificate
+ * when renewal is due or the root CA changes. The manager's private key never changes. Thread-safe.
  */
 final class ManagerCredentials {
     private static final String FILE = "credentials.pem";
@@ -71,7 +71,8 @@ final class ManagerCredentials {
     }
 
     /**
-     * Switches to these credentials, and renews the certificate if it is due or was not issued by the active root CA.
+     * Switches to the given credentials. The certificate is reissued if it is due for renewal or was not signed by the
+     * active root CA.
      */
     private void use(Credentials wanted) {
         RootCa root = roots.active();

@@ -23,8 +23,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Checks a manager's data directory before the manager starts. Corrupt files that can be regenerated from the other
- * files are repaired; for the rest, this class provides recovery instructions.
+ * Validates a manager's data directory before the manager starts. A corrupt file is regenerated from the other files if
+ * possible. Otherwise, this class provides recovery instructions for the operator.
  */
 final class ManagerDirectory {
     static final String ROOT = "root.pem";
@@ -157,8 +157,8 @@ final class ManagerDirectory {
                     + " --force-new-cluster\" there, then \"overlay-node node promote " + name + "\"";
         }
         if (corruption.isVoteFile()) {
-            return "It is the only manager, so \"overlay-node swarm init --force-new-cluster\" on this node continues"
-                    + " with its log";
+            return "It is the only manager, so run \"overlay-node swarm init --force-new-cluster\" on this node to recover"
+                    + " from its Raft log";
         }
         return "It is the only manager, so restore a backup: \"overlay-node swarm leave --force\", then"
                 + " \"overlay-node swarm restore FILE\"";

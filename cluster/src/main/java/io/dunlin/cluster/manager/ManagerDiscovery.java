@@ -82,7 +82,8 @@ final class ManagerDiscovery implements Closeable {
                                     .isPresent())
                     .toList()));
         } catch (IOException e) {
-            // This manager has stopped, which its supervisor reports. The next round retries.
+            // This manager has stopped, and its supervisor reports the failure. The cleanup is retried in the next
+            // round.
         }
     }
 

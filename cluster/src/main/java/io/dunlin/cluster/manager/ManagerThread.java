@@ -7,7 +7,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
-/** The single thread that owns a manager's state. It terminates with the manager. */
+/** The single-threaded executor that owns a manager's state. It shuts down when the manager's Raft node terminates. */
 final class ManagerThread implements RaftNodeExecutor, RaftNodeLifecycleAware {
     private final ScheduledExecutorService thread;
     private final int speed;

@@ -22,8 +22,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node's membership in a swarm. It always runs a {@link Worker}, and also runs a {@link Manager} while the node has
- * the manager role. It follows promotions and demotions automatically. Thread-safe.
+ * A node's membership in a swarm. It always runs a {@link Worker}. It also starts a {@link Manager} when the node is
+ * promoted, and stops it when the node is demoted. Thread-safe.
  */
 public final class Membership implements ClusterMember, Closeable {
     static final String WORKER = "node";
@@ -145,8 +145,8 @@ public final class Membership implements ClusterMember, Closeable {
     }
 
     /**
-     * Returns why this node's manager is stopped or cannot start, or its most recent internal error; empty if it is
-     * healthy. Does not block.
+     * Returns the reason that the local manager is stopped or cannot start, or else its most recent internal error.
+     * Returns an empty string if the manager is healthy. Does not block.
      */
     public String managerProblem() {
         return Stream.of(manager().map(Manager::problem).orElse(""), roles.problem(), problem)
@@ -198,8 +198,8 @@ public final class Membership implements ClusterMember, Closeable {
     }
 
     /**
-     * Looks for the managers at new addresses. Throws {@link io.dunlin.cluster.identity.UntrustedPeerException} if only managers of
-     * another swarm respond.
+     * Reconnects to the managers at the given addresses, after their addresses have changed. Throws
+     * {@link io.dunlin.cluster.identity.UntrustedPeerException} if all responding managers belong to another swarm.
      */
     public void findManagers(Collection<InetSocketAddress> addresses) throws IOException {
         worker.findManagers(addresses);
@@ -217,7 +217,7 @@ public final class Membership implements ClusterMember, Closeable {
         }
     }
 
-    /** Returns whether the swarm has removed this node, which can then only {@link #leave}. */
+    /** Returns whether this node has been removed from the swarm. A removed node can only call {@link #leave}. */
     @Override
     public boolean isRemoved() {
         return worker.isRemoved();
@@ -245,7 +245,7 @@ public final class Membership implements ClusterMember, Closeable {
             problem = "";
         } catch (IOException e) {
             problem = String.valueOf(e.getMessage());
-        } catch (RuntimeException | OutOfMemoryError e) { // The next round retries.
+        } catch (RuntimeException | OutOfMemoryError e) { // The role change is retried on the next iteration.
             problem = "this node cannot change its role because of an internal error: " + e;
         }
     }

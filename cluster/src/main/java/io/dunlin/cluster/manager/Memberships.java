@@ -77,7 +77,7 @@ public final class Memberships {
      *
      * @param managers the addresses of managers, of which one must respond
      * @throws RejectedException if the token is invalid
-     * @throws io.dunlin.cluster.identity.Untrusted if the peer does not belong to the token's swarm
+     * @throws io.dunlin.cluster.identity.UntrustedPeerException if the peer does not belong to the token's swarm
      */
     public static Membership join(
             Membership.Setup setup, String advertise, JoinToken token, Collection<InetSocketAddress> managers)
@@ -132,8 +132,8 @@ public final class Memberships {
     }
 
     /**
-     * Forces a new cluster with this node as its only manager, after the other managers have been lost permanently. If
-     * they return, they become workers.
+     * Forces a new cluster with this node as its only manager. Use this when the other managers are permanently lost.
+     * If they do reconnect, they become workers.
      */
     public static Membership forceNewCluster(Membership.Setup setup, String advertise) throws IOException {
         Path directory = setup.directory().resolve(Membership.MANAGER);
@@ -153,7 +153,7 @@ public final class Memberships {
         Manager start(Manager.Setup setup) throws IOException;
     }
 
-    /** Changes a manager's files before it starts. */
+    /** A hook that modifies a manager's files before the manager starts. */
     private interface Preparation {
         void run(String node) throws IOException;
     }

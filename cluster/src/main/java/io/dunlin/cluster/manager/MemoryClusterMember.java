@@ -19,7 +19,7 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** A node's membership in a swarm of {@link MemoryManagers}. */
+/** A member of an in-memory swarm, which is backed by {@link MemoryManagers}. */
 public final class MemoryClusterMember implements ClusterMember {
     private final MemoryManagers managers;
     private final String node;
@@ -45,7 +45,7 @@ public final class MemoryClusterMember implements ClusterMember {
         return isCutOff;
     }
 
-    /** Partitions the node from the managers, or reconnects it. */
+    /** Simulates a network partition between this node and the managers, or heals the partition. */
     public void cutOff(boolean isPartitioned) {
         isCutOff = isPartitioned;
         managers.publish(this);
@@ -156,7 +156,7 @@ public final class MemoryClusterMember implements ClusterMember {
         managers.remove(this);
     }
 
-    /** This node's access to the cluster state while it is a manager. */
+    /** The {@link ClusterStore} that this node exposes while it has the manager role. */
     private final class LocalStore implements ClusterStore {
         @Override
         public <T> T read(Function<ClusterState, T> query) {

@@ -25,8 +25,8 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * The managers of a swarm whose nodes all run in one JVM, for testing applications. It applies commands to a real
- * {@link ClusterState}, but uses no Raft, certificates, files or sockets. Thread-safe.
+ * Simulates the managers of a swarm in memory, so that applications can be tested with all nodes in one JVM. Commands
+ * are applied to a real {@link ClusterState}, without Raft, certificates, files or sockets. Thread-safe.
  */
 public final class MemoryManagers {
     private static final int KEY_BYTES = 32;
@@ -67,7 +67,7 @@ public final class MemoryManagers {
      *
      * @param name the node's name; the swarm appends a suffix if another node has it
      * @param address the address at which other nodes reach it
-     * @throws Rejected if the pools are invalid
+     * @throws RejectedException if the pools are invalid
      */
     public synchronized MemoryClusterMember join(String name, InetSocketAddress address, Role role) throws IOException {
         String id = Identifiers.next(host.random());

@@ -85,8 +85,9 @@ final class PeerLinks implements Consensus.Sender, Closeable {
                     var messages = new ArrayList<byte[]>();
                     messages.add(queue.take());
                     queue.drainTo(messages);
-                    // Retry once if the send fails quickly. A peer closes its old connections when a root CA rotation
-                    // completes, and losing heartbeats at that point would trigger a leader election.
+                    // Retry once if the send fails immediately rather than timing out. A peer closes its old
+                    // connections when a root CA rotation completes, and losing heartbeats at that point would trigger
+                    // a leader election.
                     long quick = host.deadline(RETRY_INTERVAL);
                     if (!trySend(messages) && (host.isExpired(quick) || !trySend(messages))) {
                         queue.clear();

@@ -9,7 +9,7 @@ import io.dunlin.cluster.state.WorkerRequests;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Appends requests to the Raft log on the leader. A worker's request must pass {@link WorkerRequests} first. */
+/** Appends requests to the leader's Raft log. Requests from workers are first validated by {@link WorkerRequests}. */
 final class Proposals {
     private Proposals() {}
 

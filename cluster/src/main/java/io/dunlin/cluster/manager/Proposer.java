@@ -21,16 +21,16 @@ import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
 
 /**
- * Commits requests, locally if this manager is the leader and otherwise by forwarding them, and retries across leader
- * changes.
+ * Commits requests through Raft. The leader commits a request locally, and a follower forwards it to the leader.
+ * Requests are retried across leader changes.
  */
 final class Proposer {
     private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(50);
 
     /**
-     * How long a change waits for a stopped manager to restart. This exceeds the maximum restart backoff, so that the
-     * first change after disk space is freed succeeds.
+     * How long a request waits for a stopped manager to restart. The timeout exceeds the maximum restart backoff, so
+     * after a full disk has been cleaned up, the very next request succeeds.
      */
     private static final Duration RESTART_TIMEOUT = Duration.ofSeconds(3);
 
@@ -82,7 +82,7 @@ final class Proposer {
                 String text = stopped.get() + (wasSent ? "; this change may still take effect" : "");
                 // A worker treats a rejection as permanent, but fails over to the next manager after any other error.
                 throw consensus.quorum().voting().size() > 1
-                        ? new IOException(text + "; meanwhile use another manager")
+                        ? new IOException(text + "; use another manager in the meantime")
                         : new RejectedException(text);
             }
             if (host.isExpired(deadline)) {

@@ -82,7 +82,8 @@ final class Registrar {
             }
             waitFor(node);
             NodeEntry joined = require(node);
-            // A manager's certificate signing request could be replayed by someone who has only a worker token.
+            // Prevents privilege escalation: a caller with only a worker token could replay a manager's certificate
+            // signing request.
             if (joined.role() == Role.MANAGER && role != Role.MANAGER) {
                 throw new RejectedException(
                         "node " + node + " is a manager of this swarm: it cannot join with a worker token");
@@ -93,7 +94,7 @@ final class Registrar {
         }
     }
 
-    /** Waits until this manager has applied the node's admission, which the leader has already committed. */
+    /** Waits until a newly joined node appears in this manager's replica. The leader has already committed the join. */
     private void waitFor(String node) throws IOException {
         long deadline = host.deadline(CATCH_UP_TIMEOUT);
         while (find(node).isEmpty() && !host.isExpired(deadline)) {
@@ -125,9 +126,9 @@ final class Registrar {
     }
 
     /**
-     * Renews a node's certificate. If the node is a manager, the response includes the root CA's private key. If that
-     * could reveal a key that the caller does not have yet, a linearizable read first checks that the node has not been
-     * demoted.
+     * Renews a node's certificate. For a manager node, the response also includes the root CA's private key. The key
+     * may be new to the caller, after a promotion or during a CA rotation. In those cases, a linearizable read first
+     * checks that the node has not been demoted.
      */
     Admission renew(X509Certificate presented, byte[] request) throws IOException {
         Subject subject = Subject.of(presented);
@@ -158,8 +159,8 @@ final class Registrar {
     }
 
     /**
-     * Records a node's public key, and whether the node already uses a certificate from the next root CA and so no
-     * longer needs the old root CA.
+     * Records a node's public key. During a CA rotation, also records whether the node's certificate was issued by the
+     * next root CA. Such a node no longer depends on the old root CA.
      */
     void recordCertificate(String node, X509Certificate presented) throws IOException {
         if (consensus.leader().isEmpty()) {

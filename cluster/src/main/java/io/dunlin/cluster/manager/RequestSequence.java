@@ -19,8 +19,8 @@ final class RequestSequence {
     }
 
     /**
-     * Creates a request with the next sequence number. Sequence numbers are timestamps in microseconds, so they keep
-     * increasing across restarts: no node sends one request per microsecond.
+     * Creates a request with the next sequence number. Sequence numbers are timestamps in microseconds. They keep
+     * increasing across restarts, because a node never sends requests fast enough to get ahead of the clock.
      */
     synchronized Request next(Command command) {
         last = Math.max(last + 1, TimeUnit.MILLISECONDS.toMicros(clock.millis()));

@@ -13,9 +13,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Starts and stops a node's manager as the node is promoted and demoted. If the manager's files are corrupt, the node
- * continues as a worker until they are repaired or it gets a new Raft ID. One thread reconciles; any thread may call
- * the getters.
+ * Starts the local manager when the node is promoted, and stops it when the node is demoted. If the manager's files are
+ * corrupt, the node runs as a worker until the files are repaired or the node gets a new Raft ID. Reconciliation is
+ * confined to one thread; any thread may call the getters.
  */
 final class RoleReconciler implements Closeable {
     /** The interval at which corrupt files are checked again, because an operator may have restored them. */
@@ -65,8 +65,8 @@ final class RoleReconciler implements Closeable {
     }
 
     /**
-     * Returns a message about a corrupt file, with recovery instructions, or about a recently repaired file. Returns an
-     * empty string if there is neither.
+     * Returns a status message about the manager's files. The message describes either a corrupt file and how to
+     * recover, or a recent repair. Returns an empty string if there is nothing to report.
      */
     String problem() {
         Optional<CorruptLogException> finding = corruption();
@@ -130,7 +130,7 @@ final class RoleReconciler implements Closeable {
             stopManager();
             clearRaftId();
             ManagerDirectory.remove(directory());
-            // A manager that knows the leader has already persisted its Raft vote file.
+            // Once a manager knows the leader, its Raft vote file is on disk, so its Raft ID can be recorded as used.
         } else if (current != null && current.leader().isPresent()) {
             recordRaftId(current.raftId());
         }
@@ -176,8 +176,9 @@ final class RoleReconciler implements Closeable {
     }
 
     /**
-     * Returns whether the running manager must be stopped because its Raft ID is obsolete. A manager may learn its new
-     * Raft ID before its worker does, and a demoted manager keeps running while the other managers need its vote.
+     * Returns whether the running manager must be stopped because its Raft ID is obsolete. A Raft ID newer than the one
+     * in {@code view} is not obsolete, because the worker's view may lag. A demoted manager also keeps running while
+     * the other managers need its vote.
      */
     private boolean isOutdated(Manager local, NodeView view) throws IOException {
         return local.raftId() < view.raftId() || view.raftId() == 0 && !worker.isNeeded(local.raftId());

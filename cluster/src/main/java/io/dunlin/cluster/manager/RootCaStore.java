@@ -18,9 +18,11 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Stores the root CAs whose private keys a manager has: the active root CA and, during a {@link RootRotation}, the next
- * root CA. Both are stored in one file. This class also supports legacy rotations started before state format level 6,
- * in which the next root CA's key is stored encrypted in the cluster state. Thread-safe.
+ * Stores a manager's root CA certificates and private keys in a single file. The file holds the active root CA and,
+ * during a {@link RootRotation}, the next root CA. Thread-safe.
+ *
+ * <p>Legacy rotations, started before state format level 6, are also supported. They store the next root CA's key
+ * encrypted in the cluster state.
  */
 final class RootCaStore {
     private static final String FILE = "root.pem";
@@ -129,8 +131,8 @@ final class RootCaStore {
     }
 
     /**
-     * Returns the next root CA with its private key if its certificate equals the given certificate, or empty
-     * otherwise.
+     * Returns the next root CA, including its private key, if it matches the given certificate. Otherwise returns
+     * empty.
      */
     synchronized Optional<RootCa> successor(String certificate) {
         return active.successor().filter(next -> next.hasCertificate(certificate));

@@ -57,7 +57,7 @@ final class RootRotation implements Closeable {
     private final Host host;
     private final Thread thread;
 
-    /** The root CA that this manager has created and not stored yet. */
+    /** The new root CA that this manager has generated but not yet persisted. */
     private volatile Optional<RootCa> created = Optional.empty();
 
     private volatile String problem = "";
@@ -101,8 +101,8 @@ final class RootRotation implements Closeable {
     }
 
     /**
-     * Makes all nodes poll again, and waits until the public keys of nodes that joined under earlier versions have been
-     * recorded.
+     * Triggers a poll from every node, and waits until the public keys of legacy nodes are recorded. A legacy node is
+     * one that joined under an earlier version.
      */
     private void collectKeys() throws IOException {
         var _ = store.find(state -> Optional.of(state.level()).filter(level -> level >= ClusterState.NODE_KEYS_LEVEL));
@@ -122,7 +122,7 @@ final class RootRotation implements Closeable {
         }
     }
 
-    /** Returns why this manager cannot make progress with a rotation; empty if it can. */
+    /** Returns the error that is blocking the CA rotation on this manager, or an empty string if there is none. */
     String problem() {
         return problem;
     }
@@ -157,8 +157,8 @@ final class RootRotation implements Closeable {
     }
 
     /**
-     * Discards the private key of a proposed root CA that a later proposal has superseded. Detecting that requires a
-     * linearizable read.
+     * Discards the private key of a proposed root CA if a later proposal has superseded it. A linearizable read is
+     * needed to be sure that the proposal was superseded.
      */
     private void dropAbandonedKey() throws IOException {
         if (roots.isAheadOfState()) {
@@ -168,7 +168,7 @@ final class RootRotation implements Closeable {
     }
 
     /**
-     * A new root CA for which this manager has not yet confirmed that it has the private key.
+     * A new root CA that is waiting for this manager to confirm possession of its private key.
      *
      * @param isTrusted true if the rotation has started, false if it has only been proposed
      */

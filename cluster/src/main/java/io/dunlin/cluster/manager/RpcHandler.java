@@ -34,8 +34,8 @@ final class RpcHandler implements RpcServer.Handler {
     private static final byte[] EMPTY = new byte[0];
 
     /**
-     * The RPCs that may block and whose responses contain key material. They are authorized again before the response
-     * is sent, because the node may have been removed or locked out in the meantime.
+     * The RPCs that are authorized a second time, just before the response is sent. These RPCs may block and return key
+     * material, and the caller may have been removed or locked out in the meantime.
      */
     private static final Set<RpcMethod> AUTHORIZED_TWICE =
             Set.of(RpcMethod.RENEW, RpcMethod.SECRET, RpcMethod.ROOT_KEY);
@@ -165,8 +165,8 @@ final class RpcHandler implements RpcServer.Handler {
     /**
      * Serves a node's long poll for its assignments.
      *
-     * @param since the log index of the node's current assignments; if this manager is behind it, the node must try
-     *     another manager
+     * @param since the Raft log index of the node's current assignments. If this manager has not applied that index
+     *     yet, the node must try another manager.
      */
     private byte[] watch(String node, long since, byte[] known, long incarnation, boolean wantsAllocations)
             throws IOException {
@@ -177,17 +177,17 @@ final class RpcHandler implements RpcServer.Handler {
             throw new RejectedException("node " + node + " is no part of this swarm");
         }
         if (components.store.read(_ -> components.clones.isClone(node, incarnation))) {
-            throw new RejectedException(
-                    "node " + node + " is running twice, and this process is the clone: its files are a copy. Stop it,"
-                            + " remove its state directory, and join again");
+            throw new RejectedException("node " + node
+                    + " is running twice, and this process is the clone: it uses a copy of the node's state. Stop it,"
+                    + " remove its state directory, and join again");
         }
         if (components.consensus.leader().isEmpty()) {
             throw new IOException("this manager has no leader, so its state may be stale");
         }
-        CompletableFuture<Assignments> assignments =
-                components.store.read(state -> components.consensus.applied() < since
-                        ? CompletableFuture.<Assignments>failedFuture(new IOException("this manager is behind"))
-                        : components.watches.next(state, node, known, wantsAllocations));
+        CompletableFuture<Assignments> assignments = components.store.read(state -> components.consensus.applied()
+                        < since
+                ? CompletableFuture.<Assignments>failedFuture(new IOException("this manager's replica is out of date"))
+                : components.watches.next(state, node, known, wantsAllocations));
         byte[] now = new byte[0];
         try {
             now = assignments
@@ -211,12 +211,12 @@ final class RpcHandler implements RpcServer.Handler {
     /**
      * Returns the content of a secret for a node.
      *
-     * @param since the log index of the node's current assignments; a manager that is behind it may not know of the
-     *     task yet
+     * @param since the Raft log index of the node's current assignments. A manager that has not applied that index may
+     *     not know about the task that uses the secret.
      */
     private byte[] secret(String node, long since, String name) throws IOException {
         if (components.store.read(_ -> components.consensus.applied() < since)) {
-            throw new IOException("this manager is behind");
+            throw new IOException("this manager's replica is out of date");
         }
         return new ByteWriter()
                 .byteArray(components.secrets.decryptForNode(node, name))
@@ -233,8 +233,9 @@ final class RpcHandler implements RpcServer.Handler {
     }
 
     /**
-     * Returns whether the Raft group still needs a peer. The cluster state is read before the Raft membership, because
-     * a manager that has applied the demotion is then guaranteed to know the voters that preceded it.
+     * Returns whether the Raft group still needs the given peer. The order of the reads matters: first the cluster
+     * state, then the Raft membership. If the state shows that the peer was demoted, the membership is then at least as
+     * recent as that demotion.
      */
     private boolean isNeeded(Peer peer) throws IOException {
         boolean hasRaftId = components.store.read(state -> state.node(peer.node())
@@ -254,8 +255,8 @@ final class RpcHandler implements RpcServer.Handler {
         if (isForwarded) {
             authorizer.requireManager(presented);
         }
-        // Use this manager's clock instead of the sender's, because a timestamp in the cluster state can never be set
-        // back.
+        // Use this manager's clock instead of the sender's. Time in the cluster state only moves forward, so a
+        // timestamp from a fast clock could not be undone.
         Request request = isForwarded ? received : received.at(components.clock.millis());
         if (!WorkerRequests.isOwn(request)
                 && (subject.role() == Role.MANAGER

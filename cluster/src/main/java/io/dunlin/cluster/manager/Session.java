@@ -22,7 +22,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 
-/** Sends a worker's RPCs to any manager, and fails over to the next one. Thread-safe. */
+/** Sends a worker's RPCs to one of the managers, and fails over to another manager on error. Thread-safe. */
 final class Session implements Closeable {
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(100);
 
@@ -34,12 +34,12 @@ final class Session implements Closeable {
     private final Set<InetSocketAddress> failing = ConcurrentHashMap.newKeySet();
 
     /**
-     * Creates the session of one node.
+     * Creates a session for one node.
      *
-     * @param tls supplies the context for each new connection, because certificates are renewed
-     * @param managers supplies the managers' current addresses in tiers: a tier is tried only when all earlier ones
-     *     have failed
-     * @param commitTimeout the timeout of a change
+     * @param tls supplies the TLS context for each new connection, so that renewed certificates take effect
+     * @param managers supplies the current manager addresses, grouped into priority tiers. A tier is tried only after
+     *     all higher tiers have failed.
+     * @param commitTimeout how long to wait for a command to be committed
      */
     Session(
             String node,
@@ -118,7 +118,7 @@ final class Session implements Closeable {
         String address = manager.getHostString() + ":" + manager.getPort();
         String text = failure.getMessage();
         if (text == null) { // The manager closed the connection.
-            return address + " has no leader, or is behind";
+            return address + " has no leader, or its replica is out of date";
         }
         return text.contains(address) ? text : address + " (" + text + ")";
     }
@@ -154,7 +154,9 @@ final class Session implements Closeable {
         }
     }
 
-    /** Closes the connections from the host's old address. */
+    /**
+     * Closes the connections to the managers, for example after this host's address has changed. Later RPCs reconnect.
+     */
     void resetConnections() throws IOException {
         rpc.reset();
     }

@@ -31,8 +31,9 @@ final class Watches {
     private final Map<String, Long> pollCounts = new HashMap<>();
 
     /**
-     * The cached views of nodes whose long poll was completed only because another node's allocations changed. These
-     * nodes poll again immediately, and recomputing all of their views would take O(nodes × endpoints) time.
+     * Cached node views, keyed by node ID. A view is cached when a long poll completes only because another node's
+     * allocations changed. The polling nodes poll again immediately, and recomputing all of their views would take
+     * O(nodes × endpoints) time.
      */
     private final Map<String, NodeView> unchangedViews = new HashMap<>();
 
@@ -80,7 +81,7 @@ final class Watches {
         return watch.response();
     }
 
-    /** Returns the next assignments for a node of version 0.2.0, which cannot read allocations. */
+    /** Like the four-argument overload, but omits address allocations, which version 0.2.0 nodes cannot decode. */
     CompletableFuture<Assignments> next(ClusterState state, String node, byte[] known) {
         return next(state, node, known, false);
     }

@@ -31,9 +31,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The worker side of a swarm node, which runs on managers too. It polls any manager for its assignments and stores them
- * on disk, so that it can restart without a manager. It renews its certificate when that is due, and even after it has
- * expired.
+ * The worker component of a swarm node. Every node runs one, including managers. It polls the managers for its
+ * assignments and persists them, so that it can restart while no manager is reachable. It also renews the node's
+ * certificate when renewal is due, even if the certificate has already expired.
  */
 public final class Worker implements Closeable {
     private static final String ASSIGNMENTS = "news";
@@ -47,7 +47,7 @@ public final class Worker implements Closeable {
 
     private static final Duration ERROR_BACKOFF = Duration.ofMillis(500);
 
-    /** The delay before the managers are tried again after all of them were unreachable or had no leader. */
+    /** The retry delay after every manager was either unreachable or leaderless. */
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(100);
 
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
@@ -71,10 +71,10 @@ public final class Worker implements Closeable {
     /**
      * The configuration of a worker.
      *
-     * @param directory the directory that holds only this worker's files
-     * @param book the addresses of the managers
-     * @param commitTimeout the timeout of a change
-     * @param listener receives the node's assignments whenever they change, on a thread of the worker
+     * @param directory the data directory, which is used only by this worker
+     * @param book the manager addresses
+     * @param commitTimeout how long to wait for a command to be committed
+     * @param listener receives the node's assignments whenever they change; called on one of the worker's threads
      */
     public record Setup(
             Path directory, AddressBook book, Host host, Duration commitTimeout, Consumer<Assignments> listener) {}
@@ -127,8 +127,8 @@ public final class Worker implements Closeable {
             try {
                 setup.book().merge(new ByteReader(bytes));
             } catch (MalformedBytesException e) {
-                // The file is corrupt or from another version. If no manager address is left, problem() reports that
-                // with recovery instructions.
+                // The file is corrupt or from another version. If no manager address is known as a result, problem()
+                // reports the error with recovery instructions.
             }
         });
         var worker = new Worker(setup, files, credentials, stored);
@@ -147,10 +147,10 @@ public final class Worker implements Closeable {
     }
 
     /**
-     * Looks for the managers at new addresses. Each manager is identified by its certificate, and this node keeps its
-     * identity.
+     * Reconnects to the managers at the given addresses, after their addresses have changed. Each manager is identified
+     * by its certificate, and this node keeps its identity.
      *
-     * @throws io.dunlin.cluster.identity.Untrusted if only managers of another swarm respond
+     * @throws UntrustedPeerException if all responding managers belong to another swarm
      * @throws RejectedException if the managers have removed this node, or do not know it
      * @throws IOException if no manager responds
      */
@@ -198,7 +198,7 @@ public final class Worker implements Closeable {
                         .toList());
     }
 
-    /** Closes the connections from the host's old address. */
+    /** Closes the connections to the managers after this host's address has changed. Later RPCs reconnect. */
     void resetConnections() throws IOException {
         session.resetConnections();
     }
@@ -224,8 +224,8 @@ public final class Worker implements Closeable {
     }
 
     /**
-     * Returns the worker's current errors: no manager is reachable, the managers have removed the node or do not know
-     * it, its certificate cannot be renewed, or its files cannot be written. Empty if it is healthy.
+     * Returns the worker's current errors, or an empty string if it is healthy. The errors cover unreachable managers,
+     * a removed or unknown node, a failed certificate renewal, and failed file writes.
      */
     public String problem() {
         String lost = contact.problem();
@@ -237,7 +237,7 @@ public final class Worker implements Closeable {
     /**
      * Commits a command, retrying until it has an outcome.
      *
-     * @throws io.dunlin.cluster.rpc.Refused if the managers do not accept it from this node, or have no quorum
+     * @throws RejectedException if the managers do not accept it from this node, or have no quorum
      * @throws IOException if no manager is reachable; the command may or may not have taken effect
      */
     public Outcome change(Command command) throws IOException {
@@ -248,7 +248,7 @@ public final class Worker implements Closeable {
      * Looks up a network, whether or not this node has joined it.
      *
      * @param name the network's name or ID
-     * @throws io.dunlin.cluster.rpc.Refused if the network does not exist
+     * @throws RejectedException if the network does not exist
      */
     public NetworkEntry network(String name) throws IOException {
         byte[] request = new ByteWriter().constant(RpcMethod.FIND).string(name).toBytes();
@@ -404,8 +404,8 @@ public final class Worker implements Closeable {
     }
 
     /**
-     * Reports the highest state format level that this version supports to the managers, once after each upgrade or
-     * downgrade.
+     * Tells the managers the highest state format level that this node supports. The level is sent once after each
+     * upgrade or downgrade.
      */
     private void announceLevel() throws IOException {
         if (!Arrays.equals(files.read(LEVEL).orElse(new byte[0]), NEWEST_LEVEL)

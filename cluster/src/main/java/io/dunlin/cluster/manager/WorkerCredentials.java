@@ -51,8 +51,9 @@ final class WorkerCredentials {
     }
 
     /**
-     * Returns the recovery instructions for a corrupt credentials file. A manager has a second copy of its credentials,
-     * and must not be advised to delete its files, which may be the only copy of the swarm's state.
+     * Returns the recovery instructions for a corrupt credentials file. On a manager, they say to restore the file from
+     * the manager's second copy. They never say to delete a manager's files, which may be the only copy of the swarm's
+     * state.
      */
     private static String remedy(Path file) {
         Path managerCredentials =
@@ -87,7 +88,7 @@ final class WorkerCredentials {
         return tls;
     }
 
-    /** Gets a new certificate from the first of these managers that issues one. */
+    /** Renews the certificate, trying the given managers in order until one succeeds. */
     synchronized Member renew(List<InetSocketAddress> managers) throws IOException {
         IOException last = new IOException("no manager address is known");
         for (InetSocketAddress manager : managers) {

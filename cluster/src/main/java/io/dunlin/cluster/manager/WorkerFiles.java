@@ -102,7 +102,10 @@ final class WorkerFiles implements Closeable {
         }
     }
 
-    /** Returns which file cannot be written, and why; empty if all files are up to date. */
+    /**
+     * Returns an error message with the path and cause of a failed write, or an empty string if all files are up to
+     * date.
+     */
     String problem() {
         return problem;
     }
