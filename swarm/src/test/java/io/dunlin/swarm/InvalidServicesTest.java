@@ -259,7 +259,7 @@ class InvalidServicesTest {
         assertThat(bad.tasks()).contains(PROGRAM);
         assertThat(bad.replicas().count()).isEqualTo(2);
         assertThat(swarm.service(null, "good").error()).isEmpty();
-        assertThat(orchestrator.failures()).singleElement().asString().startsWith("service spread is not scheduled");
+        assertThat(orchestrator.failures()).singleElement().asString().startsWith("service spread cannot be scheduled");
         await(() -> services.failures().toString().contains("service garbled is not available"));
         assertThat(log).filteredOn(line -> line.contains("rack")).hasSize(1);
         assertThatThrownBy(() -> swarm.updateTasks(null, "spread", PROGRAM, Replicas.of(1)))

@@ -34,7 +34,10 @@ public final class BufferBudget {
     private final AtomicLong basic = new AtomicLong();
     private final AtomicLong bulk = new AtomicLong();
 
-    /** The number of bytes in {@link #bulk} that are held by stalled connections and could not be reclaimed. */
+    /**
+     * The amount of large-buffer memory ({@link #bulk}) that stalled connections hold and that could not be reclaimed,
+     * in bytes.
+     */
     private final AtomicLong stalledBulk = new AtomicLong();
 
     private final AtomicInteger stalled = new AtomicInteger();
@@ -84,7 +87,10 @@ public final class BufferBudget {
         return basic.get() >= limit / 4 * 3 || used() >= limit;
     }
 
-    /** Returns the number of connections whose buffered data is not being read by the application or acknowledged by the peer. */
+    /**
+     * Returns the number of stalled connections. A connection is stalled if the application has stopped reading its
+     * received data, or the peer has stopped acknowledging its sent data.
+     */
     public int stalledConnections() {
         return stalled.get();
     }
@@ -144,7 +150,10 @@ public final class BufferBudget {
         basic.addAndGet(-bytes);
     }
 
-    /** Returns whether the budget allows another connection. A result of false counts as a refused connection. */
+    /**
+     * Returns whether there is enough memory for another connection. If not, the refused-connection counter is
+     * incremented.
+     */
     public boolean admitsConnection() {
         boolean isFull = isFull();
         if (isFull) {
@@ -185,8 +194,8 @@ public final class BufferBudget {
 
     /**
      * Returns the current size limit for a single buffer, which is a power of two or 0. Under memory pressure, the
-     * limit is 1/8 of the free memory for large buffers, so busy connections converge on equal shares and always leave
-     * memory for another connection.
+     * limit is 1/8 of the memory still available for large buffers. Busy connections thus converge on equal shares, and
+     * some memory always remains for a new connection.
      *
      * @param held the buffer's current size, in bytes
      */
@@ -197,8 +206,10 @@ public final class BufferBudget {
     }
 
     /**
-     * Adds to the memory usage counters for minimum per-connection memory (basic) and large buffers (bulk). Negative
-     * values release memory.
+     * Adjusts the memory usage counters. Negative values release memory.
+     *
+     * @param basicBytes the change in basic memory, which is the minimum that each connection needs
+     * @param bulkBytes the change in bulk memory, which consists of the larger buffers
      */
     void charge(int basicBytes, int bulkBytes) {
         if (basicBytes != 0) {
@@ -212,8 +223,8 @@ public final class BufferBudget {
     // ------------------------------------------------------------------ stalled connections
 
     /**
-     * Returns whether so many connections are stalled that their kernel socket buffers, both locally and at their
-     * peers, must also be limited.
+     * Returns whether the number of stalled connections has reached the threshold for limiting kernel socket buffers
+     * too. This concerns the buffers on this host and those at the peers.
      */
     boolean hasManyStalled() {
         return stalled.get() >= MANY_STALLED;
@@ -225,8 +236,9 @@ public final class BufferBudget {
     }
 
     /**
-     * Returns whether a stalled connection should be reset to free memory: either the budget is nearly exhausted, or
-     * the connection holds large buffers and stalled connections occupy more than 75% of the memory for such buffers.
+     * Returns whether a stalled connection should be reset to free memory. This is always the case when the budget is
+     * nearly exhausted. A connection that holds large buffers is also reset when stalled connections use more than 75%
+     * of the large-buffer memory.
      */
     boolean needsEviction(boolean holdsBulk) {
         return used() > limit - limit / 32 || holdsBulk && stalledBulk.get() > bulkLimit(basic.get()) / 4 * 3;

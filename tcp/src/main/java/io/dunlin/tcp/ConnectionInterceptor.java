@@ -6,7 +6,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Intercepts connection attempts to any address, as a transparent proxy does, and defers the reply to each SYN until
+ * Intercepts connection attempts to any address, as a transparent proxy does. The reply to each SYN is deferred until
  * the application accepts or refuses the connection. Not thread-safe: confined to the thread that uses its
  * {@link TcpStack}.
  */
@@ -16,8 +16,8 @@ final class ConnectionInterceptor {
     private final Map<FourTuple, TcpRequest> pending = new HashMap<>();
 
     /**
-     * A placeholder listener, which every passive open requires. Its accept queue is drained and ignored, because the
-     * application receives each connection from {@link TcpRequest#accept}.
+     * A placeholder listener, needed because a passive open always requires one. Its accept queue is drained and
+     * ignored, because the application receives each connection from {@link TcpRequest#accept}.
      */
     private final TcpListener listener;
 
@@ -31,7 +31,7 @@ final class ConnectionInterceptor {
         var _ = listener.accept();
     }
 
-    /** Processes a SYN that belongs to no connection. */
+    /** Processes a SYN that does not match an existing connection. */
     void onSyn(FourTuple tuple, Segment syn) {
         TcpRequest before = pending.get(tuple);
         if (before == null) {

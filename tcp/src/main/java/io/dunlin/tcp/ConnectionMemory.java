@@ -30,8 +30,8 @@ final class ConnectionMemory {
     private static final long CHECK_INTERVAL = TimeUnit.SECONDS.toNanos(1);
 
     /**
-     * The granularity to which the times of periodic stall checks are rounded, so that thousands of stalled connections
-     * cause only a few timer wakeups per second.
+     * The timer granularity for periodic stall checks. Check times are rounded to this value, so that thousands of
+     * stalled connections cause only a few timer wakeups per second.
      */
     private static final long CHECK_ALIGNMENT = CHECK_INTERVAL / 8;
 
@@ -43,9 +43,9 @@ final class ConnectionMemory {
     private static final long EVICTABLE_AFTER = TimeUnit.SECONDS.toNanos(10);
 
     /**
-     * The interval between zero-window ACKs after unacknowledged data was discarded from the receive buffer. Without
-     * these ACKs, a peer that has sent data beyond the closed window would abort the connection after its maximum
-     * retransmission timeout.
+     * The interval between zero-window ACKs, which are sent after unacknowledged data has been discarded from the
+     * receive buffer. The peer then has data in flight beyond the closed window. Without these ACKs, it would abort the
+     * connection after its maximum retransmission timeout.
      */
     private static final long ZERO_WINDOW_ACK_INTERVAL = TimeUnit.SECONDS.toNanos(30);
 
@@ -62,8 +62,8 @@ final class ConnectionMemory {
     private int sendPosition;
 
     /**
-     * The time at which the receive buffer is considered stalled unless it makes progress, or {@link #NEVER} while it
-     * is empty. {@code sendStallsAt} is the equivalent for the send buffer.
+     * The stall deadline for the receive buffer, or {@link #NEVER} while the buffer is empty. The buffer is considered
+     * stalled if it makes no progress by this time. {@code sendStallsAt} is the equivalent for the send buffer.
      */
     private long readStallsAt = NEVER;
 
@@ -103,9 +103,10 @@ final class ConnectionMemory {
     }
 
     /**
-     * Charges the connection's current memory use to the budget.
+     * Charges the connection's current memory usage to the budget.
      *
-     * @param isClosed whether the connection is closed; it stays charged for as long as it has unread data
+     * @param isClosed whether the connection is closed. A closed connection still counts against the budget for as long
+     *     as it has unread data
      */
     void update(boolean isClosed, long nowNanos) {
         ReceiveBuffer received = receiver.buffer();

@@ -24,7 +24,9 @@ final class Cubic {
     private double window;
     private double slowStartThreshold = MAX_WINDOW;
 
-    /** The window before the last loss (W_max), which the cubic function grows back to. */
+    /**
+     * The congestion window before the last loss (W_max). The cubic function grows the window back toward this value.
+     */
     private double lastMaxWindow;
 
     /** The start time of the current congestion avoidance epoch, or -1 if it has not started. */

@@ -1,17 +1,17 @@
 package io.dunlin.tcp;
 
 /**
- * The delivery information gathered from acknowledgments, for loss detection and congestion control. Reused for every
- * acknowledgment.
+ * The delivery information extracted from ACKs, used for loss detection and congestion control. One instance is reused
+ * for all ACKs of a connection.
  */
 final class Delivery {
-    /** The number of bytes that the current acknowledgment newly covers. */
+    /** The number of bytes newly acknowledged by the current ACK. */
     int bytes;
 
-    /** The send time of the most recently sent segment that has been delivered, or -1 if none has. */
+    /** The latest send time among all delivered segments, or -1 if no segment has been delivered. */
     long newestSent = -1;
 
-    /** The end sequence number of the most recently sent segment that has been delivered. */
+    /** The end sequence number of the delivered segment with the latest send time. */
     int newestEnd;
 
     /** The highest sequence number known to be delivered. */

@@ -4,7 +4,7 @@ import java.util.random.RandomGenerator;
 
 /** The range of ephemeral ports. */
 final class EphemeralPorts {
-    /** The first ephemeral port, which is the Linux default. */
+    /** The start of the ephemeral port range, equal to the Linux default. */
     static final int FIRST = 32_768;
 
     static final int COUNT = 28_232;

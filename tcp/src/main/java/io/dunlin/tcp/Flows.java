@@ -39,7 +39,7 @@ public abstract sealed class Flows permits UdpStack, SctpRelay {
     }
 
     /**
-     * Accounts the memory of flows and their queued datagrams to a shared memory budget instead of a private one.
+     * Charges the memory used by flows and their queued datagrams to a shared memory budget instead of a private one.
      *
      * @throws IllegalStateException if a flow is open
      */
@@ -66,13 +66,13 @@ public abstract sealed class Flows permits UdpStack, SctpRelay {
     }
 
     /**
-     * Opens a flow to a remote port from any source address, such as that of a proxied client. The flow receives the
-     * replies from that remote port. Other packets to the source address are not answered.
+     * Opens a flow from an arbitrary source address, such as a proxied client's address. The flow receives replies from
+     * the given remote address and port. The stack does not respond to any other packets sent to the source address.
      *
      * @param port the source port, or 0 for any free port
      * @param target the remote address, of the same IP version as {@code source}
      * @param changed called when a datagram arrives and when the flow is closed
-     * @return the flow, or null if it already exists, no port is free or the budget is exhausted
+     * @return the flow, or null if it already exists, no port is free or the memory budget is exhausted
      */
     public @Nullable UdpFlow openFrom(IpAddress source, int port, IpAddress target, int targetPort, Runnable changed) {
         if (source.isIpv4() != target.isIpv4()) {

@@ -9,8 +9,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A hash table with linear probing that maps four-tuples to entries such as TCP connections. Looking up a packet
- * allocates no key object. The hash is keyed with a secret, so an attacker cannot force collisions.
+ * A hash table with linear probing that maps four-tuples to entries such as TCP connections. Lookups by packet do not
+ * allocate. The hash function is keyed with a secret, so an attacker cannot force collisions.
  */
 final class FourTupleTable<T> {
     private static final int INITIAL_CAPACITY = 16;

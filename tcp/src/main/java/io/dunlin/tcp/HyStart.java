@@ -3,7 +3,8 @@ package io.dunlin.tcp;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Exits slow start before packets are lost, when the RTT increases from one round to the next (HyStart++, RFC 9406).
+ * Implements HyStart++ (RFC 9406), which exits slow start before packet loss occurs by detecting an RTT increase
+ * between rounds.
  */
 final class HyStart {
     private static final long MIN_RTT_THRESHOLD = TimeUnit.MILLISECONDS.toNanos(4);

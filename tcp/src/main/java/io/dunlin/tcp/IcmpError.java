@@ -8,7 +8,7 @@ import io.dunlin.vxlan.wire.Memory;
 import io.dunlin.vxlan.wire.UdpHeader;
 import org.jspecify.annotations.Nullable;
 
-/** A received ICMP error, which embeds the start of the original packet that this stack sent (RFC 792, RFC 4443). */
+/** A received ICMP error (RFC 792, RFC 4443). It embeds the beginning of the outgoing packet that caused the error. */
 final class IcmpError {
     private static final int MIN_QUOTED_BYTES = 8;
 
@@ -73,7 +73,7 @@ final class IcmpError {
         return transport;
     }
 
-    /** Returns the failure that the error reports, or null if it reports that the packet was too big. */
+    /** Returns the connection failure that corresponds to this ICMP error, or null for a "packet too big" error. */
     @Nullable
     TcpFailure reason() {
         boolean isIpv4 = IpHeader.version(packet, 0) == 4;

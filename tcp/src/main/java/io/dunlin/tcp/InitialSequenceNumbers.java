@@ -15,7 +15,7 @@ final class InitialSequenceNumbers {
     private static final int SECRET_BYTES = 32;
     private static final int TUPLE_BYTES = 36;
 
-    /** The nanoseconds per increment of the initial sequence number. */
+    /** The tick interval of the initial sequence number clock, in nanoseconds. */
     private static final int TICK = 4000;
 
     private final byte[] secret = new byte[SECRET_BYTES];

@@ -5,9 +5,9 @@ package io.dunlin.tcp;
  *
  * <p>Linux autotunes a send buffer up to 4 MB, and a client that stops reading keeps that buffer full. A few hundred
  * such clients would reach the {@code tcp_mem} limit and slow down every program on the host. The proxy therefore sets
- * {@code SO_SNDBUF} once many connections are stalled. The size decreases with the number of stalled connections, and
- * increases with the amount of data that the connection has transferred. Until then, the option is left unset, because
- * setting it disables autotuning permanently.
+ * {@code SO_SNDBUF}, but only once many connections are stalled, because setting the option disables autotuning
+ * permanently. The size decreases with the number of stalled connections, and increases with the amount of data that
+ * the connection has transferred.
  */
 public final class KernelSendBuffer {
     /**
@@ -20,8 +20,8 @@ public final class KernelSendBuffer {
     private static final int MAX_SIZE = 1 << 21;
 
     /**
-     * The ratio of bytes transferred to send buffer size. A connection's buffer may exceed its fair share, up to its
-     * total bytes written divided by this value.
+     * The number of bytes that a connection must write for each byte of send buffer. A connection that has transferred
+     * a lot of data may exceed its fair share: its buffer can grow to the total bytes written divided by this value.
      */
     private static final int BYTES_WRITTEN_PER_BUFFER_BYTE = 128;
 

@@ -62,8 +62,9 @@ final class NegotiatedOptions {
     }
 
     /**
-     * Returns whether a segment fails the PAWS test: its timestamp is old, so it may predate a sequence number wrap
-     * (RFC 7323 section 5).
+     * Returns whether a segment fails the PAWS test (protection against wrapped sequences, RFC 7323 section 5). A
+     * segment with an outdated timestamp fails, because it may have been sent before the sequence numbers wrapped
+     * around.
      */
     boolean isOutdated(Segment segment, long nowNanos) {
         return hasTimestamps

@@ -1,8 +1,8 @@
 package io.dunlin.tcp;
 
 /**
- * The sorted ranges of sequence numbers that were received out of order. The number of ranges is limited. Data that
- * would need another range is dropped, and the peer retransmits it.
+ * A sorted, bounded list of the sequence number ranges that were received out of order. When the list is full, data
+ * that would need a new range is dropped, and the peer retransmits it.
  */
 final class OutOfOrderRanges {
     private static final int MAX_RANGES = 64;
@@ -56,8 +56,8 @@ final class OutOfOrderRanges {
     }
 
     /**
-     * Removes the first range if it starts at or before {@code next}, and returns the new end of the in-order data.
-     * Otherwise returns {@code next}.
+     * Advances the end of the in-order data across the first out-of-order range. If that range starts at or before
+     * {@code next}, removes it and returns the new end. Otherwise returns {@code next} unchanged.
      */
     int takeFrom(int next) {
         if (count == 0 || Sequence.isAfter(left[0], next)) {

@@ -24,9 +24,10 @@ public interface Outlet {
     /**
      * Sends the packet that was just written. Its TCP checksum is partial, covering only the pseudo-header.
      *
-     * @param bytes the length of the packet
-     * @param transport the offset of the TCP header in the memory
-     * @param segment the payload size of each segment but the last, or 0 if the packet is a single segment
+     * @param bytes the packet length
+     * @param transport the offset of the TCP header in {@link #memory}
+     * @param segment the GSO segment size, which is the payload size of every segment except the last; 0 if the packet
+     *     is a single segment
      */
     void send(int bytes, int transport, int segment);
 }

@@ -2,7 +2,7 @@ package io.dunlin.tcp;
 
 import io.dunlin.vxlan.wire.Memory;
 
-/** A consumer of the outgoing IP packets of a user-space network stack. */
+/** Receives the outgoing IP packets from a user-space network stack. */
 @FunctionalInterface
 public interface PacketSink {
     /**

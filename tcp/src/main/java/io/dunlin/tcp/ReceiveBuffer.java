@@ -33,12 +33,12 @@ final class ReceiveBuffer {
     }
 
     /**
-     * Stores data of a segment. The caller has checked that it fits the window.
+     * Stores a segment's payload. The caller must have checked that the data lies within the receive window.
      *
      * @param next the next expected sequence number
-     * @param from the sequence number of the first byte to store, which is not before {@code next}
+     * @param from the sequence number of the first byte to store, which must not be before {@code next}
      * @param offset the offset of that byte in the segment's payload
-     * @return the new next expected sequence number
+     * @return the updated value of the next expected sequence number
      */
     int put(int next, int from, Segment segment, int offset, int bytes) {
         int ahead = from - next;

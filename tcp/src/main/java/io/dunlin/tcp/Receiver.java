@@ -27,8 +27,8 @@ final class Receiver {
     private static final long NEVER = Long.MAX_VALUE;
 
     /**
-     * The number of unread bytes that are acknowledged even under memory pressure. These bytes plus one Ethernet-sized
-     * segment fit in a receive buffer of the minimum size.
+     * The number of unread bytes that are acknowledged even under memory pressure. The value is chosen so that a
+     * minimum-size receive buffer can hold these bytes plus one Ethernet-sized segment.
      */
     private static final int ALWAYS_COMMITTED = 512;
 
@@ -82,7 +82,10 @@ final class Receiver {
     private long due = NEVER;
     private int readSinceRaise;
 
-    /** The range of duplicate data to report once as a D-SACK block (RFC 2883). Equal edges mean that there is none. */
+    /**
+     * The range of duplicate data to report once as a D-SACK block (RFC 2883). If the left and right edges are equal,
+     * there is nothing to report.
+     */
     private int duplicateLeft;
 
     private int duplicateRight;
@@ -97,7 +100,8 @@ final class Receiver {
      * Initializes the receiver from the peer's SYN.
      *
      * @param next the next expected sequence number
-     * @param shift the scale factor of advertised windows, or 0 if the peer does not support window scaling
+     * @param shift the window scale shift count for advertised windows, or 0 if the peer does not support window
+     *     scaling
      * @param segment the maximum segment size, in bytes
      */
     void begin(int next, int shift, int segment) {
@@ -126,9 +130,7 @@ final class Receiver {
         return next - buffer.size();
     }
 
-    /**
-     * Returns whether any in-order data has been received whose acknowledgment is deferred because of memory pressure.
-     */
+    /** Returns whether the ACK for some in-order data is being deferred because of memory pressure. */
     boolean isDeferringAck() {
         return committed != next;
     }
@@ -162,10 +164,13 @@ final class Receiver {
     }
 
     /**
-     * Returns whether an empty segment may be left of the receive window only because the peer limited its sequence
-     * number to an outdated right window edge. That edge can lag behind the accepted data because scaled windows are
-     * rounded down (RFC 7323 section 2.4), or because the window was shrunk. The segment's ACK field must still be
-     * processed; otherwise two peers in this state would reject each other's ACKs forever.
+     * Returns whether an empty segment's old sequence number can be explained by the peer's outdated view of the
+     * receive window. The peer clamps the sequence number of such segments to the right window edge that it last saw.
+     * That edge can lag behind the data already accepted, because scaled windows are rounded down (RFC 7323 section
+     * 2.4) or because the window was shrunk.
+     *
+     * <p>Such a segment falls before the window, but its ACK field must still be processed. Otherwise two peers in this
+     * state would reject each other's ACKs forever.
      */
     boolean isBehindStaleEdge(Segment segment) {
         int behind = committed - segment.sequence;
@@ -218,8 +223,8 @@ final class Receiver {
     }
 
     /**
-     * Returns how many of the {@code needed} bytes the receive buffer may hold within the memory budget. If the result
-     * is less than {@code needed}, the receive window is also shrunk, because further data would be dropped too.
+     * Returns the receive buffer capacity that the memory budget allows, up to {@code needed} bytes. If the result is
+     * less than {@code needed}, the receive window is also shrunk, because any further data would be dropped.
      */
     private int reserveCapacity(int needed) {
         int held = buffer.capacity();
@@ -238,7 +243,7 @@ final class Receiver {
     }
 
     /**
-     * Advances the acknowledgment number over the received in-order data. Under memory pressure, most data is
+     * Advances the acknowledgment number to cover the received in-order data. Under memory pressure, most data is
      * acknowledged only after the application has read it.
      */
     void commit(long nowNanos) {
@@ -250,8 +255,8 @@ final class Receiver {
     }
 
     /**
-     * Advances the acknowledgment number over all in-order data, regardless of memory pressure. That data can then no
-     * longer be discarded.
+     * Advances the acknowledgment number to cover all in-order data, regardless of memory pressure. That data can then
+     * no longer be discarded.
      */
     void commitAll(long nowNanos) {
         commitTo(next, nowNanos);
@@ -277,7 +282,7 @@ final class Receiver {
         isImmediate = true;
     }
 
-    /** Makes the next acknowledgment due immediately. */
+    /** Requests an immediate ACK instead of a delayed ACK. */
     void acknowledgeImmediately() {
         isImmediate = true;
     }
@@ -295,8 +300,8 @@ final class Receiver {
     }
 
     /**
-     * Returns the minimum size limit of the receive buffer, in bytes. Buffers up to this size are accounted as basic
-     * per-connection memory.
+     * Returns the lower bound for the receive buffer's size limit, in bytes. Buffers up to this size count as basic
+     * per-connection memory in the {@link BufferBudget}.
      */
     int minLimit() {
         return minLimit;

@@ -54,7 +54,10 @@ final class RttEstimator {
         return minRtt == Long.MAX_VALUE ? 0 : minRtt;
     }
 
-    /** Returns the reordering window: how late a segment may be before it counts as lost (RFC 8985 section 6.2). */
+    /**
+     * Returns the RACK reordering window, which is the extra delay that is tolerated before a segment is declared lost
+     * (RFC 8985 section 6.2).
+     */
     long reorderingWindow() {
         return Math.min(reorderingWindow * minRtt() / 4, smoothed);
     }

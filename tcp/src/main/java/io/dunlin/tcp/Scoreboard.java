@@ -3,8 +3,8 @@ package io.dunlin.tcp;
 import java.util.Arrays;
 
 /**
- * The scoreboard of unacknowledged segments in sequence order, with the last send time and the state of each. Losses
- * are detected by time (RACK, RFC 8985) and not by counting duplicate ACKs, which tolerates reordering.
+ * The sender's scoreboard, which tracks the state and last send time of each unacknowledged segment, in sequence order.
+ * Loss detection is time-based (RACK, RFC 8985). Unlike counting duplicate ACKs, this tolerates reordering.
  */
 final class Scoreboard {
     static final int SYN = 1;
@@ -254,10 +254,11 @@ final class Scoreboard {
     }
 
     /**
-     * Marks a segment as lost if a segment sent after it has been delivered and its own acknowledgment is overdue.
+     * Runs RACK loss detection. A segment is marked as lost if its ACK is overdue and a segment that was sent later has
+     * been delivered.
      *
-     * @param lossDelay the time after transmission at which a segment is overdue, in nanoseconds
-     * @return the delay after which to check again, or 0 if no segment is pending
+     * @param lossDelay how long after transmission a segment's ACK is overdue, in nanoseconds
+     * @return the delay until the next check, or 0 if no segment is pending
      */
     long findLost(Delivery newest, long lossDelay, long nowNanos) {
         long wait = 0;

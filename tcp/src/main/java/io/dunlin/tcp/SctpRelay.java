@@ -28,7 +28,7 @@ public final class SctpRelay extends Flows {
     private final Fragmenter fragmenter;
     private final Consumer<ByteBuffer> sink;
 
-    /** The output buffer. {@code packet} is another view of the same bytes. */
+    /** The output buffer. The {@code packet} field is another view of the same bytes. */
     private final ByteBuffer bytes;
 
     private final Memory packet;
@@ -64,8 +64,8 @@ public final class SctpRelay extends Flows {
     boolean send(FourTuple tuple, ByteBuffer data) {
         int length = data.remaining();
         if (length > MAX_PACKET - IpHeader.length(tuple.remote())) {
-            // Too long to forward: a packet received over IPv4 can carry a longer payload than fits with an IPv6
-            // header.
+            // The packet is too long to forward. This can happen when a payload that was received over IPv4 does not
+            // fit with the larger IPv6 header.
             return false;
         }
         SctpPacket.lead(data, tuple.localPort(), tuple.remotePort());

@@ -16,7 +16,7 @@ final class Segment {
     int acknowledgment;
     int flags;
 
-    /** The unscaled window field of the header. */
+    /** The raw window field from the TCP header, before window scaling is applied. */
     int window;
 
     /** Whether a router set the ECN Congestion Experienced mark. */
@@ -108,7 +108,10 @@ final class Segment {
         return (flags & flag) != 0;
     }
 
-    /** Returns the length in sequence numbers, counting SYN and FIN as one each. */
+    /**
+     * Returns the amount of sequence space that the segment occupies (SEG.LEN): its payload length, plus one each for
+     * SYN and FIN.
+     */
     int length() {
         return dataLength + (has(TcpHeader.FLAG_SYN) ? 1 : 0) + (has(TcpHeader.FLAG_FIN) ? 1 : 0);
     }

@@ -4,7 +4,9 @@ import io.dunlin.vxlan.wire.Ecn;
 import io.dunlin.vxlan.wire.TcpHeader;
 import org.jspecify.annotations.Nullable;
 
-/** Sends the segments of a connection, and adds the current acknowledgment, window and options to each. */
+/**
+ * Sends a connection's outgoing segments, filling in the current acknowledgment number, receive window and TCP options.
+ */
 final class SegmentOutput {
     private static final int MAX_SACK_BLOCKS = 3;
     private static final int BLOCK_BYTES = 8;

@@ -55,7 +55,7 @@ final class SegmentWriter {
         return this;
     }
 
-    /** Completes the headers, and sends one segment with the given bytes of a buffer. */
+    /** Completes the headers and sends a single segment, with its payload taken from the send buffer. */
     void send(
             FourTuple tuple,
             int flags,

@@ -1,8 +1,8 @@
 package io.dunlin.tcp;
 
 /**
- * The single timer of a {@link Sender}, which serves as the retransmission, tail loss probe, reordering, persist or
- * override timer.
+ * The single timer of a {@link Sender}. Depending on how it is armed, it acts as the retransmission, tail loss probe,
+ * RACK reordering, persist or silly window override timer.
  */
 final class SendTimer {
     private static final long NEVER = Long.MAX_VALUE;
@@ -25,8 +25,8 @@ final class SendTimer {
         /** The persist timer, which probes a zero window (RFC 9293 section 3.8.6.1). */
         PERSIST,
         /**
-         * The override timeout of silly window avoidance, after which data is sent into a small window anyway (RFC 9293
-         * section 3.8.6.2.1, rule 4).
+         * The override timeout for silly window syndrome avoidance. When it expires, data is sent even though the
+         * peer's window is small (RFC 9293 section 3.8.6.2.1, rule 4).
          */
         OVERRIDE
     }

@@ -33,8 +33,9 @@ final class Sender {
     private static final long MAX_OVERRIDE_TIMEOUT = TimeUnit.SECONDS.toNanos(1);
 
     /**
-     * The minimum average size of the segments in flight, in bytes. Under memory pressure, writes are blocked while the
-     * average is lower, because the scoreboard entries would use more memory than the data.
+     * The minimum average size of in-flight segments, in bytes. Under memory pressure, writes are blocked while the
+     * average is below this value, because tracking such small segments in the scoreboard would take more memory than
+     * the data itself.
      */
     private static final int MIN_AVERAGE_SEGMENT = 32;
 
@@ -175,7 +176,7 @@ final class Sender {
         isNoDelay = enabled;
     }
 
-    /** Closes the sending direction. A FIN follows the buffered data. */
+    /** Shuts down the output (half-close). A FIN is sent after the buffered data. */
     void end() {
         isFinQueued = true;
     }
@@ -258,7 +259,10 @@ final class Sender {
         return true;
     }
 
-    /** Returns the total length of the full segments that may be sent now, which is at least one segment. */
+    /**
+     * Returns how many bytes may be sent now as full-sized segments. The result is a multiple of the MSS, and at least
+     * one MSS.
+     */
     private int fullSegmentBytes(int maxSegments) {
         int open = Math.min(unsent(), unacknowledged + window.bytes() - next);
         int free = cubic.window() - scoreboard.inFlight();
@@ -269,7 +273,9 @@ final class Sender {
         return isFinSent ? 0 : buffer.size() - (next - unacknowledged);
     }
 
-    /** Returns the length of the next new segment, or 0 if there is none or it must wait. */
+    /**
+     * Returns the payload length of the next new segment, or 0 if there is no data to send or sending must be deferred.
+     */
     private int nextBytes() {
         int unsent = unsent();
         int open = unacknowledged + window.bytes() - next;
@@ -327,9 +333,9 @@ final class Sender {
     // ------------------------------------------------------------------ incoming acknowledgments
 
     /**
-     * Processes an acknowledgment, which must not cover data that was never sent.
+     * Processes an ACK. The caller must have checked that it does not acknowledge unsent data.
      *
-     * @return whether it acknowledges new data
+     * @return whether the ACK acknowledges new data
      */
     boolean acknowledge(Segment ack, long nowNanos) {
         int acknowledged = ack.acknowledgment;

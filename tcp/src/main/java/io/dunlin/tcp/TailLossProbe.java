@@ -1,8 +1,8 @@
 package io.dunlin.tcp;
 
 /**
- * The state of a tail loss probe, an extra segment that elicits an ACK when the last segments may have been lost (RFC
- * 8985 section 7).
+ * Tracks a connection's tail loss probe (RFC 8985 section 7). The probe is an extra segment that elicits an ACK when
+ * the last segments sent may have been lost.
  */
 final class TailLossProbe {
     private boolean isInFlight;

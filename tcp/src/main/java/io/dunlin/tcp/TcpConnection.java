@@ -11,7 +11,10 @@ import org.jspecify.annotations.Nullable;
  * reads and writes. Not thread-safe: confined to the thread that uses its {@link TcpStack}.
  */
 public final class TcpConnection {
-    /** The duration of TIME-WAIT (RFC 9293 section 3.6.1), and of FIN-WAIT-2 after a close, as on Linux. */
+    /**
+     * The TIME-WAIT duration (RFC 9293 section 3.6.1). As on Linux, it is also the FIN-WAIT-2 timeout once the
+     * application has closed the connection.
+     */
     private static final long TIME_WAIT_NANOS = TimeUnit.SECONDS.toNanos(60);
 
     /** The idle time after which a connection releases its empty buffers. */
@@ -35,7 +38,7 @@ public final class TcpConnection {
     private final KeepAlive keepAlive = new KeepAlive();
     private final RateLimit challenges = new RateLimit(MAX_CHALLENGE_ACKS);
 
-    /** The listener that accepted the connection, or null after an active open. */
+    /** The listener that accepted the connection, or null for an outgoing connection (active open). */
     private final @Nullable TcpListener listener;
 
     private Runnable changed;
@@ -49,7 +52,7 @@ public final class TcpConnection {
     /** The connection's index in the heap of {@link Timers}, or -1 if it has no timer. */
     int timer = -1;
 
-    /** Whether the connection is in the queue of connections that are waiting for space in the output device. */
+    /** Whether the connection is queued to wait for space in the output device. */
     boolean isQueuedForOutlet;
 
     private int finSequence;
@@ -175,9 +178,10 @@ public final class TcpConnection {
     }
 
     /**
-     * Appends bytes to the send buffer like {@link #add}, using free space that an earlier call of {@link #room}
-     * reported. The bytes are accepted even if memory pressure has increased since that call, so a proxy never has to
-     * buffer data that it has already read from its other socket.
+     * Appends bytes to the send buffer like {@link #add}, but without rechecking the memory budget. The caller must
+     * have obtained the free space from an earlier call to {@link #room}. The bytes are accepted even if memory
+     * pressure has increased since then, so a proxy never has to buffer data that it has already read from its other
+     * socket.
      */
     public int addGranted(byte[] from, int at, int bytes) {
         int count = canSend() ? sender.write(from, at, bytes) : 0;
@@ -187,7 +191,7 @@ public final class TcpConnection {
         return count;
     }
 
-    /** Returns the number of bytes that were written and that the peer has not acknowledged yet. */
+    /** Returns the number of written bytes that the peer has not yet acknowledged. */
     public int unacknowledgedBytes() {
         return sender.buffer().size();
     }
@@ -225,7 +229,7 @@ public final class TcpConnection {
         return isFinReceived && receiver.available() == 0 ? -1 : copied;
     }
 
-    /** Removes bytes that {@link #peek} has returned. */
+    /** Consumes bytes that {@link #peek} has returned, removing them from the receive buffer. */
     public void skip(int bytes) {
         receiver.skip(bytes, stack.now());
         acknowledgeIfDue();
@@ -233,8 +237,8 @@ public final class TcpConnection {
     }
 
     /**
-     * Returns a lower bound on the number of readable bytes. Under memory pressure {@link #read} may return more, but
-     * the result is 0 only if nothing is readable.
+     * Returns a lower bound on the number of readable bytes. Under memory pressure, {@link #read} may return more bytes
+     * than this. A result of 0 always means that no data is readable.
      */
     public int available() {
         return receiver.available();
@@ -457,7 +461,7 @@ public final class TcpConnection {
         }
     }
 
-    /** Returns whether a segment is a RST that follows a FIN which was received but not yet acknowledged. */
+    /** Returns whether the segment is a RST that directly follows a received but still unacknowledged FIN. */
     private boolean isResetAfterFin(Segment segment) {
         return segment.has(TcpHeader.FLAG_RST) && isFinNext() && segment.sequence == finSequence + 1;
     }
@@ -559,8 +563,8 @@ public final class TcpConnection {
     }
 
     /**
-     * Returns whether the peer's FIN can be processed. Acknowledging a FIN acknowledges all preceding data, so the FIN
-     * must wait while the ACK for any data is deferred because of memory pressure.
+     * Returns whether the peer's FIN can be processed. Acknowledging a FIN also acknowledges all preceding data. The
+     * FIN must therefore wait as long as memory pressure is deferring the ACK for any of that data.
      */
     private boolean isFinDue() {
         return isFinNext() && !receiver.isDeferringAck();
@@ -583,7 +587,7 @@ public final class TcpConnection {
         sender.clear();
     }
 
-    /** Processes an ICMP error which reports that a packet was too big or the destination is unreachable. */
+    /** Processes an ICMP "packet too big" or "destination unreachable" error. */
     void onIcmpError(int sequence, @Nullable TcpFailure reason, int mtu) {
         boolean isInFlight =
                 !Sequence.isBefore(sequence, sender.unacknowledged()) && Sequence.isBefore(sequence, sender.next());
@@ -709,9 +713,10 @@ public final class TcpConnection {
     }
 
     /**
-     * Returns the sequence number for a segment without payload, clamped to the right edge of the peer's receive
-     * window. The peer may shrink its window so that SND.NXT is outside it (RFC 9293 section 3.8.6). The peer would
-     * then ignore such segments, including their ACK fields, which would cause a deadlock.
+     * Returns the sequence number for a segment without payload. This is SND.NXT, clamped to the right edge of the
+     * peer's receive window. The clamp is needed because the peer may shrink its window so that SND.NXT falls outside
+     * it (RFC 9293 section 3.8.6). The peer would ignore out-of-window segments, including their ACK fields, and the
+     * connection would deadlock.
      */
     private int sequenceWithoutData() {
         int end = sender.unacknowledged() + sender.window().bytes();

@@ -12,7 +12,10 @@ public final class TcpRequest {
     private final ConnectionInterceptor interceptor;
     private final FourTuple tuple;
 
-    /** The most recent SYN, without its data. A repeated SYN may have different sequence numbers. */
+    /**
+     * A copy of the most recent SYN, without its payload. A later SYN replaces the earlier one, because it may have a
+     * different sequence number.
+     */
     private Segment syn;
 
     TcpRequest(ConnectionInterceptor interceptor, FourTuple tuple, Segment syn) {
@@ -65,8 +68,8 @@ public final class TcpRequest {
     }
 
     /**
-     * Returns the client's initial sequence number, which an ICMP error must include for the client to accept the
-     * error.
+     * Returns the client's initial sequence number. The client accepts an ICMP error for this connection only if the
+     * error quotes this number.
      */
     public int sequence() {
         return syn.sequence;

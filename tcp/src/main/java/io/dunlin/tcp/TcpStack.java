@@ -262,8 +262,8 @@ public final class TcpStack {
     }
 
     /**
-     * Processes a validated and possibly coalesced packet of a batch. A packet that is corrupt or addressed to another
-     * host is ignored.
+     * Processes one packet from a batch. The packet has already been validated, and may be a coalesced (GRO) packet. It
+     * is ignored if it is corrupt or addressed to another host.
      *
      * @return false if the packet is not TCP
      */
@@ -334,7 +334,7 @@ public final class TcpStack {
                 && Sequence.isAfter(segment.sequence, connection.nextExpected());
     }
 
-    /** Processes a segment that belongs to no connection (RFC 9293 sections 3.10.7.1 and 3.10.7.2). */
+    /** Processes a segment that does not match an existing connection (RFC 9293 sections 3.10.7.1 and 3.10.7.2). */
     private void onUnmatchedSegment(FourTuple tuple) {
         if (segment.has(TcpHeader.FLAG_RST)) {
             return;
@@ -368,7 +368,7 @@ public final class TcpStack {
         return null;
     }
 
-    /** Responds with a RST to a segment for a closed port. */
+    /** Sends a RST in response to a segment addressed to a closed port. */
     void refuse(FourTuple tuple, Segment refused) {
         if (refused.has(TcpHeader.FLAG_ACK)) {
             reset(tuple, refused.acknowledgment, 0);

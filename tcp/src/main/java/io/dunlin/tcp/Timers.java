@@ -6,8 +6,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A binary min-heap of connections, ordered by their next timer deadline. When a deadline is postponed, the heap is
- * updated lazily, once the old deadline passes, because most timers are postponed repeatedly and never fire.
+ * A binary min-heap of connections, ordered by their next timer deadline. Most timers are postponed repeatedly and
+ * never fire, so the heap is updated lazily: a postponed entry is moved only when its old deadline passes.
  */
 final class Timers {
     private static final long NEVER = Long.MAX_VALUE;

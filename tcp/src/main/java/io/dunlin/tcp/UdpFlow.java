@@ -6,9 +6,9 @@ import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A UDP flow between a local or proxied address, such as that of an external client, and one remote address and port.
- * An {@link SctpRelay} uses the same class, with SCTP packets instead of datagrams. Not thread-safe: confined to the
- * thread that uses its {@link UdpStack}.
+ * A UDP flow to one remote address and port. The source is either a local address or a proxied one, such as an external
+ * client's address. {@link SctpRelay} also uses this class, with SCTP packets instead of datagrams. Not thread-safe:
+ * confined to the thread that uses its {@link UdpStack}.
  *
  * <p>A flow has no thread and no timer, and exists until it is closed. The caller must limit the number of flows and
  * close idle flows.

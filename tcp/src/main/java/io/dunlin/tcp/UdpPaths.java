@@ -28,7 +28,9 @@ final class UdpPaths {
     private final RandomGenerator random;
     private final Path full;
 
-    /** The destinations with a reduced MTU, from the oldest entry to the newest. */
+    /**
+     * The cached path MTUs that are below the network's MTU, keyed by destination and ordered from oldest to newest.
+     */
     private final SequencedMap<IpAddress, Path> reducedPaths = new LinkedHashMap<>();
 
     UdpPaths(int mtu, RandomGenerator random) {

@@ -26,7 +26,7 @@ public final class UdpStack extends Flows {
 
     private static final int MAX_ICMP_ERRORS_PER_SECOND = 100;
 
-    /** The largest value of the length fields of IP and UDP. */
+    /** The maximum value of the IP and UDP length fields. */
     private static final int MAX_LENGTH = 65_535;
 
     private final RandomGenerator random;

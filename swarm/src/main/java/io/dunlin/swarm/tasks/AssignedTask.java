@@ -6,7 +6,7 @@ import io.dunlin.swarm.TaskOrder;
 import io.dunlin.swarm.TaskSpec;
 import java.io.IOException;
 
-/** The description of a task that is passed to its runner. */
+/** Describes an assigned task to the task runner that starts it. */
 record AssignedTask(String id, String service, int slot, TaskSpec spec, OverlayNetwork network, SecretCache secrets)
         implements TaskOrder {
     private static final int MAX_NAME_LENGTH = 63;

@@ -10,10 +10,13 @@ import java.time.Duration;
  * failure count together with the phase. Not thread-safe.
  */
 public final class CrashLoop {
-    /** A task that has run for this long is no longer in a crash loop. */
+    /** The uptime after which a task counts as stable rather than crash-looping. */
     private static final Duration STABLE = Duration.ofMinutes(1);
 
-    /** Managers of every version recognize a crash loop by this prefix, so it must not change. */
+    /**
+     * The status message prefix that marks a crash loop. Managers of every version match on this string, so it must not
+     * change.
+     */
     private static final String PREFIX = "it has failed ";
 
     private int failures;
@@ -27,7 +30,7 @@ public final class CrashLoop {
     }
 
     /**
-     * Returns the status message to report after the task is restarted, or an empty string unless the task has failed
+     * Returns the status message to report after the task is restarted. The message is empty unless the task has failed
      * repeatedly.
      */
     String describe() {

@@ -8,8 +8,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Determines the resources that this host offers to tasks: all of its processors, and its total memory according to
- * /proc/meminfo (proc(5)).
+ * Determines the host resources that are available to tasks: all CPUs, and the total memory reported by /proc/meminfo
+ * (proc(5)).
  */
 public final class HostResources {
     private static final Path MEMINFO = Path.of("/proc/meminfo");

@@ -26,17 +26,17 @@ final class LostNodes implements AutoCloseable {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
     /**
-     * The interval between liveness probes, in nanoseconds, for a node that gossip reports down and that an earlier
-     * probe has already classified as alive or lost.
+     * The interval between repeated liveness probes, in nanoseconds. It applies while gossip reports a node as down,
+     * once an earlier probe has classified the node as alive or lost.
      */
     private static final long REPROBE_NANOS = Duration.ofSeconds(2).toNanos();
 
-    /** The number of consecutive missed probes after which a node is lost. */
+    /** The number of consecutive missed probes after which a node is declared lost. */
     private static final int MAX_MISSES = 6;
 
     /**
-     * The number of misses counted for a failed probe when all managers are reachable. If a manager is unreachable, a
-     * failed probe counts only once, because a live node may still be waiting for that manager.
+     * The weight of a failed liveness probe when all managers are reachable: one failure counts as this many misses. If
+     * a manager is unreachable, the weight is 1, because a live node may still be waiting for that manager.
      */
     private static final int FULL_PROBE_WEIGHT = 3;
 

@@ -29,34 +29,36 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Reconciles the tasks of all services with their desired state while this node is the Raft leader. The path from
- * {@code service create} to a running task:
- *
+ * Reconciles the tasks of all services with their desired state while this node is the Raft leader. These steps lead
+ * from {@code service create} to a running task:
  * <ol>
- *   <li>{@link io.dunlin.swarm.Swarm#createService}: the command line sends the service to a manager's control API,
- *       which calls this method; an embedding application calls it directly
- *   <li>{@code ManagedServices}: validates the service, and encodes its desired state as {@link ServiceTasks}
- *   <li>{@link Command.CreateService}: the leader commits the service to the Raft log. Every manager applies it to its
- *       {@link ClusterState}, which allocates the virtual IPs and published ports. The command line gets its response
- *   <li>this class: its next round on the leader sees that the state has changed, and adds what only the leader knows:
- *       which nodes are lost ({@link LostNodes}) or unresponsive, and how long tasks have run ({@link TaskTimers})
- *   <li>{@link TaskPlanner}: compares the desired with the existing tasks, and selects a node for each missing one
- *   <li>{@link Command.PlanTasks}: the plan is committed, and its tasks exist in the phase {@code ASSIGNED}
- *   <li>{@link io.dunlin.cluster.manager.Worker}: the long poll of each selected node returns its new {@link
- *       io.dunlin.cluster.manager.Assignments}
- *   <li>{@link TaskAgent}: creates a supervisor for each new task
- *   <li>{@link TaskSupervisor}: reports {@code STARTING}, joins the task's network, and calls the {@link
- *       io.dunlin.swarm.TaskRunner}, which attaches an endpoint and starts the program or container
- *   <li>{@link TaskRun}: waits until the task listens on its ports, registers it as a backend of the service, and waits
- *       for its health check
- *   <li>{@link TaskReports}: commits {@code RUNNING} with {@link Command.ReportTasks}, which leads back to step 4
+ *   <li>The CLI sends the service to a manager's control API, which calls {@link io.dunlin.swarm.Swarm#createService}.
+ *       An embedding application calls that method directly.
+ *   <li>{@code ManagedServices} validates the service and encodes its desired state as {@link ServiceTasks}.
+ *   <li>The leader commits {@link Command.CreateService} to the Raft log. Every manager applies the command to its
+ *       {@link ClusterState}, which allocates the virtual IPs and published ports. The CLI then receives its response.
+ *   <li>On the leader, this class detects the state change in its next reconciliation round. It adds information that
+ *       only the leader has: which nodes are lost ({@link LostNodes}) or unresponsive, and each task's uptime
+ *       ({@link TaskTimers}).
+ *   <li>{@link TaskPlanner} compares the desired tasks with the existing ones, and selects a node for each missing
+ *       task.
+ *   <li>The plan is committed as {@link Command.PlanTasks}, which creates the tasks in the {@code ASSIGNED} phase.
+ *   <li>On each selected node, {@link io.dunlin.cluster.manager.Worker} receives the new
+ *       {@link io.dunlin.cluster.manager.Assignments} through its long poll.
+ *   <li>{@link TaskAgent} creates a supervisor for each new task.
+ *   <li>{@link TaskSupervisor} reports {@code STARTING}, joins the task's network, and calls the
+ *       {@link io.dunlin.swarm.TaskRunner}. The runner attaches an endpoint and starts the program or container.
+ *   <li>{@link TaskRun} waits until the task listens on its ports, registers the task as a service backend, and waits
+ *       for its health check to pass.
+ *   <li>{@link TaskReports} commits {@code RUNNING} with {@link Command.ReportTasks}. This state change triggers step 4
+ *       again.
  * </ol>
  *
- * <p>Scaling, rolling updates and the rescheduling of a lost node's tasks repeat steps 4 to 11, and a rollback is an
- * update that this class commits itself. A task that exits is restarted by its supervisor, on the same node.
+ * <p>Scaling, rolling updates and rescheduling after a node failure all repeat steps 4 to 11. An automatic rollback is
+ * a service update that this class commits itself. A task that exits is restarted on the same node by its supervisor.
  *
- * <p>An exception in a round does not stop the orchestrator: it is logged once, and listed by {@link #failures} until
- * the cause is gone.
+ * <p>An exception during a round does not stop the orchestrator. The exception is logged once, and is listed by
+ * {@link #failures} until its cause is resolved.
  */
 public final class Orchestrator implements AutoCloseable {
     /** The interval between reconciliation rounds. A round is very cheap if the cluster state has not changed. */
@@ -66,17 +68,21 @@ public final class Orchestrator implements AutoCloseable {
     private static final Duration IDLE_POLL_INTERVAL = Duration.ofMillis(500);
 
     /**
-     * How long the scheduler waits for all nodes to report their capacity, after a leader change or after the first
-     * service with tasks is created. Without this wait, the first node to report would be assigned every task.
+     * How long the scheduler waits for all nodes to report their capacity. The wait starts after a leader change, or
+     * when the first service with tasks is created. Without it, every task would be assigned to the first node that
+     * reports.
      */
     private static final Duration CAPACITY_TIMEOUT = Duration.ofSeconds(1);
 
-    /** How long requests may fail before an error is reported. It is long enough to tolerate a leader election. */
+    /**
+     * The grace period during which failed requests to the managers are not reported as errors. It is long enough to
+     * cover a leader election.
+     */
     private static final Duration ELECTION_GRACE = Duration.ofSeconds(5);
 
     /**
-     * The delay before scheduling is retried for a service whose scheduling or rollback has failed, unless the cluster
-     * state changes first.
+     * The retry delay after scheduling or rolling back a service has failed. A change to the cluster state triggers the
+     * retry earlier.
      */
     private static final Duration ERROR_RETRY = Duration.ofSeconds(5);
 
@@ -115,7 +121,8 @@ public final class Orchestrator implements AutoCloseable {
     }
 
     /**
-     * Creates an orchestrator whose threads are not started, so that a test can run each round itself.
+     * Creates an orchestrator without starting its threads, so that a test can run the reconciliation rounds one at a
+     * time.
      *
      * @param gossipMembers supplies the names of the nodes that gossip reports up
      */
@@ -143,7 +150,8 @@ public final class Orchestrator implements AutoCloseable {
     }
 
     /**
-     * Returns one line for each current failure of the scheduler; empty on a node that is not the leader. Thread-safe.
+     * Returns the scheduler's current errors, one line per error. The list is empty unless this node is the leader.
+     * Thread-safe.
      */
     public List<String> failures() {
         return Stream.concat(schedulerErrors.all().stream(), serviceErrors.all().stream())
@@ -235,7 +243,7 @@ public final class Orchestrator implements AutoCloseable {
         }
         var named = new HashMap<String, String>();
         for (Map.Entry<String, String> error : errors.entrySet()) {
-            named.put("service " + name(manager, error.getKey()) + " is not scheduled", error.getValue());
+            named.put("service " + name(manager, error.getKey()) + " cannot be scheduled", error.getValue());
         }
         serviceErrors.replace(named);
     }
@@ -269,7 +277,7 @@ public final class Orchestrator implements AutoCloseable {
                 ServiceTasks.rollBackAutomatically(before, failing, host.clock().millis());
         if (!after.equals(before)) {
             log.accept("service " + service.get().name()
-                    + " is rolled back to its previous specification: its new tasks fail");
+                    + " is being rolled back to its previous specification because its new tasks are failing");
             commit(manager, new Command.UpdateService(id, service.get().ports(), after));
         }
     }

@@ -6,11 +6,11 @@ import io.dunlin.swarm.TaskOutput;
 import java.io.IOException;
 
 /**
- * A manager's request to a node for the output of one of its tasks. It is sent as JSON.
+ * A request for a task's log output, sent as JSON from a manager to the node that runs the task.
  *
- * @param task the task's ID
- * @param position the {@link TaskOutput} position to continue from; empty to get the last lines
- * @param lines the number of lines to return if there is no position
+ * @param task the task ID
+ * @param position the {@link TaskOutput} cursor to continue from, or an empty string to read the last lines
+ * @param lines the number of lines to return if the position is empty
  * @param mostBytes the maximum size of the returned text, in bytes
  */
 public record OutputRequest(String task, String position, int lines, int mostBytes) {

@@ -43,12 +43,10 @@ import org.jspecify.annotations.Nullable;
  * and each task has a {@link TaskSupervisor} with its own thread. {@link Orchestrator} describes the whole flow.
  */
 public final class TaskAgent implements AutoCloseable {
-    /**
-     * The interval at which the agent reconciles when no new assignments arrive, in order to retry failed operations.
-     */
+    /** The interval between periodic reconciliations, which retry failed operations when no new assignments arrive. */
     private static final Duration RETRY_INTERVAL = Duration.ofSeconds(5);
 
-    /** How long a shutdown waits for the managers to accept this node's reports. */
+    /** How long to wait at shutdown for the managers to accept this node's status reports. */
     private static final Duration SHUTDOWN_REPORT_TIMEOUT = Duration.ofSeconds(2);
 
     /**
@@ -70,8 +68,8 @@ public final class TaskAgent implements AutoCloseable {
     private final TaskReports reports;
 
     /**
-     * The task runners that have not yet cleaned up orphaned tasks from before the node restarted. Confined to the
-     * agent's thread.
+     * The task runners that still have to clean up orphaned tasks left over from the node's previous run. Confined to
+     * the agent's thread.
      */
     private final List<TaskRunner> unswept = new ArrayList<>();
 
@@ -117,8 +115,8 @@ public final class TaskAgent implements AutoCloseable {
     }
 
     /**
-     * Returns one line for each current failure of the agent itself. Failures of individual tasks are reported to the
-     * managers. Thread-safe.
+     * Returns the agent's own current errors, one line per error. Task failures are not included, because they are
+     * reported to the managers. Thread-safe.
      */
     public List<String> failures() {
         return failures.all();
@@ -209,9 +207,9 @@ public final class TaskAgent implements AutoCloseable {
     }
 
     /**
-     * Reports the node's capacity and the kinds of tasks that it can run. The kinds of its current tasks are always
-     * included. Otherwise, a node that starts before its container engine would lose containers that may still be
-     * running.
+     * Reports the node's capacity and the task kinds that it supports. The kind of each currently assigned task is
+     * always included, even if its runner is not ready. Otherwise, if the node started before its container engine, the
+     * managers would reschedule containers that may still be running.
      */
     private void reportCapacity() {
         List<String> kinds = Stream.concat(
@@ -285,8 +283,8 @@ public final class TaskAgent implements AutoCloseable {
     }
 
     /**
-     * Rejects a NUL character in an environment variable. Earlier releases accepted NUL, and the JDK and container
-     * engines reject it with an error message that reveals the variable's value.
+     * Throws if an environment variable contains a NUL character, which earlier releases accepted. The JDK and
+     * container engines would also reject the variable, but their error messages reveal its value.
      */
     private static void rejectNul(TaskSpec spec) {
         boolean isProcess = spec.kind().equals(TaskSpec.PROGRAM) || spec.kind().equals(TaskSpec.IMAGE);
@@ -315,8 +313,8 @@ public final class TaskAgent implements AutoCloseable {
     }
 
     /**
-     * Returns the TCP ports on which a task must listen before it receives traffic: the target ports of the service's
-     * ports and published ports.
+     * Returns the TCP ports on which a task must listen before it receives traffic. These are the target ports of all
+     * service ports and published ports.
      */
     private static Set<Integer> ports(ServiceEntry service) {
         ServiceSpec spec = ServiceSettings.spec(service);

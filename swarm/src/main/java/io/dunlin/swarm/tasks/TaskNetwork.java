@@ -18,8 +18,8 @@ final class TaskNetwork {
     }
 
     /**
-     * Returns the current network instance, which changes if the node has left the network and rejoined it with other
-     * settings.
+     * Returns the current network instance. The instance changes when the node leaves the network and rejoins it with
+     * different settings.
      */
     OverlayNetwork get() throws IOException {
         OverlayNetwork network = isJoined ? networks.find(name) : networks.join(name);

@@ -11,6 +11,9 @@ public interface TaskNetworks {
     /** Returns the current instance of a joined network, and rejoins it if the node has left it in the meantime. */
     OverlayNetwork find(String network) throws IOException;
 
-    /** Releases the reference that {@link #join} acquired. The node stays in the network if it is still in use. */
+    /**
+     * Releases the network reference that {@link #join} acquired. The node stays attached if the network is still in
+     * use.
+     */
     void leave(String network);
 }

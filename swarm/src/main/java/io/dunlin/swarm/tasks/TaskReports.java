@@ -16,8 +16,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reports the state of this node's tasks, and its capacity, to the managers. A report is retried until they accept it,
- * and only the latest state of each task is sent. Thread-safe.
+ * Reports this node's capacity and task status to the managers. Each report is retried until it is accepted, and only
+ * the latest status of each task is sent. Thread-safe.
  */
 final class TaskReports implements AutoCloseable {
     /** The maximum length of a task status message. Managers do not store longer messages. */
@@ -26,8 +26,8 @@ final class TaskReports implements AutoCloseable {
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(500);
 
     /**
-     * The maximum number of task reports per command. This keeps a command below the 1 MiB that managers accept from a
-     * worker, even if every status message has the maximum length.
+     * The maximum number of task reports per command. Managers accept at most 1 MiB per request from a worker, and this
+     * many reports fit even if every status message has the maximum length.
      */
     private static final int MAX_REPORTS = 500;
 

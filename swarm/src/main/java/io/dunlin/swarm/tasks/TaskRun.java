@@ -22,16 +22,18 @@ import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 
 /**
- * One run of a task, from its start to its exit:
+ * Monitors a single execution of a task, from start to exit:
  * <ol>
- *   <li>Wait until the task listens on the ports of its service.
- *   <li>Register it as a backend of the service, and wait until its health check passes.
- *   <li>Wait until it exits or is asked to stop. If the node rejoins the network in the meantime, reattach the task.
- *   <li>If it was asked to stop, drain it: send it no new connections, and wait for the open ones to close.
+ *   <li>Wait until the task listens on its service's ports.
+ *   <li>Register the task as a service backend, and wait until its health check passes.
+ *   <li>Wait until the task exits or is asked to stop. If the node rejoins the network in the meantime, reattach the
+ *       task.
+ *   <li>If the task was asked to stop, drain it: stop sending it new connections, and wait for the open ones to close.
  * </ol>
  *
  * @param ports the TCP ports on which the task must listen
- * @param restarts the message about earlier failures to report once the task runs; empty if there is none
+ * @param restarts a status message that describes earlier failures, or an empty string. It is reported once the task is
+ *     running
  * @param stopRequested completes when the task is asked to stop
  */
 record TaskRun(
@@ -47,13 +49,19 @@ record TaskRun(
     private static final Duration SLOW_POLL_INTERVAL = Duration.ofMillis(250);
     private static final Duration NETWORK_POLL_INTERVAL = Duration.ofSeconds(2);
 
-    /** The startup time after which a task's status reports what the task is waiting for. */
+    /**
+     * The threshold for a slow start. If a task takes longer than this to start, its status message says what it is
+     * waiting for.
+     */
     private static final Duration SLOW_START = Duration.ofSeconds(5);
 
-    /** The startup time after which a task is reported as failed, although it may still become ready. */
+    /**
+     * The startup timeout. A task that is not ready by then is reported as failed, although it may still become ready
+     * later.
+     */
     private static final Duration START_TIMEOUT = Duration.ofMinutes(1);
 
-    /** The time that all nodes need to learn that a task is draining. */
+    /** The time allowed for a task's draining state to propagate to all nodes. */
     private static final Duration PROPAGATION_DELAY = Duration.ofSeconds(1);
 
     /** The maximum drain timeout that a network accepts. */
@@ -203,8 +211,8 @@ record TaskRun(
     }
 
     /**
-     * Drains the task: waits until all nodes send new connections elsewhere, and then until the open connections have
-     * closed.
+     * Drains the task. First waits until all nodes have stopped sending it new connections, and then until its open
+     * connections have closed.
      */
     private void drain() throws InterruptedException {
         Duration grace = order.spec().stopGrace();

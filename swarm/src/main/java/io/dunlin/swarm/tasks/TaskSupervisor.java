@@ -13,8 +13,8 @@ import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps one task running on this node until it is asked to stop. Each {@link TaskRun} that fails is followed by a
- * restart, with exponential backoff. Runs on its own thread.
+ * Keeps one task running on this node until the task is asked to stop. Whenever a {@link TaskRun} fails, the task is
+ * restarted with exponential backoff. Runs on its own thread.
  */
 final class TaskSupervisor {
     private static final Duration INITIAL_BACKOFF = Duration.ofMillis(500);
@@ -23,7 +23,7 @@ final class TaskSupervisor {
     /** The restart backoff is reset if the task ran for longer than this duration. */
     private static final Duration BACKOFF_RESET = Duration.ofSeconds(10);
 
-    /** The number of attempts to stop a task while the host shuts down. */
+    /** The maximum number of attempts to stop a task during host shutdown. */
     private static final int MAX_STOP_ATTEMPTS = 3;
 
     private final Assignment assignment;
@@ -93,8 +93,8 @@ final class TaskSupervisor {
     }
 
     /**
-     * Stops the task because the host shuts down. A completed task stays complete, so that it is not run again on
-     * another node.
+     * Stops the task for a host shutdown. A task that has already completed stays in the {@code COMPLETE} phase, so
+     * that it is not run again on another node.
      */
     void stopForShutdown() {
         synchronized (this) {
@@ -103,7 +103,7 @@ final class TaskSupervisor {
         stop();
     }
 
-    /** Stops supervising the task, which keeps running. */
+    /** Stops supervising the task but leaves it running. */
     void release() {
         synchronized (this) {
             isReleased = true;
@@ -243,8 +243,8 @@ final class TaskSupervisor {
     }
 
     /**
-     * Stops a task, retrying until that succeeds. The task must really have stopped before it is reported as stopped,
-     * because the managers then start it on another node.
+     * Stops a task, retrying until that succeeds. A task must not be reported as stopped while it is still running,
+     * because the managers would start it again on another node.
      */
     private void stop(RunningTask task) throws InterruptedException {
         for (int tries = 1; ; tries++) {

@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
 
 /** Measures how long each task has been in its current state, on the leader's monotonic clock. Not thread-safe. */
 final class TaskTimers {
-    /** The time within which a live node must acknowledge an assignment or a stop request, in nanoseconds. */
+    /** The timeout for a node to acknowledge a task assignment or stop request, in nanoseconds. */
     private static final long ACK_TIMEOUT_NANOS = Duration.ofSeconds(30).toNanos();
 
     private final LongSupplier nanoClock;

@@ -196,7 +196,9 @@ class OrchestratorTest {
         assertThat(desiredSpec()).isEqualTo(V1);
         assertThat(tasks()).containsExactly("v1 RUNNING", "v1 RUNNING", "v1 RUNNING");
         assertThat(swarm.tasks()).containsAll(untouched);
-        assertThat(log).containsExactly("service web is rolled back to its previous specification: its new tasks fail");
+        assertThat(log)
+                .containsExactly(
+                        "service web is being rolled back to its previous specification because its new tasks are failing");
     }
 
     private void partitionNodeC() {
@@ -341,7 +343,7 @@ class OrchestratorTest {
         create(Replicas.of(1));
         converge();
 
-        assertReportedOnce("service web is not scheduled", "ArithmeticException: a bug");
+        assertReportedOnce("service web cannot be scheduled", "ArithmeticException: a bug");
         swarm.time.advance(Duration.ofSeconds(5));
         assertRecovers();
     }

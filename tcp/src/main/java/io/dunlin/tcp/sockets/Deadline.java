@@ -41,8 +41,8 @@ final class Deadline {
     }
 
     /**
-     * Waits on a condition of the socket stack's lock, which the caller must hold. An interrupt causes no exception,
-     * but the thread's interrupt status is preserved.
+     * Waits uninterruptibly on a condition, preserving the thread's interrupt status. The condition belongs to the
+     * socket stack's lock, which the caller must hold.
      */
     void awaitUninterruptibly(SocketHost host, Condition condition) {
         boolean isInterrupted = Thread.interrupted();
@@ -58,9 +58,11 @@ final class Deadline {
     }
 
     /**
-     * Waits as the JDK's sockets do: only a virtual thread can be interrupted.
+     * Waits on a condition with the interrupt semantics of JDK sockets: virtual threads are interruptible, and platform
+     * threads are not.
      *
-     * @throws InterruptedIOException if a virtual thread is interrupted. {@link java.net.Socket} and {@link java.net.ServerSocket} then close themselves
+     * @throws InterruptedIOException if a virtual thread is interrupted. {@link java.net.Socket} and
+     *     {@link java.net.ServerSocket} then close themselves
      */
     void await(SocketHost host, Condition condition) throws InterruptedIOException {
         if (!Thread.currentThread().isVirtual()) {

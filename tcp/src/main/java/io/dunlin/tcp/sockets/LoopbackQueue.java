@@ -19,7 +19,8 @@ final class LoopbackQueue {
     private @Nullable Memory packets;
 
     /**
-     * The buffer for the packet being delivered, because the TCP and UDP stacks expect a packet to start at offset 0.
+     * A scratch buffer for the packet being delivered. The packet is copied here because the TCP and UDP stacks expect
+     * it to start at offset 0.
      */
     private @Nullable Memory current;
 
@@ -40,7 +41,7 @@ final class LoopbackQueue {
         return head == tail;
     }
 
-    /** Returns whether a packet of any size fits and still leaves space for acknowledgments. */
+    /** Returns whether the queue can hold a maximum-size packet and still have space for ACKs. */
     boolean hasSpaceForData() {
         return tail <= CAPACITY - 2 * MAX_PACKET;
     }

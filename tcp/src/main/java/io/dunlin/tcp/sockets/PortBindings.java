@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * if both have SO_REUSEADDR set and neither is listening. Guarded by the socket stack's lock.
  */
 final class PortBindings {
-    /** Linux's default ip_local_port_range. */
+    /** The start of the ephemeral port range, as in Linux's default ip_local_port_range. */
     private static final int FIRST_EPHEMERAL = 32_768;
 
     private static final int EPHEMERAL_PORTS = 28_232;

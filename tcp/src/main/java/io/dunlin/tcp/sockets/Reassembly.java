@@ -40,7 +40,7 @@ final class Reassembly {
 
     private int bufferedBytes;
 
-    /** The key that identifies the fragments of one packet. */
+    /** The reassembly key, which is the same for all fragments of one packet. */
     private record Id(Object scope, IpAddress from, IpAddress to, int protocol, int identification) {}
 
     /** The fragments of one packet received so far, by offset. */

@@ -28,8 +28,8 @@ final class SocketDevice implements PacketDevice, Outlet {
     private static final int MAX_PACKET = 65_535;
 
     /**
-     * The number of queued bytes above which UDP senders block. This is a quarter of the queue's capacity, which leaves
-     * space for the fragments of the last datagram and for TCP segments.
+     * The backpressure threshold: UDP senders block while more than this many bytes are queued. It is a quarter of the
+     * queue's capacity, which leaves space for the last datagram's fragments and for TCP segments.
      */
     private static final int CONGESTED_BYTES = 128 << 10;
 
@@ -41,8 +41,8 @@ final class SocketDevice implements PacketDevice, Outlet {
     private final int maxSegments;
 
     /**
-     * The buffer for a packet that is sent or received outside a batch. Guarded by the socket stack's lock, as are
-     * {@code singleBytes} and {@code batch}.
+     * The buffer for a packet that is sent or received outside a batch. This field, {@code singleBytes} and
+     * {@code batch} are guarded by the socket stack's lock.
      */
     private final Memory single = Memory.of(new byte[MAX_PACKET]);
 
@@ -89,7 +89,10 @@ final class SocketDevice implements PacketDevice, Outlet {
         return queuedBytes > CONGESTED_BYTES;
     }
 
-    /** Returns the batch for the next packet, or null if the packet must go through the queue. */
+    /**
+     * Returns the batch to write the next packet into. Returns null if no batch has space, in which case the packet
+     * must be queued.
+     */
     private @Nullable PacketBatch openBatch() {
         return batch == null || batch.isFull() ? null : batch;
     }

@@ -29,15 +29,16 @@ import javax.net.SocketFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The user-space socket stack of one endpoint on an overlay network: its TCP and UDP implementations, and the thread
- * that runs their timers. Thread-safe. A virtual thread that blocks on a socket does not pin its carrier thread.
+ * The user-space socket stack of one overlay network endpoint. It consists of the TCP and UDP implementations and a
+ * timer thread. Thread-safe. A virtual thread that blocks on a socket does not pin its carrier thread.
  */
 public final class SocketHost implements AutoCloseable {
     private static final long MAX_SLEEP = TimeUnit.SECONDS.toNanos(10);
 
     /**
-     * The minimum sleep of the timer thread, which bounds how late a timer fires. Under traffic, any thread that takes
-     * the lock runs the expired timers, because waking the timer thread costs more than processing a packet.
+     * The timer thread's minimum sleep time, and thus the maximum delay that it adds to a timer. While traffic is
+     * flowing, expired timers are instead run by whichever thread acquires the lock, because waking the timer thread
+     * costs more than processing a packet.
      */
     private static final long MIN_SLEEP = TimeUnit.MILLISECONDS.toNanos(4);
 
@@ -61,8 +62,8 @@ public final class SocketHost implements AutoCloseable {
     private final Thread thread;
 
     /**
-     * The key that separates this socket stack's IP fragments from those of the node's other socket stacks in the
-     * shared reassembly buffer.
+     * Identifies this socket stack in the node's shared IP reassembly buffer, so that its fragments are kept separate
+     * from those of other stacks.
      */
     private final Object fragmentScope = new Object();
 
@@ -71,7 +72,7 @@ public final class SocketHost implements AutoCloseable {
 
     // Guarded by the lock.
 
-    /** A view of the buffer into which UDP writes its packets, created for the first packet. */
+    /** A {@link ByteBuffer} view of the UDP stack's output buffer. Created lazily when the first packet is sent. */
     private ByteBuffer udpPacket = ByteBuffer.allocate(0);
 
     /** The time at which the timer thread is scheduled to wake up. */
@@ -113,7 +114,7 @@ public final class SocketHost implements AutoCloseable {
     }
 
     /**
-     * Starts a socket stack like the other constructor, but accounts the memory of its connections and flows to a
+     * Starts a socket stack like the other constructor, but charges the memory used by its connections and flows to a
      * shared memory budget.
      */
     public SocketHost(
@@ -254,8 +255,8 @@ public final class SocketHost implements AutoCloseable {
     }
 
     /**
-     * Moves the timer thread's wakeup time forward if a TCP timer is due before it. Returns whether the timer thread
-     * must be woken.
+     * Reschedules the timer thread to wake up earlier if a TCP timer is due before the planned wakeup. Returns whether
+     * the timer thread must be woken.
      */
     private boolean advanceWakeup() {
         long due = Math.max(tcp.due(), lockedAt + MIN_SLEEP);

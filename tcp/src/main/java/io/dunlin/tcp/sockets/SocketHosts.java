@@ -12,13 +12,13 @@ import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
 /**
- * Creates the socket stacks ({@link SocketHost}) of one node, which share the node's memory limits, and shuts them down
- * gracefully. Thread-safe.
+ * Creates a node's socket stacks ({@link SocketHost}) and shuts them down gracefully. All of the stacks share the
+ * node's memory limits. Thread-safe.
  *
  * <p>A kernel keeps sending buffered data after a program has exited, but a user-space TCP stack cannot.
  * {@link #shutDown} therefore performs these steps while the node's workers and routes still exist:
  * <ol>
- *   <li>Wait until the peers have acknowledged the data of all connections whose output is shut down. Sockets remain
+ *   <li>For every connection whose output is shut down, wait until the peer has acknowledged all data. Sockets remain
  *       usable during this step.
  *   <li>Wait briefly for the FINs of those connections to be acknowledged.
  *   <li>Mark all socket stacks as closed, so that socket operations fail.
@@ -29,8 +29,8 @@ import java.util.random.RandomGenerator;
  */
 public final class SocketHosts {
     /**
-     * How long to wait for FINs to be acknowledged, which allows two retransmissions. This is limited separately from
-     * the drain timeout, because the peer has already acknowledged all data.
+     * How long to wait for FINs to be acknowledged; long enough for two retransmissions. It is separate from the drain
+     * timeout, because by this point the peer has already acknowledged all data.
      */
     private static final Duration FIN_TIMEOUT = Duration.ofSeconds(1);
 
@@ -95,9 +95,9 @@ public final class SocketHosts {
     }
 
     /**
-     * Waits until the peers have acknowledged the remaining data and the FIN of every connection whose output is shut
-     * down. Returns immediately if there are no such connections. The wait is uninterruptible, and the interrupt status
-     * is preserved.
+     * Drains the given socket stacks. For every connection whose output is shut down, waits until the peer has
+     * acknowledged the remaining data and the FIN. Returns immediately if there are no such connections. The wait is
+     * uninterruptible, and the interrupt status is preserved.
      *
      * @param timeout the total timeout for all the given socket stacks
      */

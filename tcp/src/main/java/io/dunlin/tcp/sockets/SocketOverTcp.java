@@ -236,7 +236,7 @@ final class SocketOverTcp extends SocketImpl {
 
     /**
      * Creates the exception for a connection that failed after its handshake. The result is a plain
-     * {@link SocketException}, because only {@code connect} throws its subclasses.
+     * {@link SocketException}, because subclasses such as {@code ConnectException} are thrown only by {@code connect}.
      */
     private static SocketException failureException(TcpConnection connection, String defaultMessage) {
         TcpFailure failure = connection.failure();
@@ -415,7 +415,7 @@ final class SocketOverTcp extends SocketImpl {
         try {
             requireOpen();
             settings.set(option, value);
-            // Skip this for SO_TIMEOUT, which some clients set before every read.
+            // Do not reapply the settings for SO_TIMEOUT, which some clients set before every read.
             if (option != SocketOptions.SO_TIMEOUT) {
                 applySettings();
             }

@@ -33,8 +33,8 @@ public final class SocketRelay {
     private static final int MAX_EARLY_BYTES = 1 << 14;
 
     /**
-     * The estimated heap memory used by the relay, the object that manages it, the channel and its selection key, in
-     * bytes.
+     * The estimated heap memory per relayed connection, in bytes. It covers the relay, its owner object, the socket
+     * channel and the selection key.
      */
     private static final int OBJECT_OVERHEAD = 1100;
 
@@ -48,9 +48,9 @@ public final class SocketRelay {
     private final KernelSendBuffer sendBuffer;
 
     /**
-     * The data written to the overlay connection before its handshake completed, which is sent with the final ACK of
-     * the handshake. A copy is kept so that it can be replayed if the connection attempt is retried. Null once the
-     * connection is established.
+     * The early data, which was written to the overlay connection before its handshake completed. This data is sent
+     * with the handshake's final ACK. A copy is kept here so that it can be replayed if the connection attempt is
+     * retried. Null once the connection is established.
      */
     private byte @Nullable [] earlyData;
 
@@ -64,8 +64,8 @@ public final class SocketRelay {
     private boolean isFinPending;
 
     /**
-     * The number of bytes that have been written to the kernel socket but not yet removed from the overlay connection's
-     * receive buffer. They are removed the next time the socket stack's lock is held, which saves one lock acquisition.
+     * The number of bytes that have been written to the kernel socket but are still in the overlay connection's receive
+     * buffer. Their removal is deferred until the socket stack's lock is next held, which saves one lock acquisition.
      */
     private int delivered = NOT_PEEKED;
 
@@ -122,9 +122,7 @@ public final class SocketRelay {
         this.earlyData = first;
     }
 
-    /**
-     * Resets the relay for a new connection attempt, after the previous overlay connection failed to be established.
-     */
+    /** Prepares the relay for a retry, after the previous attempt to establish the overlay connection has failed. */
     public void begin() {
         earlyWritten = 0;
     }
@@ -147,11 +145,12 @@ public final class SocketRelay {
     }
 
     /**
-     * Relays a short response on the calling thread, which avoids waking another thread. The caller must hold the
-     * socket stack's lock, and {@link #carry} must not be running concurrently.
+     * Relays a short response from the overlay connection to the kernel socket. This fast path runs on the calling
+     * thread, which avoids waking another thread. The caller must hold the socket stack's lock, and {@link #carry} must
+     * not be running concurrently.
      *
-     * @param buffer a scratch buffer, whose length limits the size of the response
-     * @return whether nothing else remains to be relayed
+     * @param buffer a scratch buffer; its length is the maximum response size
+     * @return true if nothing else remains to be relayed
      */
     public boolean answer(TcpConnection connection, byte[] buffer) {
         int available = connection.available();
@@ -250,7 +249,7 @@ public final class SocketRelay {
     }
 
     /**
-     * Removes the bytes that were already written to the kernel socket from the overlay connection's receive buffer.
+     * Consumes bytes from the overlay connection's receive buffer after they have been written to the kernel socket.
      * The caller must hold the socket stack's lock.
      */
     private void skipDelivered(TcpConnection connection) {
@@ -335,10 +334,10 @@ public final class SocketRelay {
     }
 
     /**
-     * Writes data read from the socket to the connection.
+     * Writes data that was read from the kernel socket to the overlay connection.
      *
      * @param bytes the number of bytes, or a negative value at the end of the stream
-     * @return how many more bytes the connection accepts
+     * @return the number of additional bytes that the connection can accept
      */
     private int write(TcpConnection connection, byte[] buffer, int bytes) {
         host.lock();

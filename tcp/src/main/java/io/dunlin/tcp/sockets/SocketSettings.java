@@ -103,8 +103,8 @@ final class SocketSettings {
     }
 
     /**
-     * Validates an option value. The JDK checks some ranges itself and leaves others to the kernel, which is why the
-     * exceptions differ.
+     * Validates an option value. The exception type depends on the option, as in the JDK, which checks some ranges
+     * itself and leaves others to the kernel.
      */
     private static int checked(SocketOption<?> option, int value) throws SocketException {
         if (option.equals(SO_LINGER)) {

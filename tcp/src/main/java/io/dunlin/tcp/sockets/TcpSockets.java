@@ -39,7 +39,7 @@ public final class TcpSockets {
     private static final int MAX_BACKLOG = 4096;
 
     /**
-     * The maximum number of worker polls for which a close is deferred while data is waiting to be sent. The limit
+     * The maximum number of data path worker polls that a deferred close waits for pending data to be sent. The limit
      * ensures that the close completes even if the socket stack is continuously busy.
      */
     private static final int MAX_POLLS_BEFORE_CLOSE = 8;
@@ -53,7 +53,10 @@ public final class TcpSockets {
     private final Queue<PendingClose> pendingCloses = new ArrayDeque<>();
 
     /**
-     * A deferred close operation, and the worker poll count at which it runs even if data is still waiting to be sent.
+     * A deferred close operation.
+     *
+     * @param lastPoll the deadline, as a worker poll count. At this count the operation runs even if data is still
+     *     waiting to be sent
      */
     private record PendingClose(Runnable step, long lastPoll) {}
 
@@ -255,9 +258,10 @@ public final class TcpSockets {
     }
 
     /**
-     * Defers the final step of a close until the data path worker has sent the pending segments. A kernel transmits
-     * during {@code write} and {@code close}, so the last data and the FIN always precede any RST. In this stack those
-     * segments wait for the worker's next poll, and resetting the connection earlier would discard them.
+     * Defers the final step of closing a connection until the data path worker has sent the pending segments. A kernel
+     * transmits during {@code write} and {@code close}, so the last data and the FIN always precede any RST. In this
+     * stack, those segments wait for the worker's next poll, and resetting the connection before then would discard
+     * them.
      */
     private void afterSending(Runnable step) {
         if (host.tcp().isWaiting()) {
