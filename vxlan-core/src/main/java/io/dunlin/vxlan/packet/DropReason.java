@@ -10,28 +10,28 @@ public enum DropReason {
     // ---- the underlay datagram and its VXLAN header
     DATAGRAM_TRUNCATED("datagram larger than the receive buffer"),
     VXLAN_TRUNCATED("datagram shorter than a VXLAN header"),
-    VXLAN_FLAGS("VXLAN header without the valid-VNI flag, or not VXLAN at all"),
+    VXLAN_FLAGS("VXLAN header lacks the valid-VNI flag, or the datagram is not VXLAN"),
     UNKNOWN_VNI("VNI does not belong to any network on this node"),
-    UNKNOWN_VTEP("sender is not a VTEP of that network"),
+    UNKNOWN_VTEP("sending VTEP is not a member of the network"),
 
     // ---- the inner Ethernet frame
     ETHERNET_TRUNCATED("frame shorter than an Ethernet header"),
     VLAN_TAGGED("inner frame carries a VLAN tag (RFC 7348 section 6.1)"),
     ETHERTYPE("inner frame is neither IPv4, IPv6 nor ARP"),
-    WRONG_MAC("inner destination MAC is not the endpoint's"),
+    WRONG_MAC("inner destination MAC address does not match the endpoint"),
     MULTICAST("multicast and broadcast are not supported"),
 
     // ---- ARP and neighbour discovery
-    ARP_MALFORMED("ARP message that is not IPv4 over Ethernet, or truncated"),
+    ARP_MALFORMED("ARP message is truncated, or is not for IPv4 over Ethernet"),
     ARP_UNANSWERED("ARP request for a non-local address, or an unsolicited ARP reply"),
-    ND_MALFORMED("neighbour solicitation with a wrong length, hop limit, checksum or option"),
+    ND_MALFORMED("neighbour solicitation with an invalid length, hop limit, checksum or option"),
     ND_UNANSWERED("neighbour solicitation for a non-local address, or another neighbour discovery message"),
 
     // ---- the inner IP packet
     IP_TRUNCATED("packet shorter than an IP header"),
     IP_VERSION("IP version is neither 4 nor 6, or does not match the EtherType"),
-    IPV4_HEADER_LENGTH("IPv4 header length below 20 bytes or beyond the packet"),
-    IPV4_CHECKSUM("IPv4 header checksum is wrong"),
+    IPV4_HEADER_LENGTH("IPv4 header length is less than 20 bytes or exceeds the packet length"),
+    IPV4_CHECKSUM("invalid IPv4 header checksum"),
     IPV4_OPTION("IPv4 source route, or malformed options"),
     IP_LENGTH("IP length field does not match the received length"),
     IP_FRAGMENT("fragment overlaps the transport header, extends past 65,535 bytes, or has an invalid size"),
@@ -41,14 +41,14 @@ public enum DropReason {
 
     // ---- forwarding
     SPOOFED_SOURCE("source address does not belong to the endpoint or VTEP that sent it"),
-    UNKNOWN_DESTINATION("no endpoint of the network has the destination address"),
-    GATEWAY("packet for a protocol or port that the gateway address does not serve"),
+    UNKNOWN_DESTINATION("unknown destination: no endpoint in the network has that address"),
+    GATEWAY("packet to the gateway address uses an unsupported protocol or port"),
     TOO_BIG("packet larger than the inner MTU"),
     TTL_EXPIRED("TTL or hop limit is zero"),
     HAIRPIN("packet from the underlay whose destination is not on this node"),
 
     // ---- output
-    DEVICE_FULL("the queue of the endpoint's device is full"),
+    DEVICE_FULL("the endpoint's device queue is full"),
     DEVICE_DOWN("the endpoint's device is down or has been deleted"),
     DEVICE_REFUSED("the endpoint's device rejected the packet"),
     UNDERLAY_FULL("the socket's send buffer or the interface's queue is full"),
@@ -61,9 +61,9 @@ public enum DropReason {
 
     // ---- encryption
     NO_SECURITY_ASSOCIATION("no outbound security association for the VTEP of an encrypted network"),
-    SECURITY_ASSOCIATION_USED_UP("the security association has no sequence numbers left"),
+    SECURITY_ASSOCIATION_USED_UP("the security association's sequence numbers are exhausted"),
     ESP_MALFORMED("ESP packet is too short, or has invalid padding or an invalid UDP header"),
-    ESP_UNKNOWN_SPI("ESP packet's SPI matches no security association with its sender"),
+    ESP_UNKNOWN_SPI("ESP packet has an unknown SPI for this peer"),
     ESP_REPLAYED("ESP packet is a replay, or is older than the replay window"),
     ESP_NOT_AUTHENTIC("ESP packet failed authentication: wrong key, or modified in transit"),
     ESP_OTHER_PROTOCOL("ESP packet carries a protocol other than VXLAN"),
@@ -74,16 +74,17 @@ public enum DropReason {
     // ---- services
     SERVICE_UNAVAILABLE(
             "the service has no available backend or does not expose the port, or the flow's ports are in use"),
-    SERVICE_NO_FLOW("packet to a virtual IP neither belongs to a flow nor starts one"),
+    SERVICE_NO_FLOW("packet to a virtual IP matches no existing flow and cannot start a new one"),
     SERVICE_FRAGMENT("fragment to a virtual IP arrived without the first fragment"),
     SERVICE_ICMP("ICMP error to a virtual IP does not match any flow"),
 
     // ---- congestion
-    CONGESTED("congestion mark on the underlay for a packet that is not ECN-capable (RFC 6040 section 4.2)"),
+    CONGESTED(
+            "outer header is marked Congestion Experienced, but the inner packet is not ECN-capable (RFC 6040 section 4.2)"),
 
     // ---- egress
     OUTSIDE_REFUSED(
-            "egress to a forbidden address or port, with a protocol other than TCP, UDP or ping, or as a fragment");
+            "egress packet is a fragment, targets a forbidden address or port, or is not TCP, UDP or ICMP echo");
 
     private final String description;
 

@@ -264,8 +264,8 @@ public final class PacketBatch implements AutoCloseable {
     }
 
     /**
-     * Returns the number of receive operations that the batch still has capacity for, assuming that each yields
-     * {@link #MAX_SEGMENTS} packets. The result is at least 1 unless the batch is full.
+     * Returns how many more receive operations fit in the batch, assuming that each yields {@link #MAX_SEGMENTS}
+     * packets. The result is at least 1 unless the batch is full.
      */
     public int receivesLeft() {
         return Math.min(slots - slotsUsed, (capacity - segments) / MAX_SEGMENTS);
@@ -323,7 +323,7 @@ public final class PacketBatch implements AutoCloseable {
         int index = count;
         int at = slot + HEADROOM;
         int end = at + bytes;
-        int lowest = slot; // only the first packet has headroom; the others directly follow their predecessor
+        int lowest = slot; // only the first packet in a receive buffer has headroom; the others are stored back to back
         for (int i = 1; i < MAX_SEGMENTS && end - at > size; i++) {
             add(at, size, lowest, at + size);
             at += size;
@@ -515,7 +515,8 @@ public final class PacketBatch implements AutoCloseable {
     }
 
     /**
-     * Returns whether the packet arrived encrypted and has been decrypted, which authenticates its peer as the sender.
+     * Returns whether the packet arrived encrypted and has been decrypted. Successful decryption also authenticates the
+     * sending peer.
      */
     public boolean isOpened(int index) {
         return (arrival[index] & DECRYPTED) != 0;
@@ -527,8 +528,8 @@ public final class PacketBatch implements AutoCloseable {
     }
 
     /**
-     * Returns whether two packets arrived with the same ECN bits, and either both or neither were {@linkplain #isOpened
-     * encrypted}.
+     * Returns whether two received packets have the same outer ECN bits and the same {@linkplain #isOpened encryption
+     * status}.
      */
     public boolean cameAlike(int one, int other) {
         return arrival[one] == arrival[other];
@@ -566,7 +567,7 @@ public final class PacketBatch implements AutoCloseable {
         return checksumFrom[index] != NONE;
     }
 
-    /** Returns the offset in {@link #memory()} at which the coverage of a partial checksum begins. */
+    /** Returns the offset in {@link #memory()} of the first byte that must be summed to complete a partial checksum. */
     public int checksumFrom(int index) {
         return checksumFrom[index];
     }
@@ -723,10 +724,12 @@ public final class PacketBatch implements AutoCloseable {
     }
 
     /**
-     * Appends the segment {@code part}, already stripped to its payload, to the GRO packet that starts with packet
-     * {@code index}. The segment is then no longer sent separately.
+     * Appends a segment to a GRO packet. The segment is then not sent separately.
      *
-     * @param last the GRO packet's current last segment, which is {@code index} if nothing has been appended yet
+     * @param index the index of the GRO packet's first segment
+     * @param last the index of the GRO packet's current last segment, which equals {@code index} if nothing has been
+     *     appended yet
+     * @param part the index of the segment to append, already stripped to its payload
      */
     public void join(int index, int last, int part) {
         next[last] = part;

@@ -1,8 +1,8 @@
 package io.dunlin.vxlan.wire;
 
 /**
- * An address range in CIDR notation, such as 10.0.0.0/24 or fd00::/64. An IPv6 range never contains an IPv4 address,
- * even though ::/0 spans the IPv4-mapped form that {@link IpAddress} uses.
+ * An address range in CIDR notation, such as 10.0.0.0/24 or fd00::/64. An IPv6 range never contains an IPv4 address.
+ * This holds even for ::/0, although {@link IpAddress} stores IPv4 addresses in IPv4-mapped IPv6 form.
  *
  * @param base the first address, whose host bits must be 0
  * @param prefix the prefix length: 0 to 32 for IPv4, 0 to 128 for IPv6
@@ -18,8 +18,8 @@ public record Cidr(IpAddress base, int prefix) {
                     + mask(base, prefix) + "/" + prefix + "?");
         }
         if (last(base, prefix).isIpv4() != base.isIpv4()) {
-            throw new IllegalArgumentException(
-                    base + "/" + prefix + " ends among the IPv4-mapped addresses ::ffff:0:0/96, which stand for IPv4");
+            throw new IllegalArgumentException(base + "/" + prefix
+                    + " overlaps the IPv4-mapped range ::ffff:0:0/96, which is reserved for IPv4 addresses");
         }
     }
 

@@ -26,9 +26,9 @@ public final class EthernetHeader {
     public static final int TYPE_IPV4 = 0x0800;
     public static final int TYPE_ARP = 0x0806;
     public static final int TYPE_IPV6 = 0x86dd;
-    /** IEEE 802.1Q customer tag. */
+    /** The EtherType of an IEEE 802.1Q customer VLAN tag. */
     public static final int TYPE_VLAN = 0x8100;
-    /** IEEE 802.1ad service tag. */
+    /** The EtherType of an IEEE 802.1ad service VLAN tag. */
     public static final int TYPE_SERVICE_VLAN = 0x88a8;
 
     private EthernetHeader() {}

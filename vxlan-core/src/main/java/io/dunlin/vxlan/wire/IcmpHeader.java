@@ -34,11 +34,11 @@ public final class IcmpHeader {
     /** A code for {@link #UNREACHABLE}: no socket is listening on the port. */
     public static final int PORT_UNREACHABLE = 3;
 
-    /** ICMPv6: destination unreachable. */
+    /** The ICMPv6 Destination Unreachable message type. */
     public static final int V6_UNREACHABLE = 1;
     /** A code for {@link #V6_UNREACHABLE}: no socket is listening on the port. */
     public static final int V6_PORT_UNREACHABLE = 4;
-    /** ICMPv6: packet too big. Bytes 4 to 7 hold the MTU. */
+    /** The ICMPv6 Packet Too Big message type. Bytes 4 to 7 of the message hold the MTU. */
     public static final int V6_TOO_BIG = 2;
     /** The first informational ICMPv6 type. All lower types are errors. */
     public static final int V6_FIRST_INFORMATIONAL = 128;

@@ -102,8 +102,8 @@ public final class InternetChecksum {
     }
 
     /**
-     * Returns the value to add to a partial sum in order to subtract a 16-bit field from it, in one's complement
-     * arithmetic. The sum must also cover other data.
+     * Returns the one's complement negation of a 16-bit field. Adding the result to a partial sum removes the field
+     * from that sum. The sum must also cover other data.
      */
     public static long without(int value) {
         return word(~value);
@@ -121,7 +121,8 @@ public final class InternetChecksum {
     }
 
     /**
-     * Returns the field value for a partial checksum: the folded sum itself, not its complement.
+     * Returns the value to store in the checksum field when the checksum is offloaded (partial). This is the folded sum
+     * itself, not its complement.
      *
      * @param sum the partial sum of the pseudo-header
      */
@@ -130,7 +131,8 @@ public final class InternetChecksum {
     }
 
     /**
-     * Completes a partial checksum whose field, at offset {@code at}, holds the pseudo-header sum.
+     * Completes a partial (offloaded) checksum. The checksum field at offset {@code at} must hold the pseudo-header
+     * sum.
      *
      * @param from the offset of the first covered byte; the covered range must include {@code at}
      * @param end the offset after the last covered byte

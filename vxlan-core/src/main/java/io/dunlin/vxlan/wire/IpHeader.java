@@ -14,7 +14,7 @@ public final class IpHeader {
         return memory.u8(at) >>> 4;
     }
 
-    /** Returns the length in bytes of a header without options for the address's IP version. */
+    /** Returns the base header length in bytes, excluding options, for the IP version of the given address. */
     public static int length(IpAddress address) {
         return address.isIpv4() ? Ipv4Header.LENGTH : Ipv6Header.LENGTH;
     }

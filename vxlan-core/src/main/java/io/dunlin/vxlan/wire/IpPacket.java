@@ -105,7 +105,8 @@ public record IpPacket(IpAddress source, IpAddress destination, int protocol, By
     }
 
     private static IllegalArgumentException notAPacket(byte[] bytes) {
-        return new IllegalArgumentException("these " + bytes.length + " bytes are not an IPv4 or IPv6 packet");
+        return new IllegalArgumentException(
+                "invalid packet of " + bytes.length + " bytes: expected an IPv4 or IPv6 packet");
     }
 
     /** Returns the data after the 8-byte UDP or ICMP header. */
@@ -123,7 +124,7 @@ public record IpPacket(IpAddress source, IpAddress destination, int protocol, By
         Memory packet = Memory.of(new byte[IpHeader.length(source) + length]);
         int at = IpHeader.write(packet, 0, length, HOP_LIMIT, protocol, source, destination);
         packet.put(at, payload(), length);
-        if (length >= UdpHeader.LENGTH) { // the ICMP header has the same length
+        if (length >= UdpHeader.LENGTH) { // this check also covers ICMP, whose header is as long as the UDP header
             writeChecksum(packet, at, length);
         }
         return ByteBuffer.wrap(packet.toArray());

@@ -51,7 +51,7 @@ public final class Ipv4Header {
         return available >= LENGTH;
     }
 
-    /** Returns the header length in bytes, including options: 0 to 60, of which values below 20 are invalid. */
+    /** Returns the header length in bytes, including options. The result is 0 to 60; values below 20 are invalid. */
     public static int headerLength(Memory memory, int at) {
         return (memory.u8(at) & 15) << 2;
     }
@@ -108,7 +108,10 @@ public final class Ipv4Header {
         return InternetChecksum.isRight(sum);
     }
 
-    /** Writes a 20-byte header with a valid checksum, DF set and identification 0, which DF permits (RFC 6864). */
+    /**
+     * Writes a 20-byte IPv4 header with a valid checksum and the DF flag set. The identification is 0, which RFC 6864
+     * permits when DF is set.
+     */
     public static void write(
             Memory memory, int at, int totalLength, int ttl, int protocol, int source, int destination) {
         memory.i32(at, 0x4500_0000 | totalLength);

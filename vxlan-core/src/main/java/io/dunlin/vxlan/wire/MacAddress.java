@@ -17,7 +17,7 @@ public record MacAddress(long bits) {
 
     public MacAddress {
         if (bits >>> 48 != 0) {
-            throw new IllegalArgumentException("a MAC address has 48 bits, not 0x" + Long.toHexString(bits));
+            throw new IllegalArgumentException("MAC address exceeds 48 bits: 0x" + Long.toHexString(bits));
         }
     }
 

@@ -154,8 +154,8 @@ public final class Memory {
      * Returns whether two ranges of {@code bytes} bytes are equal. Intended for headers of at most a few dozen bytes.
      */
     public boolean areEqual(int one, int other, int bytes) {
-        // The loop has no early return. With one, the JIT would assume that it is never taken, and the first mismatch
-        // would cause a deoptimization.
+        // The loop deliberately has no early return. The JIT would assume that such a return is never taken, and the
+        // first mismatch would cause a deoptimization.
         long differences = 0;
         int i = 0;
         for (; i < bytes - 7; i += 8) {

@@ -53,8 +53,9 @@ public final class SctpPacket {
     /** The padding parameter, which receivers ignore (RFC 4820). */
     private static final int PADDING = 0x8005;
 
-    // The address reconfiguration chunk types (RFC 5061). In a Supported Extensions parameter they are overwritten with
-    // DATA, which every SCTP stack supports.
+    // The dynamic address reconfiguration chunk types (RFC 5061). To hide this extension from the receiver, their
+    // entries in a Supported Extensions parameter are overwritten with the DATA chunk type, which every SCTP stack
+    // supports.
     private static final byte ASCONF = (byte) 0xc1;
     private static final byte ASCONF_ACK = (byte) 0x80;
     private static final byte DATA = 0;
@@ -97,8 +98,8 @@ public final class SctpPacket {
     }
 
     /**
-     * Returns whether an SCTP endpoint may send this chunk type in reply to a peer with which it has no association.
-     * Such a chunk therefore does not prove that an association exists.
+     * Returns whether an SCTP endpoint may send this chunk type without having an association, in reply to an unknown
+     * peer. Such a chunk does not prove that an association exists.
      */
     public static boolean isOfNone(int chunkType) {
         return chunkType == INIT_ACK || chunkType == ABORT || chunkType == ERROR || chunkType == SHUTDOWN_COMPLETE;

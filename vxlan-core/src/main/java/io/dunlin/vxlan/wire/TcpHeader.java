@@ -67,7 +67,7 @@ public final class TcpHeader {
         return available >= LENGTH;
     }
 
-    /** Returns the header length in bytes, including options: 0 to 60, of which values below 20 are invalid. */
+    /** Returns the header length in bytes, including options. The result is 0 to 60; values below 20 are invalid. */
     public static int headerLength(Memory memory, int at) {
         return memory.u8(at + DATA_OFFSET) >>> 4 << 2;
     }
@@ -140,8 +140,9 @@ public final class TcpHeader {
     }
 
     /**
-     * Returns whether two headers of {@code headerLength} bytes are equal except for sequence number, checksum, PSH and
-     * FIN, as is true of the segments of one GSO packet.
+     * Returns whether two TCP headers could belong to segments of the same GSO packet. Both headers are
+     * {@code headerLength} bytes long, and must be equal except for the sequence number, the checksum, and the PSH and
+     * FIN flags.
      */
     public static boolean areAlike(Memory memory, int one, int other, int headerLength) {
         long differences = memory.i64(one + ACKNOWLEDGMENT) ^ memory.i64(other + ACKNOWLEDGMENT);

@@ -47,7 +47,10 @@ public final class UdpHeader {
         return memory.u16(at + DESTINATION_PORT);
     }
 
-    /** Returns both ports as one integer, which distinguishes the flows between two hosts. Also works for TCP. */
+    /**
+     * Returns the source and destination ports packed into one integer. The value distinguishes flows between the same
+     * two hosts. Also works for a TCP header.
+     */
     public static int ports(Memory memory, int at) {
         return memory.i32(at);
     }
@@ -72,8 +75,8 @@ public final class UdpHeader {
     }
 
     /**
-     * Writes a header without a checksum, for datagrams that are otherwise authenticated or are tunneled (RFC 6935 for
-     * IPv6).
+     * Writes a UDP header with a zero checksum. This is intended for datagrams that are tunneled or are authenticated
+     * by other means (see RFC 6935 for IPv6).
      */
     public static void writeUnsummed(Memory memory, int at, int sourcePort, int destinationPort, int length) {
         memory.u16(at + SOURCE_PORT, sourcePort);

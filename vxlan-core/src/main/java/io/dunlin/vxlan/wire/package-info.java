@@ -1,7 +1,8 @@
 /**
- * Wire formats, at two levels. The {@code XxxHeader} classes are static accessors over (memory, offset) that do not
- * validate, and rely on the caller's length check for bounds. Records represent values for which not every bit pattern
- * is valid. This package depends on no other part of the project.
+ * Wire formats, represented in two ways. The {@code XxxHeader} classes provide static field accessors that take a
+ * memory region and an offset. They do not validate, so the caller must check the length first. Records represent
+ * values that need validation because not every bit pattern is legal. This package depends on no other part of the
+ * project.
  */
 @NullMarked
 package io.dunlin.vxlan.wire;

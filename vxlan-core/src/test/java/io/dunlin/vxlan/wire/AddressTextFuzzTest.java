@@ -33,7 +33,7 @@ class AddressTextFuzzTest {
                             "not an IP address: \"",
                             "out of range",
                             "did you mean",
-                            "ends among");
+                            "overlaps the IPv4-mapped range");
         }
         try {
             MacAddress mac = MacAddress.parse(text);

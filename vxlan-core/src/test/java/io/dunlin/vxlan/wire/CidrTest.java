@@ -113,8 +113,8 @@ class CidrTest {
         "10.20.3.7/16, 10.20.3.7/16 has host bits set: did you mean 10.20.0.0/16?",
         "0.0.0.1/0, 0.0.0.1/0 has host bits set: did you mean 0.0.0.0/0?",
         "fd00::1/64, fd00::1/64 has host bits set: did you mean fd00::/64?",
-        "::/80, '::/80 ends among the IPv4-mapped addresses ::ffff:0:0/96, which stand for IPv4'",
-        "::fffe:0:0/95, '::fffe:0:0/95 ends among the IPv4-mapped addresses ::ffff:0:0/96, which stand for IPv4'",
+        "::/80, '::/80 overlaps the IPv4-mapped range ::ffff:0:0/96, which is reserved for IPv4 addresses'",
+        "::fffe:0:0/95, '::fffe:0:0/95 overlaps the IPv4-mapped range ::ffff:0:0/96, which is reserved for IPv4 addresses'",
         "'10.1/16', 'not an IP address: \"10.1\" (like 10.0.0.2 or fd00::2)'",
     })
     void rejectsInvalidRangesAndSuggestsAFix(String text, String message) {

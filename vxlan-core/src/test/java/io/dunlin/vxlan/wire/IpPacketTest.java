@@ -62,7 +62,7 @@ class IpPacketTest {
             ByteBuffer cut = ByteBuffer.wrap(whole, 0, length);
             assertThatThrownBy(() -> IpPacket.read(cut))
                     .isInstanceOf(IllegalArgumentException.class)
-                    .hasMessage("these " + cut.remaining() + " bytes are not an IPv4 or IPv6 packet");
+                    .hasMessage("invalid packet of " + cut.remaining() + " bytes: expected an IPv4 or IPv6 packet");
         }
     }
 

@@ -48,7 +48,7 @@ class MacAddressTest {
     void refusesMoreThan48Bits(long bits) {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> new MacAddress(bits))
-                .withMessage("a MAC address has 48 bits, not 0x" + Long.toHexString(bits));
+                .withMessage("MAC address exceeds 48 bits: 0x" + Long.toHexString(bits));
     }
 
     @Test

@@ -67,7 +67,7 @@ final class BigTcp {
         return true;
     }
 
-    /** Records that the device accepted the gathered packets. */
+    /** Marks the GRO packets selected by {@link #gather} as sent, after the device has accepted the merged packet. */
     void sent() {
         for (int k = 1; k < count; k++) {
             sent[selected[k] / Long.SIZE] |= 1L << selected[k];
@@ -152,7 +152,8 @@ final class BigTcp {
         VirtioNetHeader.writeGso(head, 0, VirtioNetHeader.GSO_TCPV4, headers, batch.segmentSize(first));
         Ipv4Header.setTotalLength(head, IP, 0);
 
-        // If the kernel resegments the packet, it subtracts the full 32-bit length from this sum (tcp_gso_segment).
+        // Include the full 32-bit length in the pseudo-header sum, because the kernel subtracts that length if it
+        // resegments the packet (tcp_gso_segment).
         int bytes = headers - Ipv4Header.LENGTH + payload;
         long sum = InternetChecksum.pseudoHeaderIpv4(head, IP, IpProtocol.TCP, bytes)
                 + InternetChecksum.word(bytes >>> 16);

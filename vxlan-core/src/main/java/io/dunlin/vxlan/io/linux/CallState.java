@@ -29,8 +29,8 @@ final class CallState {
 
     /**
      * Returns the result of a native call, or the negated errno if the result is -1. The result must not be less than
-     * -1. The code is branch-free: with a branch, the JIT would optimize for the common outcome, and the first other
-     * outcome would deoptimize the data path.
+     * -1. The code is deliberately branch-free. With a branch, the JIT would compile only the common case, and the
+     * first occurrence of the other case would deoptimize the data path.
      */
     int orError(int result) {
         int failed = result >> (Integer.SIZE - 1);

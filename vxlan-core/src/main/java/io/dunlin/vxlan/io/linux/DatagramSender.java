@@ -6,8 +6,9 @@ import io.dunlin.vxlan.packet.PacketBatch;
 
 /**
  * Sends the packets of a batch from one socket with as few system calls as possible. Equal-sized datagrams for the same
- * peer, of which the last may be shorter, form one message that the kernel or NIC segments (UDP_SEGMENT). All messages
- * are passed to a single sendmmsg(2). Nothing is copied: iovecs reference the headers and payloads in place.
+ * peer are combined into one UDP GSO message (UDP_SEGMENT), which the kernel or NIC segments. The last datagram in a
+ * message may be shorter. All messages are passed to a single sendmmsg(2) call. Nothing is copied: iovecs reference the
+ * headers and payloads in place.
  *
  * <p>Not thread-safe. Between {@link #begin} and {@link #flush}, an instance is tied to one socket.
  */
@@ -126,9 +127,8 @@ final class DatagramSender {
     }
 
     /**
-     * Reserves space in the current UDP_SEGMENT message for segment {@code k} and as many following segments as fit.
-     * All segments of a GSO packet except the last have the same length, so the number that fit is computed in one
-     * step.
+     * Reserves space in the current UDP_SEGMENT message for segment {@code k} and as many subsequent segments as fit.
+     * The count is computed without a loop, because all segments of a GSO packet except the last have the same length.
      *
      * @return the number of segments reserved
      */
@@ -274,7 +274,7 @@ final class DatagramSender {
         }
     }
 
-    /** Sends the datagrams of one contiguous iovec individually. */
+    /** Sends each datagram in a contiguous iovec with a separate system call. */
     private void sendIovecIndividually(PacketBatch batch, int message, int iovec) {
         long at = messages.iovecs.base(iovec);
         long end = at + messages.iovecs.length(iovec);

@@ -115,7 +115,7 @@ public final class EpollPoller implements Poller {
     @Override
     public void add(Pollable source, Duty duty) throws IOException {
         if (slotOf(source) >= 0) {
-            throw new IllegalArgumentException(source + " is already being watched");
+            throw new IllegalArgumentException(source + " is already registered with the poller");
         }
         int slot = freeSlot();
         if (source.descriptor() == Pollable.NO_DESCRIPTOR) {
@@ -152,7 +152,7 @@ public final class EpollPoller implements Poller {
     public void remove(Pollable source) throws IOException {
         int slot = slotOf(source);
         if (slot < 0) {
-            throw new IllegalArgumentException(source + " is not watched");
+            throw new IllegalArgumentException(source + " is not registered with the poller");
         }
         sources[slot] = null;
         duties[slot] = REMOVED; // in case a caller is still iterating over the last poll's ready sources
@@ -183,7 +183,8 @@ public final class EpollPoller implements Poller {
         boolean waiting = milliseconds != 0 && PHASE.compareAndSet(this, RUNNING, WAITING);
         int count = EpollCalls.await(state, epoll, events.address(), MAX_EVENTS, waiting ? milliseconds : 0);
         if (milliseconds != 0 && consumeWakeup()) {
-            // this cannot report a source twice, because the poll only blocks if the first check found no ready source
+            // no source is reported twice: the poll blocks only if the earlier check of the in-memory sources found
+            // none ready
             pollMemorySources();
         }
         if (count < 0) {
@@ -243,8 +244,8 @@ public final class EpollPoller implements Poller {
     }
 
     /**
-     * Wakes a blocked worker (the slow path). Synchronized with {@link #close}, after which the descriptor number may
-     * be reused for another file.
+     * Wakes a blocked worker by writing to the eventfd (the slow path). This method is synchronized with
+     * {@link #close}, because a closed descriptor's number may be reused for another file.
      */
     private synchronized void wakeUp() {
         if (!closed) {

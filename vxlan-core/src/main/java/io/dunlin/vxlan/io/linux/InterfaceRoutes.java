@@ -5,8 +5,8 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * The routes through an interface. The kernel deletes them when the interface goes down and does not restore them when
- * it comes up again ({@code fib_disable_ip} in net/ipv4/fib_frontend.c).
+ * The routes that use a network interface. The kernel deletes them when the interface goes down, and does not restore
+ * them when it comes back up ({@code fib_disable_ip} in net/ipv4/fib_frontend.c).
  *
  * @param device the name of the interface in the namespace
  */

@@ -42,7 +42,10 @@ final class IovecArray {
         set(count++, address, bytes);
     }
 
-    /** Extends the last iovec if it ends at {@code address}, and returns whether it did. */
+    /**
+     * Extends the last iovec by {@code bytes} if its buffer ends exactly at {@code address}. Returns whether the iovec
+     * was extended.
+     */
     boolean extendLast(long address, int bytes) {
         int last = count - 1;
         if (base(last) + length(last) != address) {

@@ -30,7 +30,7 @@ record LibcFunction(MethodHandle plain, MethodHandle capturing) {
     private static final SymbolLookup SYMBOLS = Linker.nativeLinker().defaultLookup();
     private static final FunctionDescriptor SIGNATURE =
             FunctionDescriptor.of(JAVA_INT, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG);
-    /** The first variadic argument of open(2) and ioctl(2) is the third. */
+    /** The linker option that marks arguments as variadic from the third one onward, as in open(2) and ioctl(2). */
     private static final Linker.Option VARIADIC = Linker.Option.firstVariadicArg(2);
 
     private static final Linker.Option ERRNO = Linker.Option.captureCallState(CallState.ERRNO);
@@ -58,11 +58,12 @@ record LibcFunction(MethodHandle plain, MethodHandle capturing) {
     }
 
     /**
-     * A variant of {@code call} for the data path, which captures errno only by repeating a failed call. The function
-     * must have no effect when it fails.
+     * A variant of {@code call} for the data path. It first calls the function without capturing errno. If that call
+     * fails, it is repeated with errno capture, so a failed call must have no side effects.
      *
-     * <p>The JDK slices the errno segment on every capturing call. If the JIT's inlining budget runs out before that
-     * slice, it is allocated on the heap: 40 bytes per call, in about one JVM run in fifty.
+     * <p>This avoids an allocation. The JDK slices the errno segment on every capturing call. If the JIT's inlining
+     * budget is exhausted before that point, the slice is allocated on the heap. That costs 40 bytes per call, and
+     * happens in about one JVM run in fifty.
      */
     int callOnHotPath(CallState state, long a, long b, long c, long d, long e) {
         int result = callUnchecked(a, b, c, d, e);
@@ -78,7 +79,10 @@ record LibcFunction(MethodHandle plain, MethodHandle capturing) {
         }
     }
 
-    /** Wraps the throwable that {@code invokeExact} declares. A native function never throws. */
+    /**
+     * Wraps a throwable from {@code invokeExact} in an AssertionError. None is expected, because native functions do
+     * not throw.
+     */
     private static AssertionError unexpected(Throwable thrown) {
         return new AssertionError("unexpected exception from a native call", thrown);
     }

@@ -102,8 +102,8 @@ final class Link {
     }
 
     /**
-     * Sets the noqueue discipline, as on a veth. A TUN device has its own queue and drops packets there, so a qdisc
-     * would only add overhead.
+     * Sets the interface's qdisc to noqueue, as on a veth. A TUN device has its own queue and drops packets there, so
+     * any other qdisc would only add overhead.
      */
     void setNoQueue() {
         socket.request()
@@ -160,9 +160,10 @@ final class Link {
     }
 
     /**
-     * Waits until the kernel accepts packets for an address of this interface, which must be up. The kernel finishes
-     * setting up an IPv6 address asynchronously, even without duplicate address detection (addrconf_dad_work), and
-     * drops packets until then. Gives up silently after one second, because a longer delay should not prevent startup.
+     * Waits until the kernel accepts packets for the given interface address. The interface must be up. The kernel
+     * finishes configuring an IPv6 address asynchronously (addrconf_dad_work), even without duplicate address
+     * detection, and drops packets until then. The wait times out silently after one second, because a longer delay
+     * should not prevent startup.
      */
     void awaitLocal(IpAddress address) throws LinuxException {
         for (int i = 0; i < MAX_POLLS && !isLocal(address); i++) {

@@ -87,8 +87,8 @@ public final class LinuxException extends IOException {
             case "open" -> object.equals(TunDevice.CLONE_DEVICE) ? tunAdvice(errno) : namespaceAdvice(object, errno);
             case "setns" ->
                 switch (errno) {
-                    case EINVAL -> "that is not a network namespace";
-                    case EPERM -> "needs CAP_SYS_ADMIN in the namespace and outside: run as root";
+                    case EINVAL -> "the file is not a network namespace";
+                    case EPERM -> "needs CAP_SYS_ADMIN in both the current and the target namespace: run as root";
                     default -> null;
                 };
             case "bind" ->
@@ -105,19 +105,19 @@ public final class LinuxException extends IOException {
             case "TUNSETIFF" ->
                 switch (errno) {
                     case EBUSY ->
-                        "a device of that name is in use in this namespace; choose another, or 'ip link del' it";
+                        "a device of that name is in use in this namespace; choose another name, or delete the device with 'ip link del'";
                     case EPERM -> NEEDS_NET_ADMIN;
                     case EINVAL -> "the kernel rejected the device name or type";
                     default -> null;
                 };
             case "move interface" ->
                 errno == EEXIST
-                        ? "a device of that name is in use there; choose another, or 'ip link del' it"
+                        ? "a device of that name is in use in the target namespace; choose another name, or delete the device with 'ip link del'"
                         : errno == EPERM ? NEEDS_NET_ADMIN : null;
             case "read" -> errno == EBADFD || errno == EBADF ? "the device has been deleted or closed" : null;
             case "add address" ->
                 errno == EACCES || errno == EAFNOSUPPORT || errno == EOPNOTSUPP
-                        ? "IPv6 is disabled there (sysctl net.ipv6.conf.all.disable_ipv6)"
+                        ? "IPv6 is disabled in the device's network namespace (sysctl net.ipv6.conf.all.disable_ipv6)"
                         : errno == EPERM ? NEEDS_NET_ADMIN : null;
             case "add route" ->
                 errno == ENETUNREACH || errno == EHOSTUNREACH

@@ -51,7 +51,7 @@ public final class LinuxUdpSocket implements UdpBatchSocket {
     /** The size in bytes of the largest message in the last receive call, used to size the next call. */
     private int lastLargest = 1;
 
-    /** A bit set of the sending sockets for which the batch has packets. */
+    /** A bit set of the sending sockets that have packets to send in the current batch. */
     private final long[] pendingSockets = new long[2 * MAX_SOURCE_PORTS / Long.SIZE];
 
     private LinuxUdpSocket(
@@ -215,8 +215,8 @@ public final class LinuxUdpSocket implements UdpBatchSocket {
         int before = batch.count();
         while (!batch.isFull()) {
             int message =
-                    // use the same mmsghdr for a given receive buffer in every call, so that it need not be set up
-                    // again
+                    // pair each receive buffer with the same mmsghdr in every call, so that the mmsghdr need not be
+                    // reinitialized
                     batch.slotsUsed() % MessageArray.CAPACITY;
             int requested =
                     Math.min(Math.min(batch.receivesLeft(), messagesToRequest(batch)), MessageArray.CAPACITY - message);
@@ -228,8 +228,8 @@ public final class LinuxUdpSocket implements UdpBatchSocket {
     }
 
     /**
-     * Returns the number of messages to request from recvmmsg. The number is lower if the previous messages were large
-     * because of UDP_GRO, so that the batch stays near its byte limit.
+     * Returns the number of messages to request from recvmmsg. Fewer are requested if UDP_GRO made the previous
+     * messages large, so that the batch does not greatly exceed its byte limit.
      */
     private int messagesToRequest(PacketBatch batch) {
         return Math.clamp(PacketBatch.segmentsOf(batch.bytesLeft(), lastLargest), 1, MessageArray.CAPACITY);
@@ -283,8 +283,8 @@ public final class LinuxUdpSocket implements UdpBatchSocket {
     }
 
     /**
-     * Returns whether a receive error is temporary: no data, a memory shortage, or an ICMP error for an earlier
-     * datagram, which the failed call has cleared.
+     * Returns whether a receive error is transient. This covers an empty queue, a memory shortage, and a pending ICMP
+     * error for an earlier datagram. The failed call has already cleared such an ICMP error.
      */
     private static boolean isTransient(int errno) {
         return switch (errno) {

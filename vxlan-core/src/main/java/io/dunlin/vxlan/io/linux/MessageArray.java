@@ -129,9 +129,9 @@ final class MessageArray {
 
     /**
      * Points the first {@code messages} mmsghdr structures at consecutive receive buffers of {@code batch}, starting
-     * with buffer {@code slot}. Structures that are already set up, which is the usual case, are skipped. Setting them
-     * up on every call would be wasted work, and would cost one second of JIT compilation during a node's first five
-     * seconds.
+     * with the buffer at index {@code slot}. Structures are usually already initialized, and are then skipped.
+     * Reinitializing them on every call would be redundant, and would add one second of JIT compilation during a node's
+     * first five seconds.
      */
     void setReceiving(PacketBatch batch, int slot, int messages) {
         long address = batch.memory().address() + batch.slotStart(slot);
@@ -171,8 +171,8 @@ final class MessageArray {
     }
 
     /**
-     * Returns the size of the datagrams that the kernel coalesced into message {@code index} (UDP_GRO), or 0 if it
-     * coalesced none.
+     * Returns the UDP_GRO segment size of message {@code index} in bytes, or 0 if the kernel did not coalesce datagrams
+     * into the message.
      */
     int receivedSegmentSize(int index) {
         int control = control(index);

@@ -110,8 +110,8 @@ final class NetlinkSocket implements AutoCloseable {
     }
 
     /**
-     * Returns the kernel's error text (extended ACK), or null. It is in the attributes that follow the error code and
-     * the echoed request.
+     * Returns the kernel's error message from a netlink extended ACK, or null if there is none. The message is in the
+     * attributes that follow the error code and the echoed request.
      */
     private @Nullable String detail(int start, int end, short flags) {
         if ((flags & NLM_F_ACK_TLVS) == 0) {

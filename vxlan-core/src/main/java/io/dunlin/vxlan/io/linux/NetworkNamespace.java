@@ -31,7 +31,10 @@ public final class NetworkNamespace {
         this.path = path;
     }
 
-    /** Returns the calling thread's namespace, for which {@link #call} runs the code directly. */
+    /**
+     * Returns an instance that represents the calling thread's network namespace. On this instance, {@link #call} runs
+     * the code directly on the calling thread.
+     */
     public static NetworkNamespace current() {
         return CURRENT;
     }
@@ -51,7 +54,7 @@ public final class NetworkNamespace {
      */
     public static NetworkNamespace named(String name) {
         if (name.isEmpty() || name.equals(".") || name.equals("..") || name.contains("/")) {
-            throw new IllegalArgumentException("not the name of a network namespace: \"" + name + "\"");
+            throw new IllegalArgumentException("invalid network namespace name: \"" + name + "\"");
         }
         return new NetworkNamespace(NAMED_DIRECTORY + name);
     }
@@ -69,9 +72,9 @@ public final class NetworkNamespace {
     }
 
     /**
-     * Returns the namespace in which this process was started. This can differ from the calling thread's: a thread
-     * inherits the namespace of its creator, so a carrier thread started during {@link #call} may later run any virtual
-     * thread in another namespace.
+     * Returns the network namespace in which this process was started. The calling thread may be in a different one,
+     * because a thread inherits its creator's namespace. For example, a carrier thread started during {@link #call}
+     * stays in that call's namespace, and may later run any virtual thread.
      */
     public static NetworkNamespace ofProgram() throws IOException {
         return Files.exists(THREAD_NAMESPACE) && !Files.isSameFile(THREAD_NAMESPACE, PROCESS_NAMESPACE)

@@ -49,7 +49,8 @@ final class NftablesBatch implements AutoCloseable {
     }
 
     /**
-     * Sends the transaction. The kernel handles it within send(2), so all acknowledgements are queued when that returns.
+     * Sends the nftables transaction. The kernel processes it synchronously, so all acknowledgements are queued by the
+     * time send(2) returns.
      *
      * @param socket a NETLINK_NETFILTER socket
      * @throws LinuxException with the first error that the kernel reports

@@ -1,9 +1,10 @@
 package io.dunlin.vxlan.io.linux;
 
 /**
- * A cache of the peers for which the kernel rejects UDP_SEGMENT with EIO. This happens if the route uses an IPsec
- * transform or, before Linux 6.11, a device without checksum offload. Routes change, so each entry expires after a
- * number of datagrams. Evicting an entry on a hash collision only costs one rejected call.
+ * A cache of the peers that cannot be reached with UDP GSO, because the kernel rejects UDP_SEGMENT with EIO. This
+ * happens if the route uses an IPsec transform or, before Linux 6.11, a device without checksum offload. Routes can
+ * change, so each entry expires after a fixed number of datagrams. A hash collision evicts an entry, which costs only
+ * one more rejected system call.
  *
  * <p>Confined to the sending thread. Does not allocate.
  */

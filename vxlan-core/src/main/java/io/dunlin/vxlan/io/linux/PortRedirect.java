@@ -33,8 +33,8 @@ public final class PortRedirect implements AutoCloseable {
     private static final String CHAIN = "output";
 
     /**
-     * The nftables chain priority. It precedes the standard destination NAT priority of -100, because only the first
-     * NAT rule that matches a connection takes effect.
+     * The nftables chain priority. The chain must run before standard destination NAT (priority -100), because only the
+     * first NAT rule that matches a connection takes effect.
      */
     private static final int PRIORITY = -110;
 
@@ -208,8 +208,8 @@ public final class PortRedirect implements AutoCloseable {
     }
 
     /**
-     * An nftables rule expression under construction, with the buffer positions of its two unfinished nested netlink
-     * attributes.
+     * An nftables rule expression under construction. It records the buffer positions of two nested netlink attributes
+     * that have not been closed yet.
      */
     private record Expression(NetlinkRequest request, int element, int data) {
         static Expression begin(NetlinkRequest request, String name) {

@@ -17,17 +17,20 @@ final class PortSpread {
     private static final int BATCHES_PER_VOTE = 256;
 
     /**
-     * The net number of worker votes needed to switch between using all source ports and sharing a few. Collecting them
-     * takes about 0.1 seconds at full load.
+     * The net number of worker votes needed to turn source port sharing on or off. Collecting this many votes takes
+     * about 0.1 seconds at full load.
      */
     private static final int VOTE_THRESHOLD = 16;
 
-    /** The number of bytes of bulk traffic that cost about as much as one system call. */
+    /**
+     * The conversion factor between bytes and system calls: processing this many bytes of bulk traffic costs about as
+     * much as one system call.
+     */
     private static final int BYTES_PER_CALL = 4096;
 
     /**
-     * Flows start sharing source ports when that saves one system call per two batches, and stop when it saves less
-     * than one per eight batches. The hysteresis keeps flows from changing ports repeatedly.
+     * The thresholds for source port sharing. Sharing starts when it would save one system call per two batches, and
+     * stops when it saves less than one per eight batches. This hysteresis keeps flows from changing ports repeatedly.
      */
     private static final int START_SHARING_RATIO = 2;
 
@@ -67,8 +70,8 @@ final class PortSpread {
     }
 
     /**
-     * Returns a one-bit mask that identifies the flow's sending socket when port sharing is off. Two sockets may map to
-     * the same bit, which is precise enough for the estimate in {@link Tally}.
+     * Returns a one-bit mask that identifies the flow's sending socket when source port sharing is off. Two sockets may
+     * map to the same bit, which is acceptable because {@link Tally} only needs an estimate.
      */
     long bitOf(int flow) {
         return 1L << socketOf(flow, ports);
@@ -129,7 +132,10 @@ final class PortSpread {
             }
         }
 
-        /** Converts a bit set of sending sockets to the smaller set that the same flows use when port sharing is on. */
+        /**
+         * Takes a bit set of the sending sockets in use without source port sharing, and returns the smaller set that
+         * the same flows would use with sharing.
+         */
         private long shared(long sockets) {
             long folded = sockets;
             for (int half = Long.SIZE / 2; half >= sharedPorts; half /= 2) {

@@ -38,14 +38,14 @@ public record ReplyRoutes(NetworkNamespace namespace, String device, List<IpAddr
     private static final int RTN_UNICAST = 1;
 
     /**
-     * The priority of the source rules, ahead of the main table's 32766. It also identifies the rules that this class
-     * added.
+     * The priority of the source-based policy routing rules. They are evaluated before the main table's rule (priority
+     * 32766). The value also identifies the rules that this class added.
      */
     private static final int PRIORITY = 31_789;
 
     /**
-     * The base priority of the UDP server rules, after the default table's 32767. Each address adds an offset below
-     * {@link #PRIORITY_RANGE}.
+     * The base priority of the last-resort routing rules for UDP servers. They are evaluated after the default table's
+     * rule (priority 32767). Each address adds its own offset, which is less than {@link #PRIORITY_RANGE}.
      */
     private static final int LAST_PRIORITY = 32_768;
 
@@ -59,8 +59,8 @@ public record ReplyRoutes(NetworkNamespace namespace, String device, List<IpAddr
             ByteOrder.nativeOrder() == ByteOrder.LITTLE_ENDIAN ? 32_767 << 16 | 1 : 1 << 16 | 32_767;
 
     /**
-     * The first routing table ID. An interface's table ID is this value plus the interface index, which is above the
-     * IDs that administrators typically use.
+     * The base routing table ID, chosen to be above the IDs that administrators typically use. An interface's table ID
+     * is this value plus the interface index.
      */
     private static final int FIRST_TABLE = 1_789_000_000;
 

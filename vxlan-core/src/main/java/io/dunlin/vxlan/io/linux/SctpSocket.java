@@ -105,8 +105,8 @@ public final class SctpSocket implements Pollable, AutoCloseable {
      */
     public static void requireKernelWithout(int port) throws IOException {
         if (Files.exists(KERNEL_SCTP)) {
-            throw new IOException("this host's kernel has SCTP loaded and would reset the clients of port " + port
-                    + ": use another host, or run 'modprobe -r sctp'");
+            throw new IOException("the kernel's SCTP module is loaded and would abort client associations on port "
+                    + port + ": use another host, or run 'modprobe -r sctp'");
         }
     }
 

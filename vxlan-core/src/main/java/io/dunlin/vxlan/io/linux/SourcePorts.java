@@ -1,17 +1,17 @@
 package io.dunlin.vxlan.io.linux;
 
 /**
- * Generates candidate source ports for a node's sockets, without repetition, from the dynamic range that RFC 7348
- * section 5 recommends. Consecutive ports are far apart, so that routers' hashes of them differ in more than the low
- * bits.
+ * Generates distinct candidate source ports for a node's sockets. The ports come from the dynamic port range, as RFC
+ * 7348 section 5 recommends. Successive candidates are far apart, so that their flow hashes on routers differ in more
+ * than the low bits.
  */
 final class SourcePorts {
     private static final int FIRST = 49_152;
     private static final int COUNT = 16_384;
 
     /**
-     * The stride. It is odd so that the sequence visits every port, and is the range divided by the golden ratio so
-     * that any subsequence is evenly spread.
+     * The stride between successive candidate ports. It is odd, so the sequence visits every port. It equals the size
+     * of the port range divided by the golden ratio, so any subsequence is evenly distributed.
      */
     private static final int STEP = 10_125;
 

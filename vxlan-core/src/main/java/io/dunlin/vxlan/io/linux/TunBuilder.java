@@ -90,8 +90,8 @@ public final class TunBuilder {
     }
 
     /**
-     * Sets the encapsulation overhead of a full-size packet inside a UDP datagram, from which the GSO size limit is
-     * derived. The default is 22 bytes.
+     * Sets the encapsulation overhead: the number of bytes added to an MTU-sized packet inside its UDP datagram. The
+     * device's GSO size limit is derived from this value. The default is 22 bytes.
      */
     public TunBuilder encapsulation(int bytes) {
         this.encapsulation = bytes;
@@ -261,8 +261,8 @@ public final class TunBuilder {
     }
 
     /**
-     * Returns the size in bytes of the largest GSO packet whose encapsulated segments still fit in one UDP_SEGMENT
-     * call. A slightly larger packet would need a second call.
+     * Returns the device's GSO size limit, in bytes. The limit ensures that all encapsulated segments of a GSO packet
+     * fit in one UDP_SEGMENT send call. A slightly larger packet would need a second call.
      */
     private int maxGsoSize() {
         int segments = MAX_DATAGRAM / (mtu + encapsulation);
@@ -281,7 +281,8 @@ public final class TunBuilder {
         int hostBits = address.bits() - prefixLength;
         long lowMask = hostBits >= 64 ? -1 : (1L << hostBits) - 1;
         long highMask = hostBits <= 64 ? 0 : hostBits == 128 ? -1 : (1L << (hostBits - 64)) - 1;
-        // An IPv4 address is stored with the ::ffff prefix, but the masks then cover at most its low 32 bits.
+        // An IPv4 address is stored in IPv4-mapped form. Its ::ffff prefix does not affect this check, because the host
+        // mask covers at most the low 32 bits.
         if ((address.low() & lowMask) != 0 || (address.high() & highMask) != 0) {
             throw new IllegalArgumentException(
                     "route to " + address + "/" + prefixLength + ": the address has bits set beyond the prefix");

@@ -188,19 +188,20 @@ public final class TunDevice implements PacketDevice {
     }
 
     /**
-     * Returns two back-to-back devices with all offloads and no network interfaces: each receives what the other sends.
-     * They need no privileges, and use the same code paths in this class as real TUN devices.
+     * Returns a pair of simulated TUN devices that are connected back to back: each receives what the other sends. They
+     * are backed by a socket pair instead of network interfaces, so they need no privileges. They support all offloads,
+     * and use the same code paths in this class as real TUN devices.
      */
     public static List<TunDevice> cable() throws LinuxException {
         return cable(false);
     }
 
     /**
-     * Returns two back-to-back devices like {@link #cable()}, optionally with BIG TCP so that JIT warm-up covers that
-     * path.
+     * Returns a pair of connected, simulated TUN devices, like {@link #cable()}. BIG TCP can be enabled so that JIT
+     * warm-up covers that code path.
      *
-     * @param supportsBigTcp whether coalesced packets are merged into packets larger than 64 KiB, as on Linux 6.3 and later;
-     *     the receiving batch truncates them
+     * @param supportsBigTcp whether coalesced packets are merged into packets larger than 64 KiB, as on Linux 6.3 and
+     *     later; the receiving batch truncates them
      */
     public static List<TunDevice> cable(boolean supportsBigTcp) throws LinuxException {
         var sockets = new int[2];

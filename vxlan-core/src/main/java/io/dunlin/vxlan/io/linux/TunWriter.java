@@ -127,7 +127,10 @@ final class TunWriter {
         }
     }
 
-    /** Writes the segments of a GSO packet that was segmented because the device does not accept GSO. */
+    /**
+     * Writes the segments of a GSO packet one by one. The packet was segmented in software because the device does not
+     * accept GSO packets.
+     */
     private void sendSegments(PacketBatch batch, int i) {
         long memory = batch.memory().address();
         for (int k = 0; k < batch.segments(i); k++) {

@@ -17,7 +17,7 @@ final class UdpDescriptors {
     private static final int BUFFER = 16 << 20;
 
     /**
-     * The TTL or hop limit of the outer header, as recommended by RFC 1700, regardless of
+     * The TTL or hop limit of the outer IP header. The value is the default recommended by RFC 1700, and overrides
      * {@code net.ipv4.ip_default_ttl}.
      */
     private static final int OUTER_TTL = 64;
@@ -122,9 +122,9 @@ final class UdpDescriptors {
     }
 
     /**
-     * Lets other sockets of the same user bind to this socket's port (SO_REUSEPORT). Datagrams are distributed by a
-     * hash of addresses and ports. Call this after binding the first socket; otherwise bind would not report that
-     * another program uses the port.
+     * Enables SO_REUSEPORT, which lets other sockets of the same user bind to this socket's port. Datagrams are
+     * distributed by a hash of addresses and ports. Call this only after binding the first socket; otherwise bind(2)
+     * would not detect that another program is using the port.
      */
     static void share(CallState state, int socket, String text) throws LinuxException {
         set(state, socket, SOL_SOCKET, SO_REUSEPORT, 1, text);
@@ -148,8 +148,8 @@ final class UdpDescriptors {
         int family = Sockaddr.family(address);
         int socket = check(socket(state, family, SOCK_DGRAM | SOCK_CLOEXEC, IPPROTO_UDP), "socket", text);
         try (var arena = Arena.ofConfined()) {
-            // Set DF, so that a router reports an oversized datagram and the kernel rejects further ones (EMSGSIZE),
-            // instead of fragments being lost silently (RFC 7348 section 4.3).
+            // Set DF, so that datagrams are not fragmented and then lost silently (RFC 7348 section 4.3). Instead, a
+            // router reports the first oversized datagram, and the kernel rejects later ones with EMSGSIZE.
             if (family == AF_INET) {
                 set(state, socket, IPPROTO_IP, IP_MTU_DISCOVER, IP_PMTUDISC_DO, text);
                 set(state, socket, IPPROTO_IP, IP_TTL, OUTER_TTL, text);

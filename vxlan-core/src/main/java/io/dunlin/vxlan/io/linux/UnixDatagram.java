@@ -9,8 +9,8 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 
 /**
- * Sends datagrams to Unix domain sockets, for which the JDK supports only streams. Service managers receive
- * notifications this way (sd_notify(3)).
+ * Sends datagrams to Unix domain sockets. The JDK supports only stream sockets in the Unix domain, but service managers
+ * receive notifications as datagrams (sd_notify(3)).
  */
 public final class UnixDatagram {
     /**

@@ -4,9 +4,9 @@ import io.dunlin.vxlan.wire.Memory;
 import java.lang.ref.Reference;
 
 /**
- * Releases the physical pages of freshly allocated memory back to the kernel, to reduce the resident set size. The JDK
- * zeroes all memory that it allocates, which makes every page resident, although traffic usually touches only a small
- * part of a packet batch.
+ * Returns the physical pages of newly allocated memory to the kernel, to reduce the resident set size. The JDK zeroes
+ * all memory that it allocates, which makes every page resident. Traffic, however, usually touches only a small part of
+ * a packet batch.
  */
 public final class UnusedPages {
     private static final LibcFunction MADVISE = LibcFunction.named("madvise");

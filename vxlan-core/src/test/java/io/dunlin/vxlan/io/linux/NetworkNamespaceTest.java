@@ -94,6 +94,6 @@ class NetworkNamespaceTest {
         var file = Files.createFile(directory.resolve("plain"));
         assertThatThrownBy(() -> NetworkNamespace.of(file).call(() -> 1))
                 .isInstanceOf(LinuxException.class)
-                .hasMessage("setns " + file + ": EINVAL (invalid argument): that is not a network namespace");
+                .hasMessage("setns " + file + ": EINVAL (invalid argument): the file is not a network namespace");
     }
 }

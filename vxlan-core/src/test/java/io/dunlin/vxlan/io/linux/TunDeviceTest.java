@@ -129,7 +129,8 @@ class TunDeviceTest {
             assertThatThrownBy(() -> eth0().open())
                     .isInstanceOf(LinuxException.class)
                     .hasMessageStartingWith("move interface eth0 to /run/netns/" + namespace.name() + ": EEXIST")
-                    .hasMessageEndingWith("a device of that name is in use there; choose another, or 'ip link del' it");
+                    .hasMessageEndingWith(
+                            "a device of that name is in use in the target namespace; choose another name, or delete the device with 'ip link del'");
             assertThat(Packets.openDescriptors()).isEqualTo(before);
             assertThat(namespace.json("link", "show", first.name())).contains("\"UP\"");
         }
