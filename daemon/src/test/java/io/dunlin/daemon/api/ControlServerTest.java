@@ -91,7 +91,8 @@ class ControlServerTest extends NodeUnderControl {
 
         assertThatThrownBy(() -> ControlServer.start(requests(node, false), file))
                 .isInstanceOf(BadInput.class)
-                .hasMessage("control socket path " + file + " is taken by a file: remove it, or specify another path");
+                .hasMessage(
+                        "control socket path " + file + " is occupied by a file: remove it, or specify another path");
         assertThat(file).hasContent("data");
     }
 

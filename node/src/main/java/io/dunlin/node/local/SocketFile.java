@@ -108,7 +108,7 @@ public final class SocketFile implements AutoCloseable {
         if (!Files.readAttributes(path, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS)
                 .isOther()) {
             throw new SocketTakenException(
-                    purpose.name() + " path " + path + " is taken by a "
+                    purpose.name() + " path " + path + " is occupied by a "
                             + (Files.isDirectory(path) ? "directory" : "file") + ": remove it, or specify another path",
                     null);
         }

@@ -42,8 +42,8 @@ final class LinuxPlatform implements Platform {
     }
 
     /**
-     * Returns the default number of workers: half the CPU cores, up to a limit. The other cores are left for the
-     * kernel's network processing on behalf of the workloads (docs/adr/0012).
+     * Returns the default number of workers: half the CPU cores, up to a limit. The remaining cores are left to the
+     * kernel, which processes the workloads' network traffic (docs/adr/0012).
      */
     static int workersFor(int cores) {
         return Math.clamp(cores / 2, 1, MAX_WORKERS);
@@ -103,14 +103,14 @@ final class LinuxPlatform implements Platform {
 
     /**
      * Adds policy routing rules so that a backend's replies to external clients leave through the endpoint's device. If
-     * the rules cannot be added, client connections fall back to the ingress endpoint's address as their source.
+     * the rules cannot be added, client connections fall back to source NAT, using the ingress endpoint's address.
      */
     private static void addReplyRoutes(EndpointSpec endpoint) {
         try {
             replyRoutes(endpoint).add();
         } catch (IOException e) {
             LOG.warn(
-                    "endpoint {}: cannot preserve client addresses, so clients of published ports appear with the address of their ingress node: {}",
+                    "endpoint {}: cannot preserve client addresses, so clients of published ports appear to connect from their ingress node's address: {}",
                     endpoint.name(),
                     e.getMessage());
         }

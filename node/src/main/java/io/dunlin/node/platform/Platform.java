@@ -17,10 +17,13 @@ import java.util.concurrent.Callable;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** The only interface between a node and the operating system. It provides devices, sockets and pollers. */
+/**
+ * The node's operating system abstraction layer. It provides devices, sockets and pollers, and is the node's only
+ * interface to the operating system.
+ */
 public interface Platform {
     /**
-     * Returns the platform that the configuration selects.
+     * Returns the platform implementation selected by the node's configuration.
      *
      * @throws IOException if that platform is not available on this machine
      */
@@ -93,7 +96,7 @@ public interface Platform {
      */
     <T> T callInNamespace(EndpointSpec.Place place, Callable<T> code) throws IOException;
 
-    /** Returns the MTU of the interface that has the address, in bytes. */
+    /** Returns the MTU, in bytes, of the network interface to which the given address is assigned. */
     int underlayMtu(IpAddress address) throws IOException;
 
     /**

@@ -38,8 +38,8 @@ class PortablePlatform implements Platform {
     }
 
     /**
-     * Returns 1. The JDK supports SO_REUSEPORT only on some systems, and one worker is enough for the throughput of
-     * this platform.
+     * Always returns one worker. The JDK supports SO_REUSEPORT only on some systems, and a single worker is enough for
+     * this platform's throughput.
      */
     @Override
     public int workers() {

@@ -47,7 +47,7 @@ public final class PathProber implements ProbeStage.Prober {
         void sendProbes(List<ProbeStage.Probe> probes);
     }
 
-    /** The kernel's information about routes to other hosts. */
+    /** Looks up the path MTU to other hosts in the kernel's routing table. */
     @FunctionalInterface
     public interface Routes {
         /** Returns the path MTU to the VTEP, in bytes. */

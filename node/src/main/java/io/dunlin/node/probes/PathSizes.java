@@ -15,8 +15,8 @@ import java.util.function.Consumer;
  */
 final class PathSizes {
     /**
-     * The interval at which learned path MTUs are queried again. The kernel expires them after ten minutes
-     * (net.ipv4.route.mtu_expires).
+     * The interval at which reduced path MTUs are refreshed from the kernel. The kernel expires a learned path MTU
+     * after ten minutes (net.ipv4.route.mtu_expires).
      */
     static final Duration POLL_INTERVAL = Duration.ofSeconds(10);
 
@@ -101,7 +101,7 @@ final class PathSizes {
         return Math.min(kernelMtus.getOrDefault(vtep, interfaceMtu), found.getOrDefault(vtep, interfaceMtu));
     }
 
-    /** Returns the size of the largest packet that the kernel accepts for the VTEP. */
+    /** Returns the size of the largest packet that the kernel will send to the VTEP, in bytes. */
     int sendable(IpAddress vtep) {
         return kernelMtus.getOrDefault(vtep, interfaceMtu);
     }

@@ -35,8 +35,8 @@ final class PeerPaths {
     static final Duration PROBE_INTERVAL = Duration.ofSeconds(10);
 
     /**
-     * The maximum number of peers probed per call of {@link #due}. It limits the traffic to a few kilobytes per second
-     * for any number of peers.
+     * The maximum number of peers probed per call to {@link #due}. This limits probe traffic to a few kilobytes per
+     * second, regardless of cluster size.
      */
     static final int MAX_PEERS_PER_TICK = 50;
 
@@ -140,7 +140,7 @@ final class PeerPaths {
         var path = new Path(peer, number, nowNanos, interfaceMtu);
         if (before != null) {
             byNumber.remove(before.number);
-            // A blocked path keeps its state, so that its recovery is logged.
+            // Preserve the BLOCKED state, so that the path's recovery is logged later.
             path.state = before.state == State.BLOCKED ? State.BLOCKED : State.UNKNOWN;
             path.lastContact = before.lastContact;
         }
@@ -250,7 +250,7 @@ final class PeerPaths {
         }
     }
 
-    /** Returns the probed path MTU of each VTEP whose path is open. */
+    /** Returns the probed path MTU of each VTEP that is reachable on the data path. */
     Map<IpAddress, Integer> sizes() {
         var sizes = new HashMap<IpAddress, Integer>();
         for (Path path : paths.values()) {

@@ -11,26 +11,32 @@ import java.util.stream.IntStream;
  */
 final class SizeSearch {
     /**
-     * The maximum number of candidate packet sizes. The low bits of a probe's identifier select the candidate, with 0
-     * for the unpadded probe.
+     * The maximum number of candidate MTUs. The low bits of a probe's identifier encode which candidate it tests; 0
+     * denotes the unpadded probe.
      */
     static final int MAX_SIZES = 31;
 
-    /** The number of consecutive lost padded probes after which other sizes are tried. */
+    /** The number of consecutive padded probes that must be lost before a new path MTU search starts. */
     static final int MAX_CONSECUTIVE_LOSSES = 3;
 
     /**
-     * The interval after which larger path MTUs are probed again, as operating system kernels do (RFC 8201 section 4).
+     * The interval at which a reduced path MTU is probed again to detect an increase. Operating system kernels do the
+     * same (RFC 8201 section 4).
      */
     static final Duration RAISE_INTERVAL = Duration.ofMinutes(10);
 
-    /** The number of probe rounds per padded probe while the path MTU is stable. */
+    /** While the path MTU is stable, a padded probe is sent only once in this many probe rounds. */
     private static final int PADDED_PROBE_PERIOD = 3;
 
-    /** The largest MTU of a physical link. An interface with a larger MTU is local to the host. */
+    /**
+     * The largest MTU expected on a physical link. An interface with a larger MTU is assumed to be local to the host.
+     */
     private static final int MAX_LINK_MTU = 9216;
 
-    /** The MTUs that are common with PPPoE, nested tunnels, clouds and VPNs, followed by round numbers. */
+    /**
+     * The candidate path MTUs: values that are common with PPPoE, nested tunnels, cloud networks and VPNs, followed by
+     * round numbers as fallbacks.
+     */
     private static final int[] COMMON_MTUS = {
         8950, 8900, 8000, 4000, 1500, 1492, 1480, 1476, 1460, 1450, 1440, 1430, 1420, 1412, 1400, 1380, 1360, 1340,
         1320, 1300, 1280, 1200, 1100, 1000, 900, 800, 700, 576
@@ -62,7 +68,7 @@ final class SizeSearch {
     }
 
     /**
-     * Evaluates the responses to the last round, and returns the sizes to probe next as a bit mask.
+     * Evaluates the responses to the last probe round, and returns a bit mask of the candidate MTUs to probe next.
      *
      * @param wasAnswered whether the unpadded probe of the last round was answered
      */

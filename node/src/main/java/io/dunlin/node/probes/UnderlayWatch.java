@@ -6,11 +6,14 @@ import java.time.Duration;
 import java.util.function.Consumer;
 
 /**
- * Monitors the node's underlay address, which an administrator or a DHCP server may remove, and the MTU of its
- * interface. Not thread-safe.
+ * Monitors the node's underlay address and the MTU of the underlay interface. An administrator or a DHCP server may
+ * remove the address while the node is running. Not thread-safe.
  */
 public final class UnderlayWatch {
-    /** The interval between checks, each of which costs a few system calls per interface. */
+    /**
+     * The interval between checks of the underlay address and MTU. Each check costs a few system calls per network
+     * interface.
+     */
     public static final Duration POLL_INTERVAL = Duration.ofSeconds(5);
 
     private static final int ADDRESS_REMOVED = -1;
@@ -19,9 +22,9 @@ public final class UnderlayWatch {
     @FunctionalInterface
     public interface Underlay {
         /**
-         * Returns the MTU of the interface that has the node's address.
+         * Returns the MTU of the interface to which the node's underlay address is assigned.
          *
-         * @throws IOException if no interface of this host has the address
+         * @throws IOException if the address is not assigned to any interface of this host
          */
         int mtu() throws IOException;
     }
@@ -60,7 +63,7 @@ public final class UnderlayWatch {
             warnings.accept("the MTU of the interface with " + localAddress + " has dropped from " + expected + " to "
                     + current + " bytes: workloads are told to send smaller packets");
         } else {
-            warnings.accept(localAddress + " is back with its original MTU");
+            warnings.accept(localAddress + " is available again with its original MTU");
         }
         previousMtu = current;
     }

@@ -40,12 +40,14 @@ public record DesiredNetwork(
         return spec.name();
     }
 
-    /** Returns the prefix for error messages about this network, which identifies where it was defined. */
+    /**
+     * Returns the prefix for error messages about this network. The prefix identifies where the network was defined.
+     */
     public String errorPrefix() {
         return origin.prefix();
     }
 
-    /** Returns the options with which an endpoint of this network is attached. */
+    /** Returns the effective attach options for an endpoint in this network. */
     public EndpointOptions options(Endpoint endpoint) {
         Boolean hasOwn = endpoint.gateway();
         if (hasOwn != null) {
@@ -55,7 +57,7 @@ public record DesiredNetwork(
     }
 
     /**
-     * Returns the effective settings of an endpoint, service or port, excluding where it was defined. The resource is
+     * Returns the effective settings of an endpoint, service or port, without its {@link Origin}. The resource is
      * recreated only if these settings change.
      */
     Object settings(Part part) {
@@ -90,14 +92,17 @@ public record DesiredNetwork(
         Origin origin();
 
         /**
-         * Returns the resource's name. Names are case-insensitive, and are unique within each of three groups in a
-         * network: endpoints (local and remote), services, and published ports.
+         * Returns the resource's name. Names are case-insensitive. Within a network, endpoints (local and remote),
+         * services and published ports each have a separate set of unique names.
          */
         String name();
 
         Record spec();
 
-        /** Returns the prefix for error messages about this resource, which identifies where it was defined. */
+        /**
+         * Returns the prefix for error messages about this resource. The prefix identifies where the resource was
+         * defined.
+         */
         default String errorPrefix() {
             return origin().prefix();
         }

@@ -17,8 +17,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The networks that a running node should have, with their endpoints, services and published ports. Immutable: each
- * modifying method returns a copy that has been validated against the {@link Rules}.
+ * The desired state of a running node: its networks, with their endpoints, services and published ports. Immutable:
+ * each modifying method returns a copy that has been validated against the {@link Rules}.
  *
  * @param node the name of the node, for error messages
  */
@@ -35,8 +35,8 @@ public record DesiredState(String node, List<DesiredNetwork> networks, Rules rul
         default void check(List<DesiredNetwork> networks) {}
 
         /**
-         * Returns an error message for each resource whose configuration is consistent but can never become
-         * operational. Commands that would add such a resource are rejected.
+         * Returns an error message for each resource that passes validation but can never become ready. Commands that
+         * would add such a resource are rejected.
          */
         default List<String> unsatisfiable(List<DesiredNetwork> networks) {
             return List.of();
@@ -59,9 +59,9 @@ public record DesiredState(String node, List<DesiredNetwork> networks, Rules rul
     }
 
     /**
-     * Replaces the resources defined by the configuration file, and keeps the resources created by commands or by the
-     * swarm. If the file defines a resource with the same name as one of those, the file's definition replaces it. A
-     * network that is no longer in the file is kept if commands have created resources in it.
+     * Applies a reloaded configuration file. Resources defined by the previous file are replaced. Resources created by
+     * commands or by the swarm are kept, unless the new file defines a resource with the same name. A network that was
+     * removed from the file is kept if commands have created resources in it.
      *
      * @throws RejectedStateException if the file conflicts with the remaining resources
      */
@@ -97,8 +97,8 @@ public record DesiredState(String node, List<DesiredNetwork> networks, Rules rul
     }
 
     /**
-     * Returns a network that is absent from the configuration file, reduced to the resources created by commands or by
-     * the swarm. Returns an empty stream if the network is no longer needed.
+     * Returns what remains of a network that is not in the reloaded configuration file. Only the resources created by
+     * commands or by the swarm are kept. Returns an empty stream if the network is no longer needed.
      */
     private static Stream<DesiredNetwork> remainder(DesiredNetwork before) {
         boolean isFromSwarm = before.origin().equals(Origin.SWARM);

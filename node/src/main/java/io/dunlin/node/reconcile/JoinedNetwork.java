@@ -169,8 +169,8 @@ final class JoinedNetwork {
     private ResourceFactory.Handle createService(DesiredNetwork.Service desired, Origin networkOrigin)
             throws IOException {
         try {
-            // Reuse the service if a command has just created it. In an application's network, do not reuse it, because
-            // the reconciler must not close a service that the application created.
+            // Reuse the service if a command has just created it. Skip this if the network belongs to the embedding
+            // application, because the reconciler must not close a service that the application created.
             var own = network.services().own(desired.name()).filter(_ -> !networkOrigin.equals(Origin.APPLICATION));
             var service = own.isPresent() ? own.get() : network.service(desired.spec());
             log.accept("service " + service.name() + ": "
@@ -208,7 +208,10 @@ final class JoinedNetwork {
         return reconciler == null ? Optional.empty() : reconciler.pendingReason();
     }
 
-    /** Removes those of the given resources that belong to this network, and blocks until they are removed. */
+    /**
+     * Removes the given resources from this network, and blocks until they are removed. Resources in other networks are
+     * ignored.
+     */
     void remove(Collection<StateDiff.ResourceId> items) {
         loop.unregister(
                 items.stream().map(reconcilers::remove).filter(Objects::nonNull).toList());

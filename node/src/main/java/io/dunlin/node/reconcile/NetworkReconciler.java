@@ -37,9 +37,9 @@ public final class NetworkReconciler {
     private final Set<Hold> held = ConcurrentHashMap.newKeySet();
 
     /**
-     * Records that a network is in use and must not be removed.
+     * A hold that prevents a network from being removed while it is in use.
      *
-     * @param user the name of the network's user for log messages, such as "Docker"
+     * @param user the name of the component that uses the network, such as "Docker", for log messages
      */
     private record Hold(String network, String user) {}
 
@@ -70,9 +70,9 @@ public final class NetworkReconciler {
     }
 
     /**
-     * Creates a reconciler for an embedded node, whose application may open and close networks at any time. Before each
-     * change, the reconciler adds the application's networks to the desired state. It never closes a network that the
-     * application has opened or has endpoints in.
+     * Creates a reconciler for an embedded node. The embedding application may open and close networks at any time, so
+     * the reconciler adds the application's networks to the desired state before each change. The reconciler never
+     * closes a network that the application opened, or one that contains the application's endpoints.
      *
      * @param log receives a log line for each change
      */
@@ -115,7 +115,8 @@ public final class NetworkReconciler {
     }
 
     /**
-     * Returns a network for the application, and joins it if necessary. The network stays open until the application closes it.
+     * Returns the named network for use by the embedding application, joining it if necessary. The network stays open
+     * until the application closes it.
      *
      * @throws IllegalStateException as {@link OverlayNode#network} does
      */
@@ -201,9 +202,10 @@ public final class NetworkReconciler {
     }
 
     /**
-     * Retains a network for workloads that this reconciler does not manage, until {@link #release} is called.
+     * Prevents a network from being removed until {@link #release} is called. Use this for workloads that this
+     * reconciler does not manage.
      *
-     * @param user the name of the network's user, for log lines
+     * @param user the name of the component that uses the network, for log messages
      */
     public void hold(String network, String user) {
         held.add(new Hold(network, user));
@@ -215,7 +217,7 @@ public final class NetworkReconciler {
     }
 
     /**
-     * Returns the new desired state, with any removed networks that are still in use added back.
+     * Returns the new desired state, after restoring any networks that the change removed but that are still in use.
      *
      * @param after the result of applying {@code step} to {@code before}
      */
@@ -238,8 +240,8 @@ public final class NetworkReconciler {
     }
 
     /**
-     * Returns the name of a user (such as Docker or the application) that still needs the network, or empty if the
-     * network can be removed.
+     * Returns the name of a component that still uses the network, such as Docker or the embedding application. Returns
+     * empty if the network can be removed.
      */
     private Optional<String> userOf(DesiredNetwork network) {
         return held.stream()

@@ -53,8 +53,8 @@ public record EndpointRecord(
     private static final int WITH_ADDITIONAL_SERVICES = 3;
 
     /**
-     * The maximum number of additional services per endpoint. The limit ensures that the encoded record fits in one
-     * gossip packet.
+     * The maximum number of additional services that an endpoint can be a backend of. The limit ensures that the
+     * encoded record fits in one gossip packet.
      */
     public static final int MAX_ADDITIONAL_SERVICES = 8;
 
@@ -175,8 +175,8 @@ public record EndpointRecord(
     /**
      * Reads the endpoint's backend role, or returns null if the endpoint is not a backend.
      *
-     * @param isNewerVersion whether the record has a newer format version than this node supports, in which case an
-     *     unknown backend state is treated as unhealthy
+     * @param isNewerVersion whether the record uses a newer format version than this node supports. If true, an unknown
+     *     backend state is treated as unhealthy
      */
     private static @Nullable ServiceRole readRole(RecordReader in, boolean isNewerVersion) {
         String service = in.string();

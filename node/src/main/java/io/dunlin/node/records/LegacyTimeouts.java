@@ -4,9 +4,10 @@ import io.dunlin.lb.FlowTimeouts;
 import java.time.Duration;
 
 /**
- * Keeps the encoding of the default flow timeouts compatible with the first release. A node announces an existing
- * service only if its own timeouts match, so the defaults of all releases must have the same wire encoding. When
- * encoding, the current defaults and the first release's defaults are therefore swapped, and decoding swaps them back.
+ * Keeps the wire encoding of the default flow timeouts compatible with the first release, whose defaults were
+ * different. A node announces an existing service only if its own timeouts match that service's, so the defaults must
+ * encode identically in every release. The encoder therefore swaps the current defaults with the first release's
+ * defaults, and the decoder swaps them back.
  */
 final class LegacyTimeouts {
     private static final Duration HALF_CLOSED = Duration.ofMinutes(2);

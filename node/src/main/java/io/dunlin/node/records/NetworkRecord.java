@@ -59,8 +59,8 @@ public record NetworkRecord(
     }
 
     /**
-     * Returns the requested specification, completed with this network's VNI, subnets and encryption setting. The
-     * resulting network is internal if either the request or this definition is internal.
+     * Returns the requested network specification with the VNI, subnets and encryption setting filled in from this
+     * record. The resulting network is internal if either the request or this record marks it as internal.
      */
     public NetworkSpec complete(NetworkSpec requested) {
         boolean isInternalNetwork = requested.isInternal() || isInternal;

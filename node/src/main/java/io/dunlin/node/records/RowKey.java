@@ -24,12 +24,12 @@ public final class RowKey {
         return key.startsWith(lowerBound(vni));
     }
 
-    /** Returns a key that sorts before all keys of the network. */
+    /** Returns the lower bound for a range scan of the network's gossip table keys. */
     public static String lowerBound(Vni vni) {
         return vni.toString() + SLASH;
     }
 
-    /** Returns a key that sorts after all keys of the network. */
+    /** Returns the upper bound for a range scan of the network's gossip table keys. */
     public static String upperBound(Vni vni) {
         return vni.toString() + (char) (SLASH + 1);
     }

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Indexes endpoints by name and by service. If endpoints on several nodes share a name, the name resolves to all of
- * them, and each is a backend of its own service. A backend whose node has failed is unhealthy: it receives no new
+ * them, but each keeps its own service membership. A backend whose node has failed is unhealthy: it receives no new
  * flows, and its existing flows are closed. Guarded by the node's lock.
  */
 final class EndpointClaims {
@@ -109,8 +109,8 @@ final class EndpointClaims {
     }
 
     /**
-     * Discards the drain deadlines of endpoints that were removed since the previous call and not added again, so that
-     * a later drain starts a new timeout.
+     * Discards the drain deadlines of removed endpoints, so that a later drain starts a new timeout. An endpoint that
+     * was removed and then added again since the previous call keeps its deadline.
      */
     void expireDrainDeadlines() {
         removedWhileDraining.forEach((drained, name) -> {
@@ -163,8 +163,8 @@ final class EndpointClaims {
         var all = new ArrayList<Backend>();
         for (Claim claim : byService.getOrDefault(service, new TreeSet<>(BY_NAME))) {
             Backend backend = backend(claim, network);
-            // Skip duplicate backends. After an endpoint moves, its previous node keeps announcing it briefly (or for
-            // an hour if that node failed). The highest-priority announcement sorts first.
+            // Skip duplicate backends; the highest-priority announcement sorts first. Duplicates occur when an endpoint
+            // moves, because its previous announcement remains briefly (or for an hour if the previous node failed).
             if (backend != null && all.size() < Service.MAX_BACKENDS && isDistinct.test(backend)) {
                 all.add(backend);
             }
@@ -213,8 +213,8 @@ final class EndpointClaims {
     List<String> unrelatedDuplicates(NameInNetwork name) {
         var services = new HashSet<String>();
         var locations =
-                // keyed by address, so that an endpoint is counted once even if it is also configured statically or has
-                // just moved
+                // keyed by address, so that an endpoint with several entries (also configured statically, or recently
+                // moved) is counted once
                 new TreeMap<IpAddress, String>();
         for (Claim claim : claimsOf(name)) {
             ServiceRole role = claim.endpoint().role();
@@ -229,7 +229,10 @@ final class EndpointClaims {
         return locations.size() < 2 || isOneService ? List.of() : List.copyOf(locations.values());
     }
 
-    /** Returns the endpoint's first assignable address of each IP version. */
+    /**
+     * Returns at most one IPv4 and one IPv6 address of the endpoint. For each IP version, this is the first address
+     * that is assignable in the network.
+     */
     private static List<IpAddress> reachable(Claim claim, GossipedPeers.Addresses network) {
         var addresses = new ArrayList<IpAddress>();
         for (IpAddress address : claim.endpoint().addresses()) {

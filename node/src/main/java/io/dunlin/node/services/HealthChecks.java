@@ -81,7 +81,7 @@ public final class HealthChecks {
         scheduler.shutdownNow();
     }
 
-    /** Repeats one endpoint's check until it is cancelled or its settings change. */
+    /** The periodic health check of one endpoint. It runs until it is cancelled or its settings change. */
     private final class Check {
         private final Target target;
         private final HealthCheck settings;

@@ -46,8 +46,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class KnownServices implements RowConsumer, GossipedPeers.EndpointWatcher {
     /**
-     * The pseudo gossip generation assigned to local and static endpoints. It is lower than any real generation, so
-     * these endpoints take precedence over gossiped ones.
+     * The sentinel gossip generation for local and statically configured endpoints. It is lower than any real
+     * generation, so these endpoints take precedence over gossiped ones.
      */
     private static final long LOCAL_GENERATION = -1;
 
@@ -162,8 +162,8 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
     }
 
     /**
-     * Returns the status of the named service as the data path sees it, ignoring case, or empty if there is no such
-     * service.
+     * Returns the status of the named service in the data path's service table, or empty if there is no such service.
+     * The name is case-insensitive.
      */
     public Optional<ServiceStatus> status(NameInNetwork name) {
         ServiceTable current = table.getPlain();
@@ -236,7 +236,10 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
         return record;
     }
 
-    /** Counts a rejection for each virtual IP that is not assignable in the network. Such a service is ignored. */
+    /**
+     * Validates the virtual IPs of an announced service, and counts a rejection for each one that is not assignable in
+     * the network. A service with such a virtual IP is ignored.
+     */
     private void validate(Announcement announcement, GossipedPeers.Addresses network) {
         for (IpAddress vip : announcement.record().vips()) {
             if (!network.admits(vip)) {
@@ -363,7 +366,8 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
     }
 
     /**
-     * Updates services in two passes. Changed virtual IPs are released first, because they may move between services.
+     * Updates the service directory in two passes. The first pass releases the old virtual IPs, because a virtual IP
+     * may move from one service to another. The second pass writes the new service definitions.
      */
     private static void putServices(Map<NameInNetwork, @Nullable Service> services, ServiceDirectory.Edit edit) {
         services.forEach((name, service) -> {

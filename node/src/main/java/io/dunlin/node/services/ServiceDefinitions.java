@@ -14,9 +14,9 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The service definitions announced by this node and by others. Of several definitions with the same name, the oldest
- * wins, whichever node announces it. Of several services with the same virtual IP, the oldest keeps it and the others
- * are ignored. All nodes reach the same result. Guarded by the node's lock.
+ * The service definitions announced by all nodes, including this one. If several definitions have the same name, the
+ * oldest wins, regardless of which node announces it. If several services have the same virtual IP, the oldest service
+ * keeps it and the others are ignored. All nodes resolve these conflicts identically. Guarded by the node's lock.
  */
 public final class ServiceDefinitions {
     /**
@@ -131,8 +131,8 @@ public final class ServiceDefinitions {
     }
 
     /**
-     * Returns the effective service with the given name, or null if none is announced or an older service has one of
-     * its virtual IPs.
+     * Returns the effective definition of the named service. Returns null if no node announces the service, or if one
+     * of its virtual IPs belongs to an older service.
      */
     @Nullable
     public ServiceRecord service(NameInNetwork name) {
@@ -163,7 +163,7 @@ public final class ServiceDefinitions {
         return null;
     }
 
-    /** Returns the live nodes that announce the oldest definition with the given name. */
+    /** Returns the live nodes that announce the winning (oldest) definition of the named service. */
     List<String> announcersOf(NameInNetwork name) {
         return byName.getOrDefault(name, new TreeSet<>(Announcement.OLDEST_FIRST)).stream()
                 .filter(announcement ->

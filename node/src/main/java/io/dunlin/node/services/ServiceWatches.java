@@ -14,10 +14,10 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 
 /**
- * The service watchers and their pending notifications. A watcher may call back into the node; any changes that it
- * causes are delivered after all watchers have received the earlier changes. If a watcher throws, the exception is
- * logged and the other watchers are still notified. Guarded by the node's lock, except that any thread may unregister a
- * watcher.
+ * Tracks service watchers and their pending notifications. A watcher may call back into the node and cause further
+ * changes. Those changes are delivered after all watchers have received the earlier ones. If a watcher throws, the
+ * exception is logged and the other watchers are still notified. Guarded by the node's lock, except that any thread may
+ * unregister a watcher.
  */
 public final class ServiceWatches {
     private final ErrorLog errors;
@@ -26,7 +26,9 @@ public final class ServiceWatches {
     private final List<Watch> closing = new ArrayList<>();
     private boolean isNotifying;
 
-    /** One registration, compared by identity because a watcher may be registered twice. */
+    /**
+     * A watcher registration. Registrations are compared by identity, because the same watcher may be registered twice.
+     */
     private static final class Watch {
         final Vni vni;
         final ServiceWatcher watcher;
@@ -41,7 +43,10 @@ public final class ServiceWatches {
         this.errors = errors;
     }
 
-    /** Registers a watcher for a network's services, until the returned handle or the network is closed. */
+    /**
+     * Registers a watcher for a network's services. The watcher stays registered until the returned handle or the
+     * network is closed.
+     */
     public AutoCloseable add(Vni vni, ServiceWatcher watcher) {
         var watch = new Watch(vni, watcher);
         watches.add(watch);

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class EndpointReconciler implements ResourceReconciler {
     /**
-     * The interval between checks of the workload's network namespace. Each check costs two system calls, and the
-     * interval is short enough for a restarted workload to be reachable within a second.
+     * The interval between checks of the workload's network namespace. It is short enough that a restarted workload
+     * becomes reachable within a second. Each check costs two system calls.
      */
     static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
@@ -71,7 +71,7 @@ public final class EndpointReconciler implements ResourceReconciler {
             return POLL_INTERVAL;
         }
         outdated.ifPresent(why -> {
-            log.accept(name + " gets another address: " + why);
+            log.accept(name + " needs a new address: " + why);
             detach();
         });
         attached = retries.attempt();

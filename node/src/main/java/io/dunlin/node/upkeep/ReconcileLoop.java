@@ -32,8 +32,7 @@ public final class ReconcileLoop implements AutoCloseable {
      * exceptionally, but reconciliation is still retried.
      *
      * @param tried completes after the first reconciliation pass
-     * @param settled completes when the reconciler first reports that it has {@linkplain ResourceReconciler#isSettled
-     *     nothing more to do}
+     * @param settled completes when the reconciler first {@linkplain ResourceReconciler#isSettled converges}
      */
     public record Progress(CompletableFuture<@Nullable Void> tried, CompletableFuture<@Nullable Void> settled) {}
 
@@ -105,7 +104,7 @@ public final class ReconcileLoop implements AutoCloseable {
         }
     }
 
-    /** Starts reconciling a resource, unless this object is closed. */
+    /** Starts reconciling a resource. Does nothing if this reconcile loop has been closed. */
     public Progress register(ResourceReconciler reconciler, String name) {
         var worker = new Worker(reconciler, name);
         synchronized (workers) {
@@ -149,8 +148,7 @@ public final class ReconcileLoop implements AutoCloseable {
     }
 
     /**
-     * Waits indefinitely until every reconciler has reported that it has {@linkplain ResourceReconciler#isSettled
-     * nothing more to do}.
+     * Waits, without a timeout, until every reconciler has {@linkplain ResourceReconciler#isSettled converged}.
      *
      * @throws RuntimeException as soon as any resource fails permanently
      */

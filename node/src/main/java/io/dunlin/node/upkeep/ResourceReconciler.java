@@ -17,8 +17,8 @@ public interface ResourceReconciler {
     Duration reconcile();
 
     /**
-     * Returns whether the reconciler currently has nothing more to do, because the resource is ready or its workload
-     * does not exist.
+     * Returns whether the reconciler has converged: either the resource is ready, or its workload does not exist and
+     * there is nothing to do.
      */
     boolean isSettled();
 

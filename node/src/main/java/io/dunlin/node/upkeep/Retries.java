@@ -50,7 +50,8 @@ final class Retries {
         } catch (RuntimeException e) {
             if (!hasFirstResult) {
                 hasFirstResult = true;
-                // Not logged here: a waiting caller reports the exception, or else the next attempt logs it.
+                // The exception is not logged here. If a caller is waiting for the result, it reports the exception.
+                // Otherwise the next failed attempt logs it.
                 reason = String.valueOf(e.getMessage());
                 throw e;
             }
@@ -75,7 +76,7 @@ final class Retries {
         return Optional.ofNullable(reason);
     }
 
-    /** Returns the delay until the next attempt, and doubles it up to the maximum. */
+    /** Returns the current retry delay, and doubles the delay for the next retry, up to the maximum. */
     Duration backoff() {
         Duration now = backoff;
         Duration doubled = backoff.multipliedBy(2);

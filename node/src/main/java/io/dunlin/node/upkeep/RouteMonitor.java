@@ -6,8 +6,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Restores an endpoint's routes, which the kernel deletes when the workload sets its interface down. Runs on a virtual
- * thread until closed.
+ * Restores an endpoint's routes after the kernel has deleted them, which happens when the workload brings its interface
+ * down. Runs on a virtual thread until closed.
  */
 public final class RouteMonitor implements AutoCloseable {
     /**

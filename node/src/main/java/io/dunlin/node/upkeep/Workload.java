@@ -12,8 +12,8 @@ import java.util.Optional;
 /** The workload behind an endpoint. Detects whether its network namespace exists and whether it has been recreated. */
 interface Workload {
     /**
-     * Returns a value that distinguishes the current namespace from a recreated one of the same name, or empty if there
-     * is no namespace.
+     * Returns an opaque identity for the workload's network namespace, or empty if the namespace does not exist. The
+     * identity changes if the namespace is deleted and recreated under the same name.
      */
     Optional<Object> identity();
 
@@ -32,9 +32,11 @@ interface Workload {
      * A workload whose network namespace is identified by a file.
      *
      * <p>The kernel reuses the inode number of a deleted namespace (proc_alloc_inum in fs/proc/generic.c), so the
-     * inode's modification time is compared too. That time is stable for a bind mount, as created by ip-netns(8), but
-     * not in /proc, where each lookup creates a new inode. Until the namespace is bind-mounted on it, the path is a
-     * regular file on the same device as its parent directory.
+     * inode's modification time is also compared. The time is stable for a bind mount, such as one created by
+     * ip-netns(8). It is not stable in /proc, where each lookup creates a new inode.
+     *
+     * <p>Before the namespace is bind-mounted, the path is only a regular file. That case is detected because the file
+     * is on the same device as its parent directory.
      */
     record InFile(Path path) implements Workload {
         private static final Path PROC = Path.of("/proc");

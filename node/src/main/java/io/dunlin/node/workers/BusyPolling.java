@@ -15,20 +15,21 @@ import org.jspecify.annotations.Nullable;
  */
 final class BusyPolling {
     /**
-     * The maximum time to busy-poll for one packet, in nanoseconds. It covers the wake-up latency of a sleeping peer.
-     * With a shorter time, neither of two communicating nodes would ever start polling.
+     * The busy-polling window: the maximum time to poll for one packet, in nanoseconds. The window must cover the
+     * wake-up latency of a sleeping peer. Otherwise, two communicating nodes would never start busy polling.
      */
     static final long POLL_WINDOW_NANOS = 400_000;
 
     /**
-     * The accumulated delay of packets that miss the polling window, in nanoseconds, after which busy polling stops.
-     * Some delay is tolerated because the first few packets are often late in a virtual machine.
+     * The limit on the accumulated delay of late packets, in nanoseconds. A packet is late if it misses the polling
+     * window, and busy polling stops when the limit is exceeded. Some delay is tolerated because the first few packets
+     * are often late in a virtual machine.
      */
     static final long MAX_LATE_NANOS = 20_000_000;
 
     /**
-     * The threshold for detecting preemption, in nanoseconds. If a poll takes longer, the worker was descheduled for
-     * another process's time slice. A sleeping worker would not have suffered that delay.
+     * The threshold for detecting preemption, in nanoseconds. If a poll takes longer, the worker is assumed to have
+     * been descheduled in favor of another process. A worker that sleeps between packets would not incur that delay.
      */
     static final long PREEMPTION_NANOS = 1_000_000;
 
@@ -36,13 +37,14 @@ final class BusyPolling {
     static final int START_THRESHOLD = 16;
 
     /**
-     * The number of consecutive packets that must arrive within the polling window, once busy polling has started, to
-     * reset the accumulated delay and the backoff.
+     * The threshold for resetting the accumulated delay and the backoff. Both are reset when this many consecutive
+     * packets arrive within the polling window during busy polling.
      */
     static final int RESET_THRESHOLD = 64;
 
     /**
-     * The maximum number of polls per packet, which bounds the wait even if the clock does not advance, as in simulations.
+     * The maximum number of polls per packet. This limit ends busy polling even if the clock does not advance, as in
+     * simulations.
      */
     static final int MAX_POLLS = 2000;
 

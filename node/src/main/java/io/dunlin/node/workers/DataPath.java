@@ -46,7 +46,7 @@ public final class DataPath implements AutoCloseable {
 
     /**
      * The number of device reads per packet batch when the kernel supports UDP GSO. It equals the maximum number of
-     * segments in one GSO send. Small-packet throughput is 8% higher than with half this value.
+     * segments in one GSO send. Small-packet throughput is 8% higher than with a batch half this size.
      */
     private static final int GSO_SLOTS = PacketBatch.MAX_SEGMENTS;
     /**
@@ -54,21 +54,20 @@ public final class DataPath implements AutoCloseable {
      */
     private static final int BATCH = 16 * PacketBatch.MAX_SEGMENTS;
     /**
-     * The size of a packet buffer in bytes, which fits any IP packet. Buffers that are never written use only virtual
-     * address space.
+     * The size of a packet buffer in bytes, large enough for any IP packet. Buffers that are never written use only
+     * virtual address space.
      */
     private static final int SLOT_SIZE = 65_535;
 
     /**
-     * The maximum number of consecutive packet batches to read from one device or socket before handling the others.
-     * The acknowledgments for these batches are then returned together, which wakes the peer only once.
+     * The maximum number of consecutive packet batches to read from one device or socket before polling the others.
+     * Reading the batches back to back lets their acknowledgments be sent together, so the peer is woken only once.
      */
     private static final int BATCHES_PER_SOURCE = 2;
 
     /**
-     * The number of bytes at which a packet batch counts as full. It corresponds to seven GSO packets, which a device
-     * may accept as a single coalesced packet. The time saved by coalescing outweighs the extra L2 cache misses
-     * (docs/adr/0035).
+     * The byte limit of a packet batch. It corresponds to seven GSO packets, which a device may accept as a single
+     * coalesced packet. The time saved by coalescing outweighs the extra L2 cache misses (docs/adr/0035).
      */
     static final int FULL_BATCH_BYTES = 400 << 10;
 
@@ -136,8 +135,8 @@ public final class DataPath implements AutoCloseable {
                 try {
                     return inbound.run(table.getAcquire(), trace, now);
                 } catch (IOException e) {
-                    // The worker stops using the socket, so the error occurs only once. Raise an alarm so that it stays
-                    // visible.
+                    // The worker stops polling a failed socket, so this error is reported only once. Raise an alarm to
+                    // keep it visible.
                     errors.raise("data path", "its socket failed (" + e.getMessage() + "): restart the node");
                     throw e;
                 }

@@ -25,7 +25,7 @@ public final class Devices {
     }
 
     /**
-     * Creates an endpoint's device and makes the workers read from it.
+     * Creates an endpoint's device and registers it with the workers.
      *
      * @param network the network's specification, which must include its VNI
      */
@@ -82,8 +82,8 @@ public final class Devices {
     }
 
     /**
-     * Returns the workers that read from a device. For a single queue, as in an in-memory device, the worker is
-     * selected by hashing the device's name.
+     * Returns the workers that read from a device. A single-queue device, such as an in-memory device, is assigned to
+     * one worker by hashing the device's name.
      */
     private List<DataPath> pathsOf(PacketDevice device) {
         if (device.queues() > 1) {

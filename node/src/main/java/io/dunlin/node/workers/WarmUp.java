@@ -58,8 +58,8 @@ public final class WarmUp implements AutoCloseable {
     private static final int COMPILER_CHECK_ROUNDS = 512;
 
     /**
-     * The number of consecutive checks that must find the JIT compiler idle. A single check might fall between two
-     * compilations.
+     * The number of consecutive checks that must find the JIT compiler idle before the warm-up ends. A single check
+     * might fall between two compilations.
      */
     private static final int IDLE_CHECKS = 3;
 
@@ -104,8 +104,8 @@ public final class WarmUp implements AutoCloseable {
     /**
      * Runs the warm-up until it completes or {@code stop} returns true.
      *
-     * @param engine the engine with which every other round is encrypted, or null for no encryption
-     * @return whether it ran to completion
+     * @param engine the AEAD engine used to encrypt every second round, or null for no encryption
+     * @return whether the warm-up ran to completion
      */
     public boolean run(BooleanSupplier stop, @Nullable AeadEngine engine) throws IOException {
         var traffic = new WarmUpTraffic(WarmUpTraffic.THERE);
@@ -156,8 +156,8 @@ public final class WarmUp implements AutoCloseable {
                 if (round / 4 % BURST == 0) {
                     next.fillWithSmall(outboundBatch);
                 } else if (round / 4 % BULK == 1) {
-                    // Send two batches, as a worker would, so that more data arrives than fits in one coalesced packet
-                    // for a device.
+                    // Send two batches, as a worker would, so that the received data exceeds the maximum size of one
+                    // coalesced packet.
                     next.fillWithBulk(outboundBatch);
                     send(outboundBatch, outbound, network, here, round);
                     next.fillWithBulk(outboundBatch);
@@ -200,7 +200,10 @@ public final class WarmUp implements AutoCloseable {
         return isServed ? SERVED : PLAIN;
     }
 
-    /** Returns the forwarding table of one of the two simulated hosts, which share an underlay address. */
+    /**
+     * Returns the forwarding table for one of the warm-up's two simulated hosts. Both hosts use the same underlay
+     * address.
+     */
     private ForwardingTable table(List<IpAddress> local, List<IpAddress> remote) {
         return ForwardingTable.empty().with(edit -> {
             for (int number : new int[] {PLAIN, SERVED, ENCRYPTED, ENCRYPTED_SERVED}) {

@@ -32,7 +32,10 @@ import java.util.concurrent.atomic.AtomicReference;
  * <p>Confined to the thread that creates it.
  */
 final class WarmUpServices {
-    /** One address of each IP version, from the documentation ranges (RFC 5737, RFC 3849). */
+    /**
+     * The virtual IPs of the warm-up service: one IPv4 and one IPv6 address from the documentation ranges (RFC 5737,
+     * RFC 3849).
+     */
     static final List<IpAddress> VIPS = List.of(IpAddress.parse("192.0.2.80"), IpAddress.parse("2001:db8::80"));
 
     private static final int TTL = 64;
@@ -80,8 +83,8 @@ final class WarmUpServices {
     }
 
     /**
-     * Closes and reopens all TCP connections, simulating both peers. One-way traffic alone would never complete a
-     * handshake or a close.
+     * Closes and reopens all synthetic TCP connections, simulating both client and backend. This is needed because the
+     * one-way warm-up traffic would never complete a TCP handshake or teardown.
      *
      * @param batch a scratch batch, whose contents are overwritten
      */

@@ -14,15 +14,19 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Generates the mix of packets that a workload's kernel sends from {@link #HERE}: bulk data, acknowledgments and small
- * datagrams, of many lengths, over IPv4 and IPv6. The JIT compiler assumes that any case not covered by this traffic
- * never occurs, so the first real packet of such a kind causes a deoptimization.
+ * Generates synthetic packets for the JIT warm-up, with {@link #HERE} as their source. They mimic what a workload's
+ * kernel sends: bulk data, acknowledgments and small datagrams of many lengths, over IPv4 and IPv6. The JIT compiler
+ * assumes that any case not covered by this traffic never occurs, so the first real packet of such a kind causes a
+ * deoptimization.
  *
  * <p>The packets are stored off-heap, as in production, because compiled code is slower if it has also been profiled
  * with heap arrays.
  */
 final class WarmUpTraffic {
-    /** One address of each IP version, from the documentation ranges (RFC 5737, RFC 3849). */
+    /**
+     * The addresses of the simulated sender: one IPv4 and one IPv6 address from the documentation ranges (RFC 5737, RFC
+     * 3849).
+     */
     static final List<IpAddress> HERE = List.of(IpAddress.parse("192.0.2.1"), IpAddress.parse("2001:db8::1"));
 
     static final List<IpAddress> THERE = List.of(IpAddress.parse("192.0.2.2"), IpAddress.parse("2001:db8::2"));
@@ -34,7 +38,10 @@ final class WarmUpTraffic {
 
     private static final int NOP_NOP_TIMESTAMPS = 0x0101_080a; // RFC 7323 appendix A
     private static final int ECHOED_TIMESTAMP = TCP_HEADER - Integer.BYTES;
-    /** An MSS option that exceeds what the MTU allows. The end-of-options marker follows it. */
+    /**
+     * A TCP MSS option that is too large for the MTU, so that it triggers MSS clamping. The end-of-options marker
+     * follows it.
+     */
     private static final int MSS_1460 = 0x0204_05b4;
 
     static final int SOURCE_PORT = 50_000;
@@ -45,12 +52,12 @@ final class WarmUpTraffic {
     private static final int SMALL = 1000;
     private static final int ECHO = 64;
 
-    /** The interval, in GSO packets, at which the bulk stream contains a packet of irregular size. */
+    /** In the synthetic bulk stream, one in this many GSO packets has an irregular size. */
     private static final int STEADY = 11;
 
     /**
-     * The number of consecutive TCP segments to generate with partial (offloaded) checksums, which is enough for them
-     * to be coalesced.
+     * The number of consecutive TCP segments to generate with partial (offloaded) checksums. This many segments are
+     * enough to trigger coalescing.
      */
     private static final int UNFINISHED = 3;
 
@@ -142,7 +149,9 @@ final class WarmUpTraffic {
                 packet, IpProtocol.UDP, offset, offset + UdpHeader.CHECKSUM, payload > segment ? segment : 0);
     }
 
-    /** Builds an echo request, because a ping is the first thing that users send. */
+    /**
+     * Builds an ICMP echo request. The warm-up includes one because users usually test a new network with ping first.
+     */
     private Template echo(IpAddress from, IpAddress to) {
         int protocol = from.isIpv4() ? IpProtocol.ICMP : IpProtocol.ICMPV6;
         Memory packet = ip(from, to, protocol, ECHO);
@@ -156,7 +165,8 @@ final class WarmUpTraffic {
     }
 
     /**
-     * Returns the packet with a fully computed checksum, as in packets that a workload forwards rather than originates.
+     * Returns the packet with a complete checksum. Such checksums occur in packets that a workload forwards rather than
+     * originates.
      */
     private static Template complete(Template partial) {
         Memory packet = partial.packet;
@@ -165,9 +175,9 @@ final class WarmUpTraffic {
     }
 
     /**
-     * Returns the packet with a partial checksum that is not flagged as partial, as a Linux peer on a veth interface
-     * sends it ({@link io.dunlin.vxlan.PeerOffloads}). One in 65,536 complete checksums happens to look like a partial
-     * one, so every node hits this case within a second of bulk traffic.
+     * Returns the packet with a partial checksum but without the partial-checksum flag. A Linux peer on a veth
+     * interface sends such packets ({@link io.dunlin.vxlan.PeerOffloads}). One in 65,536 complete checksums also
+     * happens to look like a partial one, so every node hits this case within a second of bulk traffic.
      */
     private static Template unfinished(Template partial) {
         return new Template(partial.packet, partial.protocol, partial.transport, NO_CHECKSUM, 0);

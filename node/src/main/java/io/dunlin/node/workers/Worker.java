@@ -18,10 +18,10 @@ import java.util.concurrent.FutureTask;
 import java.util.function.LongSupplier;
 
 /**
- * A platform thread of the data path. Its duty cycle waits for devices and sockets, and processes a batch or two from
- * each one that is ready. It blocks when idle, except while {@linkplain BusyPolling busy polling}. Other threads submit
- * tasks, which run between two batches. When {@link #call} returns, all batches that started earlier have therefore
- * completed.
+ * A data-path worker, running on a platform thread. Its duty cycle polls devices and sockets, and processes one or two
+ * packet batches from each one that is ready. It blocks when idle, except while {@linkplain BusyPolling busy polling}.
+ * Other threads submit tasks, which run between two batches. When {@link #call} returns, all batches that started
+ * earlier have therefore completed.
  */
 final class Worker implements AutoCloseable {
     private static final long NO_TIMEOUT = -1;
@@ -75,8 +75,8 @@ final class Worker implements AutoCloseable {
     }
 
     /**
-     * Registers a device or socket to be polled. If it fails permanently, the failure is logged and it is unregistered,
-     * while the other devices and sockets keep running.
+     * Registers a device or socket to be polled. If it fails permanently, the worker logs the failure and unregisters
+     * it. Other devices and sockets are not affected.
      *
      * @param description a description of the device or socket, for the error log
      */
@@ -114,9 +114,9 @@ final class Worker implements AutoCloseable {
     }
 
     /**
-     * Runs a task on the worker's thread between two batches, and waits for it. The wait is short and uninterruptible,
-     * because a caller that gave up might close a device that the worker is still using. The interrupt status is
-     * preserved.
+     * Runs a task on the worker's thread between two packet batches, and waits for it to complete. The wait is short.
+     * It is uninterruptible, because a caller that returned early might close a device that the worker is still using.
+     * The interrupt status is preserved.
      *
      * @throws IOException if the task throws it
      * @throws IllegalStateException if the worker has stopped
@@ -184,9 +184,9 @@ final class Worker implements AutoCloseable {
     }
 
     /**
-     * Runs one iteration of the duty cycle. A failure may lose a batch, but must not stop the worker. This also applies
-     * to an Error, usually an OutOfMemoryError caused elsewhere: a dead worker would forward nothing while gossip still
-     * reported the node as alive.
+     * Runs one iteration of the duty cycle. A failure may lose a packet batch, but must not stop the worker. Errors are
+     * caught too (usually an OutOfMemoryError caused elsewhere). Otherwise the worker would stop forwarding while
+     * gossip still reported the node as alive.
      */
     private void runReady() {
         try {

@@ -1,5 +1,5 @@
 /**
- * The threads that run the data path, with their sockets, devices and counters, and the traffic that warms them up.
+ * The data-path worker threads, their sockets, devices and counters, and the synthetic traffic for JIT warm-up.
  *
  * <p>This package is internal: only {@code io.dunlin.node} is API. Its public types serve the other packages of the
  * node, and may change in any version.

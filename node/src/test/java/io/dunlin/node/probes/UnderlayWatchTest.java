@@ -37,7 +37,7 @@ class UnderlayWatchTest {
                 .first()
                 .asString()
                 .startsWith("the data-path address 192.168.39.1 has been removed from this host: ");
-        assertThat(warnings).last().isEqualTo("192.168.39.1 is back with its original MTU");
+        assertThat(warnings).last().isEqualTo("192.168.39.1 is available again with its original MTU");
     }
 
     @Test

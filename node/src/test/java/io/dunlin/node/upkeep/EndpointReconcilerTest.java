@@ -112,7 +112,7 @@ class EndpointReconcilerTest {
         endpoint.reconcile();
         endpoint.reconcile();
         assertThat(attached).isEqualTo(1);
-        assertThat(lines).containsExactly("endpoint web.1 gets another address: 10.0.0.2 is granted to db");
+        assertThat(lines).containsExactly("endpoint web.1 needs a new address: 10.0.0.2 is granted to db");
     }
 
     @Test

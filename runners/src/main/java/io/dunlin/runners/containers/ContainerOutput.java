@@ -14,14 +14,17 @@ final class ContainerOutput {
     static final String OMITTED = "(earlier output omitted: size limit reached)\n";
 
     /**
-     * The number of log entries to fetch in the first request. The container engine can limit only the number of
-     * entries, not bytes, so more entries are requested if the first ones do not reach the size limit.
+     * The number of log entries to fetch in the first request. The container engine can limit a log request only by
+     * entry count, not by bytes. If the result is below the size limit, the request is repeated with a higher count.
      */
     private static final int FIRST_TAIL = 256;
 
     private static final int TAIL_GROWTH = 8;
 
-    /** The minimum size limit, which leaves space for the omission and truncation notes and some output. */
+    /**
+     * The minimum output size limit, in bytes. It leaves space for the omission and truncation markers and some log
+     * output.
+     */
     private static final int MIN_SIZE = 128;
 
     /** Provides access to a container's log through the Engine API. */

@@ -40,7 +40,8 @@ final class DockerNetworks implements Participation {
             var _ = networks.change(desired -> joined(desired, network));
         } catch (RejectedStateException e) {
             networks.release(network.name(), DOCKER);
-            // If a command creates this network later, the network must not be removed when Docker stops using it.
+            // Clear the Docker-only mark. Otherwise, if a command created this network later, it would be removed when
+            // Docker stopped using it.
             joined.remove(network.name());
             throw new IllegalStateException(DesiredState.withoutCommandPrefix(e).getMessage(), e);
         }

@@ -112,7 +112,7 @@ final class LogLines {
         }
         byte[] payload = frames.readNBytes(length);
         if (header.length < HEADER_LENGTH || payload.length < length) {
-            throw new EOFException("the container's log ends within a frame");
+            throw new EOFException("the container's log ends in the middle of a frame");
         }
         String text = new String(payload, StandardCharsets.UTF_8);
         if (header[0] == ENGINE_ERROR) {

@@ -21,8 +21,8 @@ record LogPosition(Instant time, int entries) {
     private static final Pattern FORMAT = Pattern.compile("(\\d{1,12})\\.(\\d{9})(?:\\+(\\d{1,9}))?");
 
     /**
-     * The margin subtracted from the {@code since} query parameter, because container engines differ in whether the
-     * parameter is inclusive and in how they round it.
+     * The safety margin subtracted from the {@code since} query parameter. Container engines round this parameter
+     * differently, and not all of them treat it as inclusive.
      */
     private static final Duration OVERLAP = Duration.ofMillis(1);
 

@@ -18,7 +18,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** The Docker Engine API calls that tasks need, for Docker or Podman. Thread-safe; all calls block. */
+/**
+ * A client for the Docker Engine API calls used to run tasks. Works with Docker and Podman. Thread-safe; all calls
+ * block.
+ */
 record TaskEngine(EngineClient client) {
     /** The container label that holds the task ID. */
     static final String LABEL = "dunlin.task";
@@ -157,7 +160,10 @@ record TaskEngine(EngineClient client) {
         return pid(container);
     }
 
-    /** Adds a read-only bind mount of a host file. Unlike {@code Binds}, it fails if the engine cannot see the file. */
+    /**
+     * Adds a read-only bind mount of a host file, using the Engine API's {@code Mounts} field. Unlike a {@code Binds}
+     * entry, such a mount fails if the container engine cannot see the file.
+     */
     static void bindMount(ObjectNode hostConfig, Path file, String inside) {
         hostConfig
                 .withArrayProperty("Mounts")

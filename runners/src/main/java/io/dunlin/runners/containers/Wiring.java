@@ -10,7 +10,10 @@ sealed interface Wiring permits DockerWiring, PodmanWiring {
     /** Adds the network settings to the {@code HostConfig} of a container that is about to be created. */
     void describe(TaskOrder task, ObjectNode hostConfig) throws IOException;
 
-    /** Attaches a created container, running or not. Does nothing if it is already attached. */
+    /**
+     * Attaches an existing container to an overlay network, whether or not the container is running. Does nothing if it
+     * is already attached.
+     */
     void attach(String container, String endpoint, OverlayNetwork network) throws IOException;
 
     /** Releases the endpoint of a container that has exited. */

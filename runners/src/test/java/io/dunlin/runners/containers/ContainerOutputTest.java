@@ -148,6 +148,6 @@ class ContainerOutputTest {
         assertThatThrownBy(() -> new ContainerOutput(_ -> new ByteArrayInputStream(error), LIMIT).last(5))
                 .hasMessage("Error grabbing logs: unexpected EOF");
         assertThatThrownBy(() -> new ContainerOutput(_ -> new ByteArrayInputStream(error, 0, 12), LIMIT).last(5))
-                .hasMessageContaining("ends within a frame");
+                .hasMessageContaining("ends in the middle of a frame");
     }
 }
