@@ -64,7 +64,7 @@ class StatusCommandTest {
                   web.1      10.0.0.2    host1   eth0 in /run/netns/web1
                   db         10.0.0.13   host2   -
                 service backend/web: 10.0.0.4, 80:8080/tcp, 0 of 0 backends healthy
-                keys: epoch 3, next due 2026-01-31T12:00:00Z, peers with keys 1
+                keys: epoch 3, next due 2026-01-31T12:00:00Z, nodes to send to 1
                 """.lines().toArray(String[]::new));
     }
 

@@ -99,7 +99,7 @@ public final class NetworkText {
 
     public static String keys(KeysReply keys) {
         return (keys.epoch() == 0 ? "none yet" : "epoch " + keys.epoch() + ", next due " + keys.due())
-                + ", peers with keys " + keys.peers()
+                + ", nodes to send to " + keys.peers()
                 + (keys.waitingFor().isEmpty() ? "" : ", waiting for " + String.join(", ", keys.waitingFor()));
     }
 }
