@@ -33,7 +33,7 @@ final class ClientConnection implements Response.Client {
         this.lines = lines;
     }
 
-    /** Returns the request, or empty if the client sent none or the request was rejected for its size. */
+    /** Reads the request. Returns empty if the client sent none, or if it was rejected for exceeding the size limit. */
     Optional<JsonNode> read() throws IOException {
         try {
             Optional<String> first = server.withTimeout(channel, lines::read);
@@ -66,7 +66,7 @@ final class ClientConnection implements Response.Client {
                 : "syntax error near line " + at.getLineNr() + ", column " + at.getColumnNr();
     }
 
-    /** Returns whether the request is restricted to read-only queries, as an HTTP GET request is. */
+    /** Returns whether the client may only run read-only queries, which is the case for HTTP GET. */
     boolean isReadOnly() {
         return framing.isReadOnly();
     }

@@ -13,9 +13,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * A concurrency limiter for one kind of control request. The limit also bounds the memory used by replies. Excess
- * requests wait in FIFO order. While a request is waiting, stalled clients that hold a permit but do not read their
- * reply are disconnected. Thread-safe.
+ * Limits the number of concurrent control requests of one kind, which also bounds the memory used by replies. Excess
+ * requests wait in FIFO order. While a request is waiting, any client that holds a permit but has stopped reading its
+ * reply is disconnected. Thread-safe.
  */
 final class ConcurrencyLimiter {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
@@ -24,8 +24,8 @@ final class ConcurrencyLimiter {
     private final Set<SocketChannel> holders = ConcurrentHashMap.newKeySet();
 
     /**
-     * The fair lock held by the request at the head of the wait queue, so that this request keeps its position while it
-     * polls for stalled clients.
+     * A fair lock that keeps waiting requests in FIFO order. The first request in the queue holds it, and so keeps its
+     * position while it polls for stalled clients.
      */
     private final ReentrantLock queueLock = new ReentrantLock(true);
 

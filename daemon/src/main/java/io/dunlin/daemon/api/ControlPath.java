@@ -15,8 +15,9 @@ import java.util.Map;
 /** Locates the control sockets of nodes. */
 public final class ControlPath {
     /**
-     * The maximum length of a socket path in bytes: the size of {@code sun_path} (unix(7)) without the terminating NUL,
-     * minus the extra bytes needed for the temporary path to which the socket is initially bound.
+     * The maximum length of a control socket path, in bytes. It is the size of {@code sun_path} (unix(7)) without the
+     * terminating NUL, minus some headroom. The headroom is needed because the socket is first bound to a longer,
+     * temporary path.
      */
     private static final int MAX_PATH_BYTES = 107 - SocketFile.TEMPORARY_PATH_OVERHEAD;
 
@@ -34,7 +35,7 @@ public final class ControlPath {
     }
 
     /**
-     * Returns the control sockets on which a node is listening, and deletes stale sockets left behind by killed nodes.
+     * Returns the control sockets that have a listening node, and deletes stale sockets left behind by killed nodes.
      *
      * @param directory a directory that contains only control sockets, such as {@link #directory}
      */

@@ -23,22 +23,22 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves the control API on a Unix domain socket that only the node's user can access. Each connection carries one request, as a line of JSON or
- * {@linkplain HttpFraming over HTTP}. Every failure is answered with an error line:
- *
+ * Serves the control API on a Unix domain socket that only the node's user can access. Each connection carries one
+ * request, as a line of JSON or {@linkplain HttpFraming over HTTP}. Every failure is reported to the client as a JSON
+ * error line:
  * <pre>{@code
  * {"ask":"trace","packets":10}    → one line of JSON for each reply
  * anything else                   → {"error":"…"}
  * }</pre>
  *
  * <p>A connection passes through these stages:
- *
  * <ol>
- *   <li>It waits in the kernel's backlog until fewer than {@link #MAX_CONNECTIONS} are being served.
+ *   <li>It waits in the listen backlog until fewer than {@link #MAX_CONNECTIONS} connections are being served.
  *   <li>{@link ClientConnection} reads the request. A client that stalls here is disconnected if others are waiting.
  *   <li>The request's name is looked up in the {@link RouteTable}.
- *   <li>The request waits for a place in its {@link ConcurrencyLimiter}. Queries have their own, so that {@code status} responds while commands wait for a quorum.
- *   <li>The {@link Route} binds the JSON to a record and calls the handler, and the reply is sent.
+ *   <li>The request acquires a permit from a {@link ConcurrencyLimiter}. Queries have a separate limiter, so that
+ *       {@code status} responds even while commands are waiting for a quorum.
+ *   <li>The {@link Route} deserializes the JSON into a record and calls the handler, and the reply is sent.
  * </ol>
  */
 public final class ControlServer implements AutoCloseable {
@@ -61,7 +61,7 @@ public final class ControlServer implements AutoCloseable {
      */
     static final int MAX_STREAMS = 32;
 
-    /** The timeout for a client to send its request, and to read each line of the response. */
+    /** The client I/O timeout. It applies to sending the request, and to reading each line of the response. */
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     private static final SocketFile.Purpose PURPOSE = new SocketFile.Purpose(
@@ -149,7 +149,7 @@ public final class ControlServer implements AutoCloseable {
         return request.replyType().cast(replies.getFirst());
     }
 
-    /** Returns one message for each recent, recurring internal error. */
+    /** Returns one message for each internal error that has recently been recurring. */
     List<String> recentErrors() {
         return errors.current().entrySet().stream()
                 .map(error -> error.getKey() + ": " + error.getValue())

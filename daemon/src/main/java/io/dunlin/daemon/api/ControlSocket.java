@@ -71,7 +71,7 @@ public final class ControlSocket implements AutoCloseable {
         return current.query(request);
     }
 
-    /** Returns one message for each recent, recurring internal error. */
+    /** Returns one message for each internal error that has recently been recurring. */
     public List<String> recentErrors() {
         ControlServer current = server;
         return current == null ? List.of() : current.recentErrors();

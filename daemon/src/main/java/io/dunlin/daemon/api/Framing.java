@@ -54,7 +54,7 @@ interface Framing {
      */
     JsonNode request(String first, LineChannel lines) throws IOException;
 
-    /** Returns whether the request is restricted to read-only queries, as an HTTP GET request is. */
+    /** Returns whether the client may only run read-only queries, which is the case for HTTP GET. */
     boolean isReadOnly();
 
     /**

@@ -31,7 +31,7 @@ final class HttpFraming implements Framing {
 
     private boolean isGet;
 
-    /** The format of the metrics that were requested as plain text, or null if the response is JSON. */
+    /** The text exposition format for a {@code /metrics} request, or null if the response is JSON. */
     private @Nullable TextFormat format;
 
     @Override

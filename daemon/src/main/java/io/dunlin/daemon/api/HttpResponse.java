@@ -8,9 +8,10 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * An HTTP/1.1 response (RFC 9112) of the control socket, the metrics port or the web page. The connection is closed after every response.
+ * An HTTP/1.1 response (RFC 9112) sent by the control socket, the metrics endpoint or the web UI. The connection is
+ * closed after every response.
  *
- * @param headers the headers in addition to those that every response has
+ * @param headers additional headers, beyond the standard ones sent with every response
  */
 public record HttpResponse(HttpStatus status, String contentType, Map<String, String> headers, String body) {
     public static final String JSON = "application/json";
@@ -33,9 +34,9 @@ public record HttpResponse(HttpStatus status, String contentType, Map<String, St
     }
 
     /**
-     * Writes the response with a {@code Content-Length}, and shuts down the output of the connection.
+     * Writes the response with a {@code Content-Length} header, and then half-closes the connection.
      *
-     * @param withBody false in response to a HEAD request
+     * @param withBody whether to send the body; false for a HEAD request
      */
     public void writeTo(SocketChannel connection, boolean withBody) throws IOException {
         byte[] content = body.getBytes(StandardCharsets.UTF_8);
@@ -49,7 +50,10 @@ public record HttpResponse(HttpStatus status, String contentType, Map<String, St
         connection.shutdownOutput();
     }
 
-    /** Returns the status line and the headers. Without a {@code Content-Length} among them, the body ends when the connection closes. */
+    /**
+     * Formats the status line and the headers. If the headers include no {@code Content-Length}, the body is terminated
+     * by closing the connection.
+     */
     static String head(HttpStatus status, String contentType, Map<String, String> headers) {
         var head = new StringBuilder(status.line())
                 .append("\r\nContent-Type: ")

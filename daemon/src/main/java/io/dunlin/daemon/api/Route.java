@@ -15,10 +15,10 @@ import java.io.IOException;
  */
 public record Route(String name, Operation.Kind kind, Handler<JsonNode, Response> handler) {
     /**
-     * Executes requests of one type. It may be called by several threads at once.
+     * A handler for one type of control request. It may be called concurrently from several threads.
      *
-     * @param <Q> the type of the request
-     * @param <R> the type of the result
+     * @param <Q> the request type
+     * @param <R> the result type
      */
     public interface Handler<Q, R> {
         /**
@@ -30,12 +30,12 @@ public record Route(String name, Operation.Kind kind, Handler<JsonNode, Response
         R handle(Q request) throws IOException;
     }
 
-    /** Returns the route of a request that has a single reply. */
+    /** Creates a route for a request that has a single reply. */
     public static <R, Q extends Request<R>> Route of(Class<Q> type, Handler<Q, R> handler) {
         return streaming(type, request -> Response.of(handler.handle(request)));
     }
 
-    /** Returns the route of a request whose handler sends the replies itself. */
+    /** Creates a route for a streaming request, where the handler sends the replies itself. */
     public static <Q extends Request<?>> Route streaming(Class<Q> type, Handler<Q, Response> handler) {
         Operation operation = RequestCodec.operation(type);
         return new Route(operation.name(), operation.kind(), json -> handler.handle(RequestCodec.decode(json, type)));

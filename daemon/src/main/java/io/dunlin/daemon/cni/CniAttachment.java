@@ -13,13 +13,13 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * A container's interface in an overlay network.
+ * A CNI attachment: one container's interface in an overlay network.
  *
- * @param configuration the name of the runtime's network configuration
+ * @param configuration the name of the container runtime's CNI network configuration
  * @param network the name of the overlay network
  * @param endpoint the endpoint, in the JSON format of {@link EndpointJson}
- * @param inode the inode of the container's network namespace. It is used to detect that, after a reboot, a path such
- *     as {@code /proc/PID/ns/net} refers to a different namespace, possibly the host's
+ * @param inode the inode of the container's network namespace, used to detect a stale namespace path. After a reboot, a
+ *     path such as {@code /proc/PID/ns/net} may refer to a different namespace, possibly the host's
  */
 record CniAttachment(String configuration, String container, String network, ObjectNode endpoint, long inode) {
     /** The inode value for a path that does not exist. */

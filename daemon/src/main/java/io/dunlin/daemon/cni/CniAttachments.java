@@ -65,8 +65,9 @@ final class CniAttachments {
     }
 
     /**
-     * Joins a network, creating it if necessary. Networks created with the same name on different hosts form a single
-     * network. The node must join first to learn whether the network is internal.
+     * Joins the node to a network, creating the network if necessary. Networks created with the same name on different
+     * hosts form a single network. This step precedes the attach, because the node learns whether a network is internal
+     * only after joining it.
      */
     private void join(String network) {
         if (networks.wanted().network(network).isEmpty()) {
@@ -177,7 +178,10 @@ final class CniAttachments {
                 .findFirst();
     }
 
-    /** Returns a container's attachment, or throws if its endpoint does not exist. */
+    /**
+     * Looks up a container's attachment for a CNI CHECK call. Throws an exception if the container's endpoint does not
+     * exist.
+     */
     synchronized Attached check(String configuration, String container, String device) throws CniException {
         return find(configuration, container, device)
                 .flatMap(this::attached)
@@ -206,7 +210,10 @@ final class CniAttachments {
      */
     record ValidAttachment(String container, String device) {}
 
-    /** Removes the attachments of a network configuration that the runtime does not list as valid (CNI GC). */
+    /**
+     * Handles a CNI GC call: removes this network configuration's attachments, except those that the runtime lists as
+     * valid.
+     */
     synchronized void collectGarbage(String configuration, List<ValidAttachment> valid) throws IOException {
         for (CniAttachment each : state.all()) {
             if (each.configuration().equals(configuration)

@@ -16,7 +16,10 @@ import org.jspecify.annotations.Nullable;
  *     the same name
  */
 record CniCall(JsonNode request) {
-    /** The supported CNI versions, oldest first. Up to 0.4.0, each address in a result includes its IP version. */
+    /**
+     * The supported CNI versions, oldest first. In CNI 0.4.0 and earlier, each address in a result has an IP version
+     * field.
+     */
     static final List<String> VERSIONS = List.of("0.3.0", "0.3.1", "0.4.0", "1.0.0", "1.1.0");
 
     private static final String DEFAULT_NAMESPACE = "default";
@@ -92,8 +95,8 @@ record CniCall(JsonNode request) {
     }
 
     /**
-     * Returns the addresses that the runtime requests through the {@code ips} capability, or else through {@code IP} in
-     * {@code CNI_ARGS}.
+     * Returns the static IP addresses requested by the container runtime. They come from the {@code ips} capability if
+     * present, and otherwise from {@code IP} in {@code CNI_ARGS}.
      */
     List<String> addresses() {
         JsonNode capability = request.path("runtimeConfig").path("ips");

@@ -17,7 +17,8 @@ final class CniResult {
     private CniResult() {}
 
     /**
-     * Appends the interface to the result of the preceding plugins.
+     * Builds the CNI result by appending this attachment's interface to the result from the preceding plugins in the
+     * chain.
      *
      * @param spec the endpoint, with its allocated addresses
      */

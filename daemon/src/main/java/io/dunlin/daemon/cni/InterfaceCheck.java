@@ -12,9 +12,9 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * Verifies a container's interface in the kernel, using two socket calls. Binding succeeds only for an assigned
- * address, and connecting a UDP socket looks up the route without sending a packet. An interface that is down has no
- * routes.
+ * Verifies that a container's interface is configured in the kernel, using two socket calls. A bind succeeds only if
+ * the address is assigned. Connecting a UDP socket performs a route lookup without sending a packet. The lookup also
+ * detects an interface that is down, because such an interface has no routes.
  */
 final class InterfaceCheck {
     private static final int DISCARD_PORT = 9;
@@ -64,8 +64,8 @@ final class InterfaceCheck {
     }
 
     /**
-     * Returns whether the subnet is routed through this interface. A default route through another interface would
-     * select a source address outside the subnet.
+     * Returns whether the container's interface has a route to the subnet. The check inspects the selected source
+     * address, which would be outside the subnet if a default route through another interface were used.
      */
     private static boolean isConnected(Cidr subnet) throws IOException {
         try (var socket = DatagramChannel.open()) {

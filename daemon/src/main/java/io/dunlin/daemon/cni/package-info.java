@@ -1,6 +1,6 @@
 /**
- * The node's side of the Container Network Interface (CNI 1.1) plugin, through which container runtimes attach
- * containers.
+ * The daemon side of the Container Network Interface (CNI 1.1) plugin. Container runtimes use the plugin to attach
+ * containers to overlay networks.
  */
 @NullMarked
 package io.dunlin.daemon.cni;

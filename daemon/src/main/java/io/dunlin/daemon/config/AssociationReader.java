@@ -12,8 +12,8 @@ import java.util.ArrayList;
 import java.util.function.LongSupplier;
 
 /**
- * Reads the {@code associations} section of the configuration file: static IPsec security associations with peers whose
- * keys are rotated manually, such as Linux xfrm peers.
+ * Reads the {@code associations} section of the configuration file, which defines static IPsec security associations.
+ * These are used with manually keyed peers, such as Linux xfrm peers.
  */
 final class AssociationReader {
     /**

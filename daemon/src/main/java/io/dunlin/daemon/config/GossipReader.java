@@ -12,7 +12,10 @@ import java.util.function.Function;
 
 /** Reads the {@code gossip} section of the configuration file. */
 final class GossipReader {
-    /** The wildcard addresses as literals. A host name that resolves to a wildcard address is detected at startup. */
+    /**
+     * The literal wildcard addresses. Only these are checked here; a host name that resolves to a wildcard address is
+     * detected at startup.
+     */
     private static final List<String> UNSPECIFIED = List.of("0.0.0.0", "::");
 
     private GossipReader() {}

@@ -15,10 +15,11 @@ import java.util.stream.Stream;
 public final class InterfaceAddress {
     private InterfaceAddress() {}
 
-    /** Returns whether a string looks like an interface name rather than an address, valid or mistyped. */
+    /** Returns whether a string looks like an interface name, as opposed to an IP address (even a mistyped one). */
     public static boolean isName(String text) {
-        // Linux allows 15 bytes without white space, colons or slashes (dev_valid_name in net/core/dev.c). A name with
-        // a dot is either a VLAN interface, such as eth0.100, or a host name.
+        // Linux interface names have at most 15 bytes, and no white space, colons or slashes (dev_valid_name in
+        // net/core/dev.c). A dot is accepted only before a VLAN ID, as in eth0.100; other dotted names are taken to be
+        // host names.
         return text.length() <= 15 && text.matches("[A-Za-z][^\\s/:.]*(\\.\\d+)?");
     }
 
@@ -39,7 +40,7 @@ public final class InterfaceAddress {
         return addresses(name).anyMatch(address.toInetAddress()::equals);
     }
 
-    /** Returns the same address as {@link #find}, but reports a missing one as a configuration error. */
+    /** Returns the interface's address as {@link #find} does, but throws a configuration error if there is none. */
     static IpAddress require(String name) {
         return find(name)
                 .orElseThrow(() -> new IllegalArgumentException("interface \"" + name

@@ -20,7 +20,10 @@ public final class JoinTokenText {
     private static final int MAX_BYTES = 4096;
     private static final Path STANDARD_INPUT = Path.of("-");
 
-    /** Matches more than valid tokens, so that a corrupt token is rejected instead of truncated. */
+    /**
+     * Matches a join token. The pattern is deliberately loose, so that a corrupt token is captured whole and then
+     * rejected, rather than silently truncated.
+     */
     private static final Pattern TOKEN = Pattern.compile("SWMTKN-[0-9A-Za-z-]*");
 
     private JoinTokenText() {}

@@ -83,8 +83,9 @@ final class MappingReader {
     }
 
     /**
-     * Returns the same value as {@link #integer(String, int, int)}, after validating it. An
-     * {@link IllegalArgumentException} from {@code check} is rethrown with the value's location.
+     * Returns the integer value of {@code key} as {@link #integer(String, int, int)} does, and validates it with
+     * {@code check}. An {@link IllegalArgumentException} from {@code check} is rethrown with the value's location in
+     * the file.
      */
     int integer(String key, int example, int defaultValue, IntConsumer check) {
         int number = integer(key, example, defaultValue);

@@ -70,9 +70,9 @@ public final class NodeFile {
     }
 
     /**
-     * Returns whether the file contains only comments and therefore configures no node, like the default file installed
-     * by the package. Returns false for an empty file, which may have been truncated by a crash and must be rejected as
-     * invalid.
+     * Returns whether the file contains only comments, and therefore configures no node. The default file installed by
+     * the distribution package is an example. Returns false for an empty file, which may have been truncated by a crash
+     * and must be rejected as invalid.
      *
      * @throws BadInput if the file cannot be read
      */

@@ -51,7 +51,10 @@ public record NodePlan(
         networks = List.copyOf(networks);
     }
 
-    /** Returns the interface that provides the data-path address, if the file names one. */
+    /**
+     * Returns the network interface that provides the data-path address, if the configuration specifies an interface
+     * name rather than an address.
+     */
     public Optional<String> device() {
         return Optional.ofNullable(settings.get("dataPath.address")).filter(InterfaceAddress::isName);
     }

@@ -31,13 +31,14 @@ final class PathResolver {
         Path workingDirectory = Path.of("").toAbsolutePath();
         Path file = workingDirectory.resolve(nodeFile).normalize();
         Path directory = file.getParent();
-        // A piped file, as in --config <(make-config), has no directory to resolve against.
+        // If the configuration comes from a pipe, as in --config <(make-config), it has no directory, so use the
+        // working directory.
         boolean isPiped = file.startsWith("/dev") || file.startsWith("/proc");
         return new PathResolver(
                 nodeFile, directory == null || isPiped ? workingDirectory : directory, workingDirectory);
     }
 
-    /** Resolves the path of a file that the node creates at every start. */
+    /** Resolves the path of a file that the node recreates on every startup. */
     Path generatedFile(String path) {
         return configDirectory.resolve(path);
     }

@@ -51,9 +51,9 @@ public final class PlanCheck {
     }
 
     /**
-     * Runs {@link #check(NodePlan)} and also rejects endpoints that need a TUN device on a node with a portable socket.
-     * The extra check applies only to configuration files, because the node itself rejects such an endpoint when a
-     * command requests it.
+     * Runs {@link #check(NodePlan)}, and also rejects endpoints that need a TUN device if the node is configured with
+     * {@code socket: portable}. Only configuration files need this extra check; for endpoints created by a command, the
+     * node performs it.
      *
      * @throws BadInput for the first error
      */

@@ -33,8 +33,9 @@ final class SaKeyFile {
         @Nullable CharBuffer text = null;
         try {
             if (bytes.length > MAX_BYTES) {
-                throw new BadInput("key file " + file + " is larger than " + MAX_BYTES
-                        + " bytes: expected a key and salt of " + 2 * AES_128 + " or " + 2 * AES_256 + " digits");
+                throw new BadInput(
+                        "key file " + file + " is larger than " + MAX_BYTES + " bytes: expected a key and salt of "
+                                + 2 * AES_128 + " or " + 2 * AES_256 + " hexadecimal digits");
             }
             text = PlainText.decode(bytes, line -> "key file " + file + ", line " + line + ": ");
             byte[] key = key(file, text);

@@ -27,7 +27,7 @@ public final class SecretFile {
     private SecretFile() {}
 
     /**
-     * Reads at most {@code most + 1} bytes, so that the caller can detect an oversized file.
+     * Reads a key file. Up to {@code maxBytes + 1} bytes are read, so that the caller can detect an oversized file.
      *
      * @param hint instructions for creating the file, shown if it does not exist
      * @throws BadInput if the file cannot be read

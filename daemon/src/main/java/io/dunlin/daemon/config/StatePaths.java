@@ -5,14 +5,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/** Checks, without creating anything, that a node could create the files that its configuration names. */
+/** Verifies that a node would be able to create the files specified in its configuration. Nothing is created. */
 public final class StatePaths {
     private StatePaths() {}
 
     /**
-     * Rejects the paths that would make startup fail.
+     * Checks the control socket path and the state file paths, and rejects any that would make startup fail.
      *
-     * @throws BadInput for the first such path
+     * @throws BadInput for the first invalid path
      */
     public static void check(NodePlan plan, Path control) {
         if (Files.isDirectory(control) || Files.isRegularFile(control)) {

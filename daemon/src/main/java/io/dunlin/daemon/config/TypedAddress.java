@@ -4,9 +4,9 @@ import io.dunlin.gossip.transport.HostPort;
 import java.net.Inet6Address;
 
 /**
- * Parses {@code HOST[:PORT]} from user input. Unlike {@link HostPort#parse}, which also reads machine-generated
- * addresses, it rejects an IPv6 address that appears to end in a port: {@code fd00::1:7946} is valid, but is probably
- * not what the user meant (RFC 5952 section 6).
+ * Parses {@code HOST[:PORT]} from user input. This is stricter than {@link HostPort#parse}, which must also accept
+ * machine-generated addresses: an unbracketed IPv6 address that appears to end in a port is rejected. For example,
+ * {@code fd00::1:7946} is a valid address, but is probably not what the user meant (RFC 5952 section 6).
  */
 public final class TypedAddress {
     private static final int FIRST_UNPRIVILEGED_PORT = 1024;

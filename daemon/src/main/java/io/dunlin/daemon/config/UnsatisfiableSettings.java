@@ -15,9 +15,9 @@ import java.util.HashSet;
 import java.util.List;
 
 /**
- * Finds settings that do not prevent a node from starting but can never take effect, and would stay pending forever.
- * {@code run --check} and the other commands reject such settings. {@code run} only warns, because earlier releases
- * accepted such files, and an upgrade must not prevent the node from starting.
+ * Finds settings that can never take effect. A node with such settings still starts, but the affected resources stay
+ * pending forever. {@code run --check} and the other commands reject these settings. {@code run} only logs a warning,
+ * because earlier releases accepted them and an upgrade must not prevent the node from starting.
  */
 public final class UnsatisfiableSettings {
     /**
@@ -42,7 +42,7 @@ public final class UnsatisfiableSettings {
     }
 
     /**
-     * Returns one message for each unsatisfiable setting in the networks of a running node. A full subnet is not
+     * Returns one message for each unsatisfiable setting in a running node's networks. An exhausted subnet is not
      * reported, because a later command can release an address.
      */
     public static List<String> ofNetworks(NodePlan plan) {
@@ -79,8 +79,8 @@ public final class UnsatisfiableSettings {
     }
 
     /**
-     * Checks that a subnet is usable. A subnet that the address allocator rejects, such as a link-local subnet, still
-     * works with static addresses unless it is a multicast or loopback range.
+     * Checks that a subnet is usable. Some subnets that the address allocator rejects, such as link-local subnets,
+     * still work with static addresses. Multicast and loopback ranges never work.
      */
     private void subnet(DesiredNetwork network, Cidr subnet) {
         InetAddress base = subnet.base().toInetAddress();

@@ -32,8 +32,8 @@ final class YamlReader {
     private final YAMLParser parser;
 
     /**
-     * The position of the last lookup, as a char index and as the parser's code point offset. The position is cached
-     * because converting every offset from the start of a large file would take minutes.
+     * The last position looked up in the text, stored both as a char index and as the parser's code point offset. It is
+     * cached because converting each offset by scanning from the start would take minutes for a large file.
      */
     private int foundIndex;
 
@@ -113,8 +113,9 @@ final class YamlReader {
     }
 
     /**
-     * Distinguishes 04789 from "04789". The parser follows YAML 1.1 and treats both as strings, because a leading 0
-     * means octal and 8 is not an octal digit. In YAML 1.2 the unquoted form is the number 4789.
+     * Returns whether the current token is an unquoted number with a leading zero, such as 04789. The parser follows
+     * YAML 1.1, where a leading 0 means octal; because 8 is not an octal digit, it reports 04789 as a string, just like
+     * the quoted "04789". In YAML 1.2, the unquoted form is the number 4789.
      */
     private boolean isNumberWithLeadingZero() throws IOException {
         if (!parser.getText().matches("0\\d+")) {

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  * @param plan the node's startup configuration
  */
 public record PlanRules(NodePlan plan) implements DesiredState.Rules {
-    /** Returns the desired state of a node that has just started. */
+    /** Returns the node's initial desired state, as declared in its startup configuration. */
     public DesiredState initialState() {
         return new DesiredState(plan.node().name(), plan.networks(), this);
     }
@@ -37,8 +37,8 @@ public record PlanRules(NodePlan plan) implements DesiredState.Rules {
     }
 
     /**
-     * Returns the desired state with the networks, endpoints and services from the configuration file replaced by those
-     * in the new version of the file.
+     * Returns the desired state after a configuration reload. The networks, endpoints and services declared in the old
+     * file are replaced by those in the new file.
      *
      * @throws BadInput if the file has a different node name, or conflicts with resources created by commands
      */

@@ -1,6 +1,6 @@
 package io.dunlin.daemon.errors;
 
-/** The exit codes of all commands, which each command's help also lists. */
+/** The process exit codes shared by all commands. They are also listed in each command's help. */
 public final class ExitCode {
     public static final int OK = 0;
     public static final int FAILED = 1;

@@ -4,7 +4,10 @@ import io.dunlin.gossip.wire.PrintableText;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 
-/** Converts untrusted text, from a file, another program or an exception, to one printable line. */
+/**
+ * Sanitizes untrusted text into a single printable line. The text may come from a file, another program or an
+ * exception.
+ */
 public final class OneLine {
     /** The number of characters after which a line is truncated. */
     private static final int MAX_LENGTH = 600;
@@ -49,7 +52,7 @@ public final class OneLine {
         return c != ' ' && (Character.isSpaceChar(c) || Character.getType(c) == Character.FORMAT);
     }
 
-    /** Returns the reason why a file could not be read or written, for a message that already names the file. */
+    /** Returns the reason for a file I/O failure, for use in a message that already contains the file name. */
     public static String reason(IOException failure) {
         return failure instanceof AccessDeniedException ? "permission denied" : of(failure);
     }

@@ -19,11 +19,11 @@ import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
 
 /**
- * The cluster settings that a temporary node needs before it can start. They are discovered by a short-lived
- * gossip-only member, whose name and address the node then reuses.
+ * The cluster settings that a temporary node needs before it can start. To discover them, the process briefly joins the
+ * cluster as a gossip-only member. The temporary node then reuses that member's name and address.
  *
  * @param gossip the gossip configuration, with a port that is free on this host
- * @param dataPathPort the UDP port that all nodes of the cluster use for the data path
+ * @param dataPathPort the UDP port that all nodes in the cluster use for the data path
  */
 record ClusterDiscovery(GossipConfig gossip, int dataPathPort) {
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(500);
@@ -66,8 +66,8 @@ record ClusterDiscovery(GossipConfig gossip, int dataPathPort) {
     }
 
     /**
-     * Starts gossip, on an ephemeral port if another node on this host uses the configured one. The chosen port is
-     * advertised to the other members.
+     * Starts the gossip listener. If another node on this host is using the configured port, falls back to an ephemeral
+     * port. The bound port is advertised to the other members.
      */
     private static Gossip listen(GossipConfig config) throws IOException {
         try {
@@ -132,7 +132,7 @@ record ClusterDiscovery(GossipConfig gossip, int dataPathPort) {
             Thread.sleep(POLL_INTERVAL);
         }
         throw new BadInput(
-                "the cluster of " + seeds
+                "the cluster at " + seeds
                         + " has no node with a data path: start one with \"overlay-node run\" (\"overlay-node gossip\" has none)");
     }
 

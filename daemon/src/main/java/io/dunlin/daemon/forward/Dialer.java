@@ -8,14 +8,14 @@ import java.net.Socket;
 import java.nio.channels.SocketChannel;
 import javax.net.SocketFactory;
 
-/** Opens the overlay connection for a client of a forwarded port. */
+/** Opens the upstream connection into the overlay network on behalf of a client of a forwarded port. */
 @FunctionalInterface
 public interface Dialer {
     /**
      * Connects to the workload.
      *
-     * @param client the accepted connection, from which a proxy reads the destination
-     * @throws IOException if the connection fails; the message names the destination
+     * @param client the accepted client connection; a proxy dialer reads the destination from it
+     * @throws IOException if the connection fails; the message includes the destination
      */
     Socket dial(SocketChannel client) throws IOException;
 

@@ -18,14 +18,17 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
-/** Forwards each connection on a TCP port or Unix domain socket of the host to a workload. */
+/** Accepts connections on a host TCP port or Unix domain socket, and forwards each one to a workload. */
 public final class ForwardedPort implements Forwarding {
     private static final int MAX_CONNECTIONS = 1000;
 
     /** The initial buffer size for each direction, in bytes. */
     private static final int SMALL_BUFFER = 1 << 12;
 
-    /** The buffer size, in bytes, used once a read fills the initial buffer, unless memory is low. */
+    /**
+     * The size of the large copy buffer, in bytes. A connection switches to it once a read fills the initial buffer,
+     * unless memory is low.
+     */
     private static final int LARGE_BUFFER = 1 << 14;
 
     /**
@@ -170,7 +173,7 @@ public final class ForwardedPort implements Forwarding {
         void run() throws IOException;
     }
 
-    /** Copies one direction until end of stream. On an I/O error, both connections are reset. */
+    /** Relays data in one direction until end of stream. On an I/O error, both connections are reset. */
     private static void relay(SocketChannel client, Socket workload, CopyTask copying) {
         try {
             copying.run();

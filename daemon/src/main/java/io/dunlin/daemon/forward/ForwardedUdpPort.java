@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
-/** Forwards datagrams from a UDP port of the host to a workload, and returns the replies to each client. */
+/** Forwards datagrams from a host UDP port to a workload, and relays the replies back to each client. */
 public final class ForwardedUdpPort implements Forwarding {
     private static final int MAX_CLIENTS = 1000;
     private static final int MAX_DATAGRAM_BYTES = 65_535;
@@ -26,7 +26,7 @@ public final class ForwardedUdpPort implements Forwarding {
     private static final int CLIENT_MEMORY = 4096;
 
     /**
-     * The time without replies after which a client's mapping expires. It matches Linux NAT
+     * The idle timeout: a client's mapping expires after this long without a reply. The value matches Linux NAT
      * (nf_conntrack_udp_timeout_stream).
      */
     private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(2);

@@ -9,10 +9,11 @@ import org.jspecify.annotations.Nullable;
 /** A node that forwards connections from this host into an overlay network until it is closed. */
 public interface ForwardingNode extends Closeable {
     /**
-     * Starts forwarding and blocks until the node stops.
+     * Starts forwarding and blocks until the node stops. See {@link ForwardingSpec#parse} for {@code listen},
+     * {@code target} and {@code isUdp}.
      *
-     * @param listen the listen address; this and the next two parameters are as in {@link ForwardingSpec#parse}
-     * @param onStart receives the bound listen address and the name of the network
+     * @param listen the listen address
+     * @param onStart receives the bound listen address and the network name
      * @param errors receives a message for each forwarding failure
      * @throws io.dunlin.daemon.errors.BadInput if forwarding cannot be started with these arguments
      */

@@ -99,7 +99,8 @@ public final class ControlClient implements AutoCloseable {
     }
 
     /**
-     * Forwards a port until the node stops or this client is closed. In both cases this method throws an exception.
+     * Forwards a port, blocking until the node stops or this client is closed. This method never returns normally: it
+     * throws an exception in both cases.
      *
      * @param onStart receives the node's listen address or socket path, and the network name
      * @param failures receives a message for each failed connection
@@ -136,7 +137,7 @@ public final class ControlClient implements AutoCloseable {
     }
 
     private void write(JsonNode request) throws IOException {
-        if (isConnectionUsed) { // A connection carries only one request.
+        if (isConnectionUsed) { // Reconnect, because each connection carries only one request.
             connection.close();
             connection = ControlConnection.open(path);
         }

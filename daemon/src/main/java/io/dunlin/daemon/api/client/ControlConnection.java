@@ -83,7 +83,9 @@ final class ControlConnection implements AutoCloseable {
             return Json.MAPPER.treeToValue(reply, type);
         } catch (JacksonException e) {
             throw new IOException(
-                    "cannot read the node's reply, which may be from another version: " + e.getOriginalMessage(), e);
+                    "cannot parse the node's reply (the node may be running a different version): "
+                            + e.getOriginalMessage(),
+                    e);
         }
     }
 

@@ -1,4 +1,4 @@
-/** The client of the control API, which the command line uses to talk to a running node. */
+/** The control API client, which the CLI uses to communicate with a running node. */
 @NullMarked
 package io.dunlin.daemon.api.client;
 

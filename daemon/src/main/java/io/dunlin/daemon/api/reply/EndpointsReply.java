@@ -8,21 +8,21 @@ import io.dunlin.vxlan.wire.IpAddress;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The endpoints of a node, including those that are waiting to be attached. */
+/** The reply that lists a node's endpoints, including those that are not attached yet. */
 public record EndpointsReply(List<Endpoint> endpoints) {
     public EndpointsReply {
         endpoints = List.copyOf(endpoints);
     }
 
     /**
-     * An endpoint.
+     * One endpoint in the endpoint list.
      *
-     * @param addresses the endpoint's addresses; empty while they have yet to be allocated
+     * @param addresses the endpoint's addresses; empty until they have been allocated
      * @param device the interface name, or empty for an in-memory endpoint
-     * @param namespace the path of the workload's network namespace, or null if {@code pid} identifies it or it is the
-     *     node's own
-     * @param madeBy the source of the endpoint: {@code file}, {@code command} or {@code docker}
-     * @param waitsFor the reason why the endpoint is not attached, or null if it is
+     * @param namespace the path of the workload's network namespace. Null if the namespace is identified by
+     *     {@code pid}, or is the node's own namespace
+     * @param madeBy the endpoint's origin: {@code file}, {@code command} or {@code docker}
+     * @param waitsFor the reason why the endpoint is not attached, or null if it is attached
      */
     public record Endpoint(
             String network,
@@ -57,7 +57,7 @@ public record EndpointsReply(List<Endpoint> endpoints) {
             return of(network, spec, desired.origin().equals(Origin.COMMAND) ? "command" : "file", waitsFor);
         }
 
-        /** Describes the endpoint of a container that Docker has attached. */
+        /** Creates the reply entry for a container endpoint that was attached by Docker. */
         public static Endpoint ofDocker(String network, EndpointSpec spec) {
             return of(network, spec, "docker", null);
         }

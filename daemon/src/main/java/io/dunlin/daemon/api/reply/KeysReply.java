@@ -20,7 +20,7 @@ public record KeysReply(long epoch, String due, List<String> waitingFor, int pee
         return new KeysReply(status.epoch(), status.due().toString(), status.waitingFor(), status.peers());
     }
 
-    /** The node's security associations with their keys, as lines of Wireshark's ESP SA table. */
+    /** The node's IPsec security associations, including their keys, formatted as rows for Wireshark's ESP SA table. */
     public record Revealed(List<String> lines) {
         public Revealed {
             lines = List.copyOf(lines);

@@ -11,21 +11,23 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The reply that lists the networks that a node is attached to. A manager lists all networks of the swarm. */
+/**
+ * The reply to a network list request. It contains the networks that the node is attached to or, on a manager, all
+ * networks in the swarm.
+ */
 public record NetworksReply(List<Network> networks) {
     public NetworksReply {
         networks = List.copyOf(networks);
     }
 
     /**
-     * A network.
+     * One network in the network list.
      *
-     * @param mtu the size of the largest inner packet in bytes; for a swarm network the underlay's MTU, or 0 if each
-     *     node uses its own
-     * @param endpoints the number of endpoints on this node, or on all nodes if a manager replies
-     * @param madeBy the source of the network: {@code file}, {@code command} or {@code swarm}
-     * @param swarm the details that the managers keep, or null if the network comes from the configuration file or a
-     *     command
+     * @param mtu the overlay MTU, in bytes. For a swarm network, this is the underlay MTU instead, or 0 if each node
+     *     uses its own
+     * @param endpoints the number of endpoints on this node, or on all nodes if the reply comes from a manager
+     * @param madeBy the network's origin: {@code file}, {@code command} or {@code swarm}
+     * @param swarm the swarm-specific details, or null if the network comes from the configuration file or a command
      */
     public record Network(
             String name,
@@ -43,7 +45,7 @@ public record NetworksReply(List<Network> networks) {
             subnets = List.copyOf(subnets);
         }
 
-        /** Returns whether the network has the given ID or, ignoring case, the given name. */
+        /** Returns whether the argument matches this network's ID or name. The name comparison is case-insensitive. */
         public boolean matches(String nameOrId) {
             return name.equalsIgnoreCase(nameOrId)
                     || swarm != null && swarm.id().equals(nameOrId);
@@ -84,7 +86,7 @@ public record NetworksReply(List<Network> networks) {
         }
     }
 
-    /** The details of a swarm network that only managers know. */
+    /** The swarm-specific details of a network, which are available only on managers. */
     public record SwarmDetails(
             String id, boolean attachable, boolean ingress, Map<String, String> labels, List<Attached> attached) {
         public SwarmDetails {

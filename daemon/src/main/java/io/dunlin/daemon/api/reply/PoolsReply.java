@@ -5,10 +5,10 @@ import io.dunlin.node.PoolsStatus;
 import java.util.List;
 
 /**
- * The usage of address pools and networks.
+ * The utilization of the address pools, and of each network's subnets.
  *
- * @param pools the subnet and VNI pools, as this node sees them
- * @param networks the networks that the node knows
+ * @param pools the subnet and VNI pools, from this node's point of view
+ * @param networks the networks known to this node
  */
 public record PoolsReply(List<PoolUsage> pools, List<Network> networks) {
     public PoolsReply {
@@ -17,8 +17,8 @@ public record PoolsReply(List<PoolUsage> pools, List<Network> networks) {
     }
 
     /**
-     * The usage of one address or VNI pool. The counts are encoded as strings, because the counts of an IPv6 pool
-     * exceed the range that JSON parsers can represent exactly.
+     * The utilization of one address or VNI pool. The counts are encoded as strings, because IPv6 address counts can be
+     * too large for JSON parsers to represent exactly.
      */
     public record PoolUsage(String pool, String size, String granted, String quarantined, String longestFreeRun) {
         static PoolUsage of(Usage usage) {

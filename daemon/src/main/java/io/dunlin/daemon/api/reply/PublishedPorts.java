@@ -12,8 +12,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The published ports of a service. The field names are Docker's, so that scripts which read {@code .Endpoint.Ports}
- * work unchanged.
+ * The published ports of a service. The JSON field names match Docker's, so that scripts that read
+ * {@code .Endpoint.Ports} work unchanged.
  */
 public record PublishedPorts(@JsonProperty("Ports") List<Port> ports) {
     static final String NAME = "Endpoint";
@@ -23,15 +23,15 @@ public record PublishedPorts(@JsonProperty("Ports") List<Port> ports) {
     }
 
     /**
-     * A published port. The fields from {@code proxy} on are extensions that Docker does not have.
+     * A published port. The {@code proxy}, {@code snat} and {@code balancers} fields are extensions to Docker's format.
      *
      * @param protocol the transport protocol, such as {@code tcp}
      * @param mode {@code ingress} or {@code host}
-     * @param address the host address on which the port is published, or null for all addresses of all hosts
-     * @param proxy the version of the PROXY protocol header that backends receive, {@code v1} or {@code v2}, or null
-     *     for none
-     * @param snat whether backends see the node's address instead of the client's
-     * @param balancers the address ranges of load balancers that identify their clients with a PROXY protocol header
+     * @param address the host address on which the port is published, or null for every address on every host
+     * @param proxy the PROXY protocol version used toward backends, {@code v1} or {@code v2}, or null if disabled
+     * @param snat whether source NAT is applied, so that backends see the node's address instead of the client's
+     * @param balancers the address ranges of upstream load balancers that send a PROXY protocol header with the
+     *     client's address
      */
     public record Port(
             @JsonProperty("Protocol") String protocol,

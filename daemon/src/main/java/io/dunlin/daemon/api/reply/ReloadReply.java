@@ -9,7 +9,7 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The changes made by a reload of the configuration file, or those that a dry run would make.
+ * The result of a configuration reload: the changes that were applied or, for a dry run, would be applied.
  *
  * @param needsRestart the configuration keys whose new values take effect only after a restart
  * @param waiting the networks, endpoints and services that are still pending

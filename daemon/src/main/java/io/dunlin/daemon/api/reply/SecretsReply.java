@@ -4,7 +4,7 @@ import io.dunlin.swarm.SwarmSecret;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 
-/** The metadata of a swarm's secrets. A reply never contains their content. */
+/** The reply that lists a swarm's secrets. It contains only metadata, never secret values. */
 public record SecretsReply(List<Secret> secrets) {
     public SecretsReply {
         secrets = List.copyOf(secrets);

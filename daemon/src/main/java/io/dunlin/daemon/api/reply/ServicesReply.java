@@ -17,14 +17,14 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The services that a node knows.
+ * The reply that lists the services known to a node.
  *
  * @param services the services, ordered by network and then by name
  */
 public record ServicesReply(List<Service> services) {
     /**
-     * The value of the {@code maker} field for a service created by the swarm managers. It cannot collide with a node
-     * name, because it is not a valid one.
+     * The value of the {@code maker} (creator) field for a service created by the swarm managers. It is not a valid
+     * node name, so it cannot be mistaken for one.
      */
     public static final String SWARM = "the swarm";
 
@@ -67,12 +67,12 @@ public record ServicesReply(List<Service> services) {
             backends = List.copyOf(backends);
         }
 
-        /** Describes a service that runs no tasks. */
+        /** Creates the reply entry for a service that has no swarm tasks. */
         public static Service of(String network, ServiceStatus status, List<PublishedPort> published) {
             return of(network, status, published, null);
         }
 
-        /** Describes a service of a swarm. */
+        /** Creates the reply entry for a swarm service. */
         public static Service of(SwarmService service, List<PublishedPort> published) {
             var status = new ServiceStatus(service.spec(), SWARM, service.nodes(), service.backends());
             return of(
@@ -104,15 +104,14 @@ public record ServicesReply(List<Service> services) {
     }
 
     /**
-     * A summary of the tasks that the swarm runs for a service. Environment variables are omitted, because they may
-     * contain passwords.
+     * A summary of a swarm service's tasks. Environment variables are omitted, because they may contain passwords.
      *
      * @param kind {@code program} or {@code image}
      * @param runs the program or image, followed by its arguments
      * @param running the number of running tasks
-     * @param replicas the desired number of tasks, or null for one on every node
-     * @param waitsFor the reason why fewer tasks run than desired, or empty if the managers know of none
-     * @param secrets the secrets that the tasks receive, in the syntax of {@code --secret}
+     * @param replicas the desired number of tasks, or null for a global service (one task per node)
+     * @param waitsFor the reason why fewer tasks are running than desired, or empty if the managers report no reason
+     * @param secrets the secrets that the tasks receive, in {@code --secret} syntax
      */
     public record Tasks(
             String kind,
@@ -143,7 +142,7 @@ public record ServicesReply(List<Service> services) {
         }
     }
 
-    /** The health check of a service's backends. */
+    /** The health check configuration for a service's backends. */
     public record Health(String check, long intervalMillis, long timeoutMillis, int retries) {
         static Health of(HealthCheck check) {
             return new Health(

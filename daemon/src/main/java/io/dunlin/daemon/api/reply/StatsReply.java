@@ -32,13 +32,13 @@ public record StatsReply(
         Map<DropReason, Long> drops,
         Map<String, Long> errors) {
     /**
-     * The traffic of one network.
+     * The traffic statistics for one network.
      *
      * @param endpoints the names of the local endpoints
-     * @param remotes the number of statically configured endpoints behind other VTEPs
-     * @param traffic the traffic of all local workloads since the node joined the network, including detached ones;
-     *     null if the node's version does not report it
-     * @param workloads the traffic of each local endpoint; null if the node's version does not report it
+     * @param remotes the number of statically configured remote endpoints, which are behind other VTEPs
+     * @param traffic the total traffic of all local workloads, including detached ones, since the node joined the
+     *     network; null if the node's version does not report it
+     * @param workloads the per-endpoint traffic; null if the node's version does not report it
      */
     public record Network(
             String name,
@@ -67,7 +67,7 @@ public record StatsReply(
         }
     }
 
-    /** The traffic that the workload of one local endpoint has sent and received. */
+    /** The sent and received traffic counters for one local endpoint. */
     public record Workload(String endpoint, Traffic traffic) {}
 
     public static StatsReply of(OverlayNode node) {

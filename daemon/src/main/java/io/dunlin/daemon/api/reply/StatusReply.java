@@ -46,10 +46,10 @@ public record StatusReply(
     }
 
     /**
-     * Another node.
+     * The status of a peer node.
      *
      * @param state {@code alive}, {@code suspect} or {@code failed}
-     * @param packets whether data path packets reach the peer and return: {@code open}, {@code blocked} or
+     * @param packets the round-trip reachability of the peer's data path: {@code open}, {@code blocked} or
      *     {@code unknown}
      * @param lastContact the time at which the peer's data path last responded (RFC 3339), or null if it never has
      * @param endpoints the number of endpoints that the peer has in this node's networks
@@ -140,7 +140,9 @@ public record StatusReply(
         }
     }
 
-    /** A resource in the desired state, such as an endpoint or a service, that is still pending, and the reason. */
+    /**
+     * A pending resource, such as an endpoint or a service, and the reason why it has not reached its desired state.
+     */
     public record Waiting(String what, String why) {
         Problem problem() {
             return new Problem(Problem.WAITING, what, why);

@@ -4,12 +4,12 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One message of a streamed reply. Fields that do not apply are null, and absent from the JSON.
+ * One message in a streaming reply. Fields that do not apply are null, and are omitted from the JSON.
  *
- * @param line a traced packet, or the description of a forwarded connection that failed
+ * @param line a traced packet, or the error message for a failed forwarded connection
  * @param end true in the last message of a trace
- * @param listens the address or socket path on which forwarding listens; only in the first message
- * @param network the network into which connections are forwarded; only in the first message
+ * @param listens the listen address or socket path of a port forward; set only in the first message
+ * @param network the target network of a port forward; set only in the first message
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record StreamReply(

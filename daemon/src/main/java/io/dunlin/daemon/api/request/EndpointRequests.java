@@ -25,7 +25,10 @@ public final class EndpointRequests {
     @Operation(name = "endpoints", kind = QUERY)
     public record ListEndpoints(@Nullable String network) implements Request<EndpointsReply> {}
 
-    /** Attaches an endpoint, immediately or as soon as its namespace exists, and returns it. */
+    /**
+     * Attaches an endpoint and returns it. If its network namespace does not exist yet, the endpoint is attached as
+     * soon as the namespace appears.
+     */
     @Operation(name = "attach-endpoint", kind = COMMAND)
     public record AttachEndpoint(
             @Nullable String network,
@@ -41,8 +44,8 @@ public final class EndpointRequests {
             @JsonProperty(required = true) String endpoint) implements Request<EndpointsReply> {}
 
     /**
-     * Forwards a port of the host to a workload for as long as the client stays connected. The first reply has the listen address; each further reply
-     * describes a connection that failed.
+     * Forwards a host port to a workload for as long as the client stays connected. The first reply contains the listen
+     * address; each subsequent reply reports a failed connection.
      *
      * @param listen {@code [ADDRESS:]PORT}, or null for a Unix domain socket that only the node's user can access
      * @param to the target as {@code NAME:PORT}, or null for a SOCKS proxy

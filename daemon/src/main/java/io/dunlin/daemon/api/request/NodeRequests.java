@@ -62,7 +62,7 @@ public final class NodeRequests {
     @Operation(name = "reload", kind = COMMAND)
     public record Reload(boolean check) implements Request<ReloadReply> {}
 
-    /** Returns the usage of the address pools and networks. */
+    /** Returns the utilization of the address pools, and of each network's subnets. */
     @Operation(name = "pools", kind = QUERY, lenient = true)
     public record GetPools() implements Request<PoolsReply> {}
 
@@ -70,15 +70,18 @@ public final class NodeRequests {
     @Operation(name = "reclaim", kind = COMMAND, lenient = true)
     public record ReclaimAddresses(@Nullable String node) implements Request<PoolsReply.Reclaimed> {}
 
-    /** Returns the state of key rotation. */
+    /** Returns the key rotation status. */
     @Operation(name = "keys", kind = QUERY, lenient = true)
     public record GetKeys() implements Request<KeysReply> {}
 
-    /** Starts a key rotation and returns the rotation status from before the request. */
+    /** Starts a key rotation. The reply contains the status as it was before this rotation started. */
     @Operation(name = "rotate", kind = COMMAND, lenient = true)
     public record RotateKeys() implements Request<KeysReply> {}
 
-    /** Returns the security associations with their keys, if the node was started with {@code --unsafe-show-keys}. */
+    /**
+     * Returns the IPsec security associations, including their keys. Requires that the node was started with
+     * {@code --unsafe-show-keys}.
+     */
     @Operation(name = "reveal", kind = COMMAND, lenient = true)
     public record RevealKeys() implements Request<KeysReply.Revealed> {}
 }

@@ -16,8 +16,8 @@ public @interface Operation {
     Kind kind();
 
     /**
-     * Whether unknown fields are ignored and scalars are coerced. Enabled only for backward compatibility, on requests
-     * that an earlier release parsed leniently.
+     * Whether the request is parsed leniently: unknown fields are ignored and scalars are coerced. Enabled only for
+     * backward compatibility, on requests that an earlier release parsed this way.
      */
     boolean lenient() default false;
 

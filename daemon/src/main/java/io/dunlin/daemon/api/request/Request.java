@@ -3,10 +3,10 @@ package io.dunlin.daemon.api.request;
 import java.lang.reflect.ParameterizedType;
 
 /**
- * A request of the control API. Each implementation is a record that is annotated with {@link Operation}, and whose components are the fields of the
- * JSON object. {@link RequestCodec} has the rules for their types.
+ * A control API request. Each implementation is a record annotated with {@link Operation}. The record components map to
+ * the fields of the JSON object; see {@link RequestCodec} for the type mapping rules.
  *
- * @param <R> the type of the reply
+ * @param <R> the reply type
  */
 public interface Request<R> {
     /** Returns the class of the reply, which the record declares as the type argument of this interface. */

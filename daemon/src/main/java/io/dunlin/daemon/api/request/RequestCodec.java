@@ -23,7 +23,7 @@ import java.util.Objects;
  * use a newer field.
  */
 public final class RequestCodec {
-    /** The field that names the operation. */
+    /** The name of the JSON field that identifies the operation. */
     public static final String OPERATION_FIELD = "ask";
 
     private static final JsonMapper JSON = mapper();
@@ -75,7 +75,7 @@ public final class RequestCodec {
     }
 
     /**
-     * Binds a JSON object to a request record, or to a record that is nested in requests.
+     * Deserializes a JSON object into a request record, or into one of the records nested in a request.
      *
      * @throws BadInput if a field is unknown, missing or of the wrong type
      */

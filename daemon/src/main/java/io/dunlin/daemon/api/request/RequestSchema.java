@@ -11,11 +11,13 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Checks a JSON object against the components of a record before Jackson binds it. Jackson's own checks would coerce scalars, name Java classes in their
- * messages, and quote values that may be passwords.
+ * Validates a JSON object against a record's components before Jackson deserializes it. Jackson's own validation is
+ * unsuitable: it coerces scalars, and its error messages expose Java class names and quote values that may be
+ * passwords.
  *
- * <p>A component is a string, a boolean, an integer, a list or map of strings, or a record. It is optional unless it is marked
- * {@code @JsonProperty(required = true)}. The fields of a {@code @JsonUnwrapped} record belong to the enclosing object.
+ * <p>A component must be a string, a boolean, an integer, a list or map of strings, or a record. It is optional unless
+ * it is marked {@code @JsonProperty(required = true)}. The fields of a {@code @JsonUnwrapped} record are flattened into
+ * the enclosing object.
  */
 public final class RequestSchema {
     private RequestSchema() {}

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 public final class ServiceRequests {
     private ServiceRequests() {}
 
-    /** Lists the services that the node knows. */
+    /** Lists the services known to the node. */
     @Operation(name = "services", kind = QUERY, lenient = true)
     public record ListServices() implements Request<ServicesReply> {}
 
@@ -56,10 +56,10 @@ public final class ServiceRequests {
     }
 
     /**
-     * Changes the published ports or the tasks of a service, and returns the service.
+     * Updates a service's published ports or task settings, and returns the service.
      *
-     * @param tasks the change to the tasks, or null for none; swarm only
-     * @param rollback whether to return to the tasks' previous specification; swarm only
+     * @param tasks the update to the task settings, or null for none; swarm only
+     * @param rollback whether to roll back to the previous task specification; swarm only
      */
     @Operation(name = "update-service", kind = COMMAND)
     public record UpdateService(
@@ -108,7 +108,7 @@ public final class ServiceRequests {
             boolean resume)
             implements Request<ServicesReply> {}
 
-    /** Lists the tasks that the swarm runs for a service. */
+    /** Lists a swarm service's tasks. */
     @Operation(name = "tasks", kind = QUERY)
     public record ListTasks(
             @Nullable String network,

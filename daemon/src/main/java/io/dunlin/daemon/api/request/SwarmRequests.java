@@ -21,11 +21,12 @@ public final class SwarmRequests {
     public record GetSwarm() implements Request<SwarmReply> {}
 
     /**
-     * Initializes a swarm. The reply includes the join token for workers.
+     * Initializes a swarm. The reply includes the worker join token.
      *
      * @param pools the address ranges from which subnets are allocated
-     * @param maskLength the prefix length of those subnets
-     * @param forceNewCluster whether to make this manager the only one of its existing swarm instead; the other fields are then ignored
+     * @param maskLength the prefix length of the allocated subnets
+     * @param forceNewCluster whether to recover the existing swarm with this node as its only manager, instead of
+     *     creating a swarm. If set, the other fields are ignored
      */
     @Operation(name = "swarm-init", kind = COMMAND)
     public record InitSwarm(
@@ -48,7 +49,7 @@ public final class SwarmRequests {
         }
     }
 
-    /** Leaves the swarm, and returns the identity and role that the host had. */
+    /** Leaves the swarm, and returns the host's former identity and role. */
     @Operation(name = "swarm-leave", kind = COMMAND)
     public record LeaveSwarm(boolean force) implements Request<SwarmReply> {}
 

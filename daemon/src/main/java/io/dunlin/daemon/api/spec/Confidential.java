@@ -5,7 +5,7 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
-/** Marks a field whose value may be a password. An error message never quotes the value of such a field. */
+/** Marks a field that may hold sensitive data, such as a password. Its value is never included in error messages. */
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.RECORD_COMPONENT)
 public @interface Confidential {}

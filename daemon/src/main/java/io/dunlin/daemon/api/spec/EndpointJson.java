@@ -10,14 +10,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The JSON form of an endpoint to attach. Only the name is required:
- *
+ * The JSON representation of an endpoint in an attach request. Only the name is required:
  * <pre>{@code
  * {"name":"db","addresses":["10.1.0.9"],"namespace":"/run/netns/db","device":"eth0","routes":["0.0.0.0/0"],"service":"web","weight":2,"gateway":true}
  * }</pre>
  *
- * @param pid a process in the workload's network namespace, as an alternative to {@code namespace}
- * @param gateway whether the workload reaches external addresses through its node, or null for the network's setting
+ * @param pid the ID of a process in the workload's network namespace, as an alternative to {@code namespace}
+ * @param gateway whether the workload has external connectivity through its node, or null to inherit the network's
+ *     setting
  */
 public record EndpointJson(
         @JsonProperty(required = true) String name,

@@ -13,16 +13,16 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The JSON form of a network to create. Only the name is required:
- *
+ * The JSON representation of a network in a create request. Only the name is required:
  * <pre>{@code
  * {"name":"backend","vni":4096,"subnets":["10.1.0.0/24"],"encrypted":true,"internal":true,"mtu":1400,"gateway":false}
  * }</pre>
  *
- * @param gateway whether the network's endpoints on this node reach external addresses through it; not available in a swarm
- * @param mtu the size of the largest inner packet in bytes, or 0 to derive it from the underlay; not available in a swarm
- * @param attachable whether commands may attach endpoints; without a swarm they always may
- * @param swarm the settings that only a swarm supports
+ * @param gateway whether this node provides external connectivity to its endpoints in the network; not available in a
+ *     swarm
+ * @param mtu the overlay MTU in bytes, or 0 to derive it from the underlay MTU; not available in a swarm
+ * @param attachable whether endpoints may be attached manually; always allowed on a standalone node
+ * @param swarm the swarm-only settings
  */
 public record NetworkJson(
         @JsonProperty(required = true) String name,
@@ -35,12 +35,13 @@ public record NetworkJson(
         boolean attachable,
         @JsonUnwrapped SwarmOptions swarm) {
     /**
-     * The network settings that only a swarm supports.
+     * The swarm-only network settings.
      *
-     * @param gateways gateway addresses, accepted for compatibility with Docker; each must be the first address of its subnet
-     * @param ranges the parts of the subnets from which endpoint addresses are allocated
-     * @param ingress whether the network carries the traffic of published ports
-     * @param underlayMtu the underlay's MTU in bytes, or 0 to let each node use its own
+     * @param gateways gateway addresses, accepted for compatibility with Docker; each must be the first address of its
+     *     subnet
+     * @param ranges the IP ranges within the subnets from which endpoint addresses are allocated
+     * @param ingress whether this is the ingress network, which carries traffic for published ports
+     * @param underlayMtu the underlay MTU in bytes, or 0 to let each node use its own
      */
     public record SwarmOptions(
             List<String> gateways, List<String> ranges, boolean ingress, Map<String, String> labels, int underlayMtu) {

@@ -27,8 +27,9 @@ public record TaskInputs(
     public static final TaskInputs NONE = adding(List.of(), List.of(), List.of());
 
     /**
-     * Matches a variable name followed by a colon or a space instead of "=". Error messages quote only the matched
-     * name, because other input may be a secret value without a name.
+     * Matches an environment variable with a mistyped separator: a name followed by a colon or a space instead of "=".
+     * Error messages quote only the matched name. Input that does not match is never quoted, because it may be a bare
+     * secret value.
      */
     private static final Pattern MISTYPED_VARIABLE = Pattern.compile("([A-Z][A-Z0-9_]*)[: ].*", Pattern.DOTALL);
 

@@ -5,12 +5,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The part of a {@link TaskChange} that says how many tasks run, and on which nodes.
+ * The part of a {@link TaskChange} that specifies the replica count and task placement.
  *
- * @param everyNode whether one task runs on every node; read only when the service is created
+ * @param everyNode whether the service is global, with one task per node; used only when the service is created
  * @param constraints the placement constraints to add, such as {@code node.role==worker}
  * @param withoutConstraints the placement constraints to remove
- * @param spread the node attributes over whose values tasks are spread, such as {@code node.labels.zone}
+ * @param spread the placement preferences: node attributes, such as {@code node.labels.zone}, to spread tasks across
  * @param mostOnNode the maximum number of tasks per node, or 0 for no limit
  * @param reserveCpus the CPUs reserved for each task, such as {@code 0.5}
  * @param reserveMemory the memory reserved for each task, such as {@code 64M}

@@ -6,12 +6,13 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The part of a {@link TaskChange} that says how a task's process is started, limited and stopped.
+ * The part of a {@link TaskChange} that configures a task's process: its startup settings, resource limits, stop
+ * behavior and restart policy.
  *
  * @param directory the working directory
  * @param cpus the CPU limit, such as {@code 0.5}
  * @param memory the memory limit, such as {@code 64M}
- * @param stopGrace the time between the stop signal and {@code SIGKILL}, such as {@code 10s}
+ * @param stopGrace the grace period between the stop signal and {@code SIGKILL}, such as {@code 10s}
  * @param restart the restart condition: {@code any}, {@code on-failure} or {@code none}
  */
 public record TaskProcess(

@@ -31,7 +31,10 @@ public record TaskRollout(
                         : isFirst("update failure action", onFailure, "rollback", "pause")));
     }
 
-    /** Returns whether a value is the first of two choices, ignoring case. */
+    /**
+     * Parses a setting with two allowed values, ignoring case. Returns true for {@code first} and false for
+     * {@code second}.
+     */
     private static boolean isFirst(String setting, String value, String first, String second) {
         if (!value.equalsIgnoreCase(first) && !value.equalsIgnoreCase(second)) {
             throw new BadInput("invalid " + setting + " \"" + value + "\": expected " + first + " or " + second);

@@ -31,7 +31,7 @@ public record TaskWorkload(
     TaskSpec create() {
         if (programWords().isEmpty() == (image == null)) {
             throw new BadInput(
-                    "a service runs either an image or a program: give \"image\":\"nginx\" or \"program\":[\"/usr/bin/api\",\"--port\",\"80\"]");
+                    "a service runs either an image or a program: specify \"image\":\"nginx\" or \"program\":[\"/usr/bin/api\",\"--port\",\"80\"]");
         }
         return image == null ? TaskSpec.program(programWords().toArray(String[]::new)) : TaskSpec.image(image);
     }
