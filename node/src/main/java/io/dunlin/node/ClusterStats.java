@@ -3,16 +3,17 @@ package io.dunlin.node;
 import java.util.Map;
 
 /**
- * A snapshot of what a node has learned through gossip.
+ * A snapshot of the cluster state that a node has learned through gossip.
  *
  * @param members the number of live gossip members, including this node; a member need not be an overlay node
- * @param nodes the number of other nodes whose VTEP is known
- * @param endpoints the number of endpoints of those nodes in networks that this node is attached to
- * @param conflicts how many times an address was claimed while this node or another node was using it
- * @param refused the number of rejected announcements by reason; reasons that did not occur are absent
+ * @param nodes the number of peer nodes whose VTEP is known
+ * @param endpoints the number of endpoints on those peers, counting only networks that this node is attached to
+ * @param conflicts the number of address conflicts, that is, claims on an IP address that was already in use on this
+ *     node or another node
+ * @param refused the number of rejected gossip announcements by reason; reasons that did not occur are absent
  */
 public record ClusterStats(int members, int nodes, int endpoints, long conflicts, Map<Refusal, Long> refused) {
-    /** The reason why an announcement of another node was rejected. */
+    /** The reason for rejecting a peer's gossip announcement. */
     public enum Refusal {
         /** The announced record could not be decoded. */
         MALFORMED,

@@ -34,8 +34,8 @@ public final class Endpoint implements AutoCloseable {
     private EndpointRecord record;
 
     /**
-     * The user-space socket stack, started on first use or, for {@link EndpointSpec#sockets}, immediately. It is closed
-     * with the device. Guarded by this.
+     * The user-space socket stack. It is started on first use, or immediately if the endpoint was specified with
+     * {@link EndpointSpec#sockets}. It is closed together with the device. Guarded by this.
      */
     private @Nullable SocketHost sockets;
 
@@ -70,9 +70,8 @@ public final class Endpoint implements AutoCloseable {
     }
 
     /**
-     * Returns the current name of the interface in the workload's network namespace. If
-     * {@linkplain EndpointOptions#looseDevice another program configures the device}, this is the name that program
-     * chose.
+     * Returns the current name of the interface in the workload's network namespace. If the device is
+     * {@linkplain EndpointOptions#looseDevice configured by another program}, that program chooses the name.
      *
      * @throws IOException if the interface does not exist
      */
@@ -85,8 +84,8 @@ public final class Endpoint implements AutoCloseable {
     }
 
     /**
-     * Returns the device through which the application reads and writes the packets of an
-     * {@linkplain EndpointSpec#inMemory in-memory} endpoint.
+     * Returns the packet device of an {@linkplain EndpointSpec#inMemory in-memory} endpoint. The application uses this
+     * device to read and write IP packets.
      *
      * @throws IllegalStateException if the endpoint has a TUN device
      */
@@ -104,14 +103,14 @@ public final class Endpoint implements AutoCloseable {
         if (device instanceof MemoryDevice memory) {
             return memory;
         }
-        throw new IllegalStateException("endpoint \"" + spec.name() + "\" has the device " + device.name()
-                + ": only an inMemory() or sockets() endpoint can be read and written by the program");
+        throw new IllegalStateException("endpoint \"" + spec.name() + "\" uses the TUN device " + device.name()
+                + ": in-process I/O requires an inMemory() or sockets() endpoint");
     }
 
     /**
-     * Returns a factory for TCP sockets that connect from this endpoint, which must have been attached with
-     * {@link EndpointSpec#sockets}. The sockets resolve the network's DNS names. After this call, the socket stack owns
-     * the endpoint's {@link #packets}.
+     * Returns a factory for TCP client sockets on this endpoint. The endpoint must have been attached with
+     * {@link EndpointSpec#sockets}. The sockets can resolve the network's DNS names. After this call, the socket stack
+     * owns the endpoint's {@linkplain #packets packet device}.
      *
      * @throws IllegalStateException if the endpoint has a TUN device
      */
@@ -140,8 +139,8 @@ public final class Endpoint implements AutoCloseable {
     }
 
     /**
-     * Returns the user-space TCP/UDP stack behind this endpoint's sockets, for adapters to socket APIs other than
-     * {@code java.net}.
+     * Returns the user-space TCP/UDP stack that backs this endpoint's sockets. Use it to integrate with socket APIs
+     * other than {@code java.net}.
      *
      * @throws IllegalStateException if the endpoint has a TUN device
      */
@@ -174,17 +173,17 @@ public final class Endpoint implements AutoCloseable {
     }
 
     /**
-     * Returns the reason why the network's owner (the node that allocates its addresses) has rejected this endpoint's
-     * addresses, or empty if the allocation is valid. A rejection means that both sides of a network partition
-     * allocated the same address. Most peers then cannot reach the endpoint, and it must be reattached, which
-     * {@link NetworkUpkeep} does automatically.
+     * Returns the reason why this endpoint's address allocation was rejected, or empty if the allocation is valid. The
+     * network's owner (the node that allocates its addresses) rejects an allocation if both sides of a network
+     * partition allocated the same address. Most peers then cannot reach the endpoint, so it must be reattached.
+     * {@link NetworkUpkeep} does this automatically.
      */
     public Optional<String> refusal() {
         String holder = options.reservation().orElse(spec.name());
         return network.node().addresses().refusal(network.spec().name(), holder);
     }
 
-    /** Returns the traffic that the endpoint's workload has sent and received. */
+    /** Returns the traffic counters for packets sent and received by the endpoint's workload. */
     public Traffic traffic() {
         Traffic sum = Traffic.NONE;
         for (int i = 0; i < device.queues(); i++) {
@@ -225,9 +224,9 @@ public final class Endpoint implements AutoCloseable {
     }
 
     /**
-     * Detaches the endpoint. If it has sockets, this method first waits up to the {@linkplain NodeOptions#drainTimeout
-     * drain timeout} for the data of closed connections to be delivered, and then resets the remaining connections.
-     * Idempotent.
+     * Detaches the endpoint. If it has sockets, they are drained first: this method waits up to the
+     * {@linkplain NodeOptions#drainTimeout drain timeout} for closed connections to deliver their pending data, and
+     * then resets the remaining connections. Idempotent.
      */
     @Override
     public void close() throws IOException {

@@ -6,8 +6,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Settings of an endpoint in addition to its {@link EndpointSpec}. Immutable; each setter returns a modified copy. This
- * class is not a record, so that options can be added compatibly.
+ * Additional endpoint settings that are not part of {@link EndpointSpec}. Immutable; each setter returns a modified
+ * copy. This class is not a record, so that options can be added without breaking compatibility.
  */
 public final class EndpointOptions {
     /**
@@ -36,9 +36,10 @@ public final class EndpointOptions {
     }
 
     /**
-     * Gives the workload egress through the node. The node proxies TCP, UDP and ping to addresses outside the
-     * workload's networks through the host's sockets. The workload's namespace gets default routes that take precedence
-     * over existing ones. {@link NodeOptions#gateway} restricts the reachable addresses.
+     * Enables the egress gateway for the workload. When the workload sends TCP, UDP or ping traffic to an address
+     * outside its networks, the node proxies that traffic through host sockets. Default routes are added to the
+     * workload's namespace, and take precedence over existing ones. Use {@link NodeOptions#gateway} to restrict the
+     * reachable addresses.
      */
     public EndpointOptions gateway() {
         return new EndpointOptions(Gateway.ALWAYS, looseDevice, reservation, isAnsweredAnywhere);
@@ -50,9 +51,9 @@ public final class EndpointOptions {
     }
 
     /**
-     * Leaves the endpoint's device unconfigured in the node's own namespace: down, and without addresses or routes. A
-     * container engine then moves the device to the namespace named in the endpoint's specification, renames it and
-     * configures it.
+     * Delegates device configuration to a container engine. The node creates the device in its own network namespace
+     * and leaves it down, with no addresses or routes. The engine then moves the device to the namespace given in the
+     * endpoint's specification, renames it and configures it.
      *
      * @param name the initial name of the device, 1 to 15 characters
      */
@@ -70,7 +71,7 @@ public final class EndpointOptions {
     }
 
     /**
-     * Intercepts the workload's DNS queries, whichever server they are addressed to, and answers them as if they had
+     * Intercepts all of the workload's DNS queries, regardless of their destination, and answers them as if they had
      * been sent to the gateway address. This is intended for workloads that use a container engine's embedded resolver,
      * which forwards queries to the host's DNS servers. The queries must leave through the endpoint's interface, so a
      * default route is added if the workload has none.
@@ -84,27 +85,28 @@ public final class EndpointOptions {
         return gateway != Gateway.NONE;
     }
 
-    /** Returns whether an existing default route of the workload takes precedence over the gateway. */
+    /** Returns whether the workload's existing default route takes precedence over the egress gateway. */
     public boolean yieldsToRoutes() {
         return gateway == Gateway.UNLESS_ROUTED;
     }
 
     /**
-     * Returns the name of the device that another program moves and configures, or empty if the node configures the
-     * device.
+     * Returns the initial device name if device configuration is delegated to another program, or empty if the node
+     * configures the device.
      */
     public Optional<String> looseDevice() {
         return Optional.ofNullable(looseDevice);
     }
 
     /**
-     * Returns the name under which the endpoint's addresses are reserved, or empty if that is the endpoint's own name.
+     * Returns the name of the endpoint's address reservation, or empty if the addresses are allocated under the
+     * endpoint's own name.
      */
     public Optional<String> reservation() {
         return Optional.ofNullable(reservation);
     }
 
-    /** Returns whether the workload's DNS queries are intercepted, whichever server they are addressed to. */
+    /** Returns whether all of the workload's DNS queries are intercepted, regardless of their destination. */
     public boolean isAnsweredAnywhere() {
         return isAnsweredAnywhere;
     }

@@ -4,8 +4,8 @@ import io.dunlin.tcp.sockets.Routes;
 import io.dunlin.vxlan.wire.IpAddress;
 
 /**
- * The destinations that the sockets of an endpoint can reach: the subnets of its network and, if it has a gateway, all
- * other addresses.
+ * Determines which destinations an endpoint's sockets can reach. The network's subnets are always routable; other
+ * addresses are routable if the endpoint has an egress gateway or DNS interception.
  */
 record EndpointRoutes(OverlayNetwork network, EndpointOptions options) implements Routes {
     @Override

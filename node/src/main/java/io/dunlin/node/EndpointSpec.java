@@ -36,12 +36,15 @@ public record EndpointSpec(
     public static final String DEFAULT_DEVICE = "dunlin0";
 
     /**
-     * A sentinel, compared by identity, that marks a specification created by {@link #sockets}. A sentinel is used
-     * because adding a record component or a {@link Place} subtype would break compatibility with released versions.
+     * A sentinel value that marks a specification created by {@link #sockets}. It is compared by identity. Adding a
+     * record component or a {@link Place} subtype instead would break compatibility with released versions.
      */
     private static final Place FOR_SOCKETS = new Place.InMemory();
 
-    /** The location of an endpoint's device: a network namespace, or the memory of the embedding program. */
+    /**
+     * The location of an endpoint's device: either in a network namespace, or in memory within the embedding
+     * application.
+     */
     public sealed interface Place {
         /** A TUN device in the network namespace at the given path, such as {@code /run/netns/web1}. */
         record NamespacePath(Path path) implements Place {}
@@ -52,7 +55,10 @@ public record EndpointSpec(
         /** A TUN device in the node's own network namespace. */
         record OwnNamespace() implements Place {}
 
-        /** No TUN device: the embedding program reads and writes the IP packets. Requires no privileges. */
+        /**
+         * An in-memory device instead of a TUN device. The embedding application reads and writes the IP packets.
+         * Requires no privileges.
+         */
         record InMemory() implements Place {}
     }
 
@@ -119,16 +125,19 @@ public record EndpointSpec(
         return new EndpointSpec(name, addresses, device, new Place.NamespacePid(pid), routes, service, weight);
     }
 
-    /** Uses no TUN device: the embedding program reads and writes the packets through {@link Endpoint#packets}. */
+    /**
+     * Selects an in-memory device instead of a TUN device. The embedding application reads and writes IP packets
+     * through {@link Endpoint#packets}.
+     */
     public EndpointSpec inMemory() {
         return new EndpointSpec(name, addresses, device, new Place.InMemory(), routes, service, weight);
     }
 
     /**
-     * Uses no TUN device: the embedding program connects and listens through {@link Endpoint#socketFactory} and
-     * {@link Endpoint#serverSocketFactory}. This is equivalent to {@link #inMemory}, except that the socket stack
-     * starts when the endpoint is attached, so connections to a port without a listener are refused instead of having
-     * their packets queued.
+     * Selects user-space sockets instead of a TUN device. The embedding application connects and listens through
+     * {@link Endpoint#socketFactory} and {@link Endpoint#serverSocketFactory}. Unlike with {@link #inMemory}, the
+     * socket stack starts as soon as the endpoint is attached. Connections to a port without a listener are therefore
+     * refused, instead of having their packets queued.
      */
     public EndpointSpec sockets() {
         return new EndpointSpec(name, addresses, device, FOR_SOCKETS, routes, service, weight);
@@ -145,8 +154,8 @@ public record EndpointSpec(
     }
 
     /**
-     * Sets the load-balancing weight. The endpoint receives this many times as many new flows as a backend with weight
-     * 1.
+     * Sets the load-balancing weight. New flows are distributed among a service's backends in proportion to their
+     * weights.
      */
     public EndpointSpec weight(int weight) {
         return new EndpointSpec(name, addresses, device, place, routes, service, weight);

@@ -8,17 +8,18 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The egress policy of a node's {@linkplain EndpointOptions#gateway gateway}: which addresses outside the overlay
- * workloads may reach. Immutable; each setter returns a modified copy. This class is not a record, so that rules can be
- * added compatibly.
+ * The policy of a node's {@linkplain EndpointOptions#gateway egress gateway}, which controls the external addresses
+ * that workloads may reach. Immutable; each setter returns a modified copy. This class is not a record, so that rules
+ * can be added without breaking compatibility.
  *
- * <p>Regardless of the rules, workloads cannot reach the host's loopback addresses, the subnets of the node's networks,
- * or the inter-node ports on any host. A datagram sent to another node's data path would come from an address which
- * that node trusts.
+ * <p>Some destinations are blocked regardless of the rules: the host's loopback addresses, the node's overlay subnets,
+ * and the inter-node ports on any host. Those ports are blocked because a proxied datagram has this node's source
+ * address, which other nodes trust on their data path.
  */
 public final class GatewayRules {
     /**
-     * The link-local ranges, and the other addresses at which cloud providers serve instance metadata and credentials.
+     * The address ranges that are blocked by default: link-local addresses, and the cloud metadata endpoints that serve
+     * instance metadata and credentials.
      */
     private static final List<Cidr> PROTECTED = Stream.of(
                     "169.254.0.0/16",
@@ -63,8 +64,9 @@ public final class GatewayRules {
     }
 
     /**
-     * Restricts egress to the given address ranges. Link-local and cloud metadata addresses remain blocked unless they
-     * are listed explicitly, by a range that contains only such addresses (for example {@code 169.254.169.254/32}).
+     * Restricts egress to the given address ranges. Link-local and cloud metadata addresses remain blocked even if a
+     * broader range includes them. To allow them, list a range that contains only such addresses, for example
+     * {@code 169.254.169.254/32}.
      */
     public GatewayRules allow(List<Cidr> ranges) {
         return new GatewayRules(ranges, denied, closedPorts, closedHostPorts);
@@ -83,7 +85,7 @@ public final class GatewayRules {
         return new GatewayRules(allowed, denied, with(closedPorts, port), closedHostPorts);
     }
 
-    /** Blocks a TCP and UDP port on the addresses of the node's own host. The port remains reachable on other hosts. */
+    /** Blocks egress to the given TCP and UDP port on the local host. The port remains reachable on other hosts. */
     public GatewayRules closeHostPort(int port) {
         return new GatewayRules(allowed, denied, closedPorts, with(closedHostPorts, port));
     }
@@ -119,7 +121,7 @@ public final class GatewayRules {
         return closedPorts.get(port);
     }
 
-    /** Returns whether {@link #closeHostPort} has blocked the port on the addresses of the node's own host. */
+    /** Returns whether egress to the port on the local host has been blocked with {@link #closeHostPort}. */
     public boolean isClosedOnHost(int port) {
         return closedHostPorts.get(port);
     }

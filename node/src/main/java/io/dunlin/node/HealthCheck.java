@@ -22,7 +22,8 @@ import java.util.regex.Pattern;
  */
 public record HealthCheck(Kind kind, int port, Duration interval, Duration timeout, int retries) {
     /**
-     * The default interval. It is shorter than Docker's, because a probe sends a packet instead of starting a process.
+     * The default probe interval. It is shorter than Docker's default, because a probe only sends a packet, whereas
+     * Docker starts a process.
      */
     public static final Duration DEFAULT_INTERVAL = Duration.ofSeconds(5);
 
@@ -120,12 +121,12 @@ public record HealthCheck(Kind kind, int port, Duration interval, Duration timeo
                 + (retries == 1 ? " retry" : " retries");
     }
 
-    /** Sets the interval, and shortens the timeout to the interval if it is longer. */
+    /** Sets the probe interval. If the timeout exceeds the new interval, the timeout is reduced to match. */
     public HealthCheck interval(Duration interval) {
         return new HealthCheck(kind, port, interval, timeout.compareTo(interval) > 0 ? interval : timeout, retries);
     }
 
-    /** Sets how long to wait for a response, which must not exceed the interval. */
+    /** Sets the probe timeout, which must not exceed the interval. */
     public HealthCheck timeout(Duration timeout) {
         return new HealthCheck(kind, port, interval, timeout, retries);
     }

@@ -9,12 +9,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * Configures the DNS server that a node provides to its workloads. Immutable; each setter returns a modified copy.
  *
- * @param upstream the servers that resolve external names, except for {@linkplain NetworkSpec#internal internal}
- *     networks. If null, the servers listed in the host's {@code /etc/resolv.conf} at the time of the query are used
- * @param ttlSeconds the TTL of the records for a network's own names; see {@link ZoneSpec#ttlSeconds}
- * @param namespaceFiles the directory in which {@code ip netns exec} looks for the resolv.conf of a namespace, or null
- *     to write no such files. The node writes one for each named namespace that has an endpoint, unless the file
- *     exists, and removes it with the endpoint
+ * @param upstream the upstream servers for external names; not used for {@linkplain NetworkSpec#internal internal}
+ *     networks. If null, each query uses the servers that are currently listed in the host's {@code /etc/resolv.conf}
+ * @param ttlSeconds the TTL of the DNS records for a network's services and endpoints; see {@link ZoneSpec#ttlSeconds}
+ * @param namespaceFiles the directory in which {@code ip netns exec} looks for per-namespace resolv.conf files, or null
+ *     to disable these files. The node writes a resolv.conf for each named namespace that has an endpoint, unless one
+ *     already exists. It removes the file when the endpoint is detached
  */
 public record NamesConfig(
         @Nullable UpstreamConfig upstream,
@@ -33,7 +33,7 @@ public record NamesConfig(
         var _ = ZoneSpec.named("any").ttlSeconds(ttlSeconds); // validates the TTL
     }
 
-    /** Sets the servers that resolve external names, instead of those of the host. */
+    /** Sets the upstream DNS servers for external names, overriding the host's servers. */
     public NamesConfig upstream(UpstreamConfig servers) {
         return new NamesConfig(servers, ttlSeconds, namespaceFiles);
     }

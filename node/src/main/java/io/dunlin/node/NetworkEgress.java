@@ -34,8 +34,8 @@ final class NetworkEgress {
     /**
      * Sets up egress for an endpoint that is about to be attached.
      *
-     * @param endpoint the endpoint, with its addresses already allocated
-     * @return the endpoint with the default routes that it needs
+     * @param endpoint the endpoint specification, with its addresses already allocated
+     * @return the specification with the required default routes added
      * @throws IllegalArgumentException if the network is internal, or the workload shares the node's network namespace
      */
     EndpointSpec setUp(EndpointSpec endpoint, EndpointOptions options) throws IOException {
@@ -118,7 +118,7 @@ final class NetworkEgress {
         return opened;
     }
 
-    /** Closes the external flows of an endpoint that was detached or failed to attach. */
+    /** Closes an endpoint's egress flows after the endpoint was detached or failed to attach. */
     void remove(EndpointSpec endpoint) throws IOException {
         node.change(() -> {
             NetworkGateway current = gateway;
@@ -131,7 +131,9 @@ final class NetworkEgress {
                 for (IpAddress any : UNSPECIFIED_ADDRESSES) {
                     node.route(table -> table.removeRoute(network.vni(), any));
                 }
-                node.publishRoutes(); // before the device is released, because workers reach it through these routes
+                // publish the route removal before releasing the device, because workers reach the device through these
+                // routes
+                node.publishRoutes();
                 node.devices().release(current.device());
             }
         });

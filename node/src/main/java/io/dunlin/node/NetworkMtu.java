@@ -2,7 +2,7 @@ package io.dunlin.node;
 
 import io.dunlin.vxlan.InnerMtu;
 
-/** Computes the MTU of a network, which is the size of its largest inner IP packet. */
+/** Computes an overlay network's MTU, which is the maximum size of an inner IP packet. */
 final class NetworkMtu {
     private static final int MIN_IPV6_MTU = 1280;
 
@@ -18,12 +18,14 @@ final class NetworkMtu {
         int overhead = underlayMtu - max;
         int min = network.subnets().stream().allMatch(subnet -> subnet.base().isIpv4()) ? InnerMtu.LEAST : MIN_IPV6_MTU;
         if (max < min) {
-            throw new IllegalArgumentException("network \"" + network.name() + "\" needs an MTU of at least " + min
-                    + ", but the underlay's " + underlayMtu + " − " + overhead + " leaves " + max);
+            throw new IllegalArgumentException(
+                    "network \"" + network.name() + "\" needs an MTU of at least " + min + ", but the maximum is " + max
+                            + " (underlay MTU " + underlayMtu + " − " + overhead + " bytes of overhead)");
         }
         if (network.mtu() > max) {
-            throw new IllegalArgumentException("network \"" + network.name() + "\": MTU " + network.mtu()
-                    + " does not fit: the underlay's " + underlayMtu + " − " + overhead + " leaves " + max);
+            throw new IllegalArgumentException(
+                    "network \"" + network.name() + "\": MTU " + network.mtu() + " does not fit: the maximum is " + max
+                            + " (underlay MTU " + underlayMtu + " − " + overhead + " bytes of overhead)");
         }
         return network.mtu() != 0 ? network.mtu() : max;
     }

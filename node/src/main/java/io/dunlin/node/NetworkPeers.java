@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** The endpoints of other nodes in a network, as returned by {@link OverlayNetwork#peers}. Thread-safe. */
+/** A view of a network's endpoints on other nodes. Obtained from {@link OverlayNetwork#peers}. Thread-safe. */
 public final class NetworkPeers {
     private final NodeContext node;
     private final OverlayNetwork network;
@@ -49,11 +49,11 @@ public final class NetworkPeers {
     }
 
     /**
-     * Waits until another node has an endpoint with the given name. Packets can be routed to the endpoint when this
+     * Waits until an endpoint with the given name appears on another node. The endpoint is routable by the time this
      * method returns it.
      *
      * @return the endpoint, or empty if the timeout elapsed
-     * @throws IllegalStateException if gossip is not configured, so that no endpoint could ever appear
+     * @throws IllegalStateException if gossip is not configured, in which case no endpoint can ever appear
      */
     public Optional<PeerEndpoint> await(String name, Duration timeout) throws InterruptedException {
         node.requireCluster();

@@ -13,9 +13,9 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The published ports of this host that forward to services of one network (the ingress routing mesh). While any port
- * is open, the node has an ingress endpoint in the network, from which it connects to backends on behalf of clients.
- * Thread-safe.
+ * Manages this host's published ports for the services of one network (the ingress routing mesh). While any port is
+ * open, the node keeps an ingress endpoint in the network. It uses that endpoint to connect to backends on behalf of
+ * clients. Thread-safe.
  */
 public final class NetworkPorts {
     private static final int MAX_NAME_LENGTH = 63;
@@ -90,9 +90,7 @@ public final class NetworkPorts {
         }
     }
 
-    /**
-     * A placeholder for a published port that is bound to an IP address this host does not have. It opens no socket.
-     */
+    /** A placeholder for a published port whose bind address is not assigned to this host. It opens no socket. */
     private record ForeignPort(NetworkPorts ports, String service, PublishedPort port, IpAddress address)
             implements OpenPort {
         @Override

@@ -27,13 +27,13 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The services of a network. This node announces the services that were created on it with
- * {@link OverlayNetwork#service}. The network's owner allocates both virtual IPs and endpoint addresses, so the two
- * never collide. Thread-safe.
+ * Manages the services of a network. Services that are created with {@link OverlayNetwork#service} are announced to the
+ * cluster by this node. The network's owner node allocates both virtual IPs and endpoint addresses, so the two never
+ * collide. Thread-safe.
  *
- * <p>If a service is created that already exists in the cluster, this node also announces the existing service, with
- * its existing virtual IP. If nodes create services with the same name during a network partition, they converge on the
- * oldest one once the partition heals.
+ * <p>Creating a service that already exists in the cluster makes this node announce the existing service too, with the
+ * same virtual IP. If nodes create services with the same name during a network partition, they converge on the oldest
+ * one once the partition heals.
  */
 public final class NetworkServices {
     private final NodeContext node;
@@ -76,8 +76,8 @@ public final class NetworkServices {
     }
 
     /**
-     * Starts announcing the cluster's existing service with the given name from this node too. Returns null if no node
-     * announces such a service.
+     * Joins an existing service with the given name, so that this node announces it too. Returns null if no node in the
+     * cluster announces such a service.
      */
     private @Nullable OverlayService joinIfExists(ServiceSpec requested, NameInNetwork name) {
         return node.<@Nullable OverlayService, RuntimeException>change(() -> {
@@ -197,7 +197,7 @@ public final class NetworkServices {
         });
     }
 
-    /** Removes all services of this node. The caller must hold the node's lock. */
+    /** Removes all services that this node announces in the network. The caller must hold the node's lock. */
     void close() {
         List.copyOf(services.values()).forEach(OverlayService::close);
     }
@@ -209,7 +209,7 @@ public final class NetworkServices {
         }
     }
 
-    /** Returns all known services of this node and other nodes, sorted by name. */
+    /** Returns all known services in the network, local and remote, sorted by name. */
     public List<ServiceStatus> all() {
         synchronized (lock()) {
             return node.services().all(network.vni());
@@ -217,9 +217,10 @@ public final class NetworkServices {
     }
 
     /**
-     * Returns an immutable snapshot of the network's DNS names, for a {@link io.dunlin.lb.dns.DnsResponder}. Takes no lock.
+     * Returns an immutable snapshot of the network's DNS zone, for use with a {@link io.dunlin.lb.dns.DnsResponder}.
+     * Lock-free.
      *
-     * @return empty if the network is closed
+     * @return the zone, or empty if the network is closed
      */
     public Optional<Zone> zone() {
         return Optional.ofNullable(
@@ -248,8 +249,8 @@ public final class NetworkServices {
     }
 
     /**
-     * Makes a local endpoint a backend of exactly the given services, which need not exist yet. Draining the endpoint,
-     * or a failed health check, affects all of them.
+     * Sets the services for which a local endpoint is a backend, replacing any previous assignment. The services need
+     * not exist yet. If the endpoint is drained or fails its health check, all of these services are affected.
      *
      * @param services the names of up to nine services
      * @throws IllegalArgumentException if a name is invalid, or there are too many services

@@ -13,21 +13,21 @@ import org.jspecify.annotations.Nullable;
  * The specification of an overlay network. Immutable; each setter returns a modified copy.
  *
  * @param name the network's name
- * @param vni the VXLAN network identifier, which must be the same on all nodes. If null, the VNI of the cluster's
- *     network with this name is used or, if there is no such network, one is allocated from the pool
- * @param subnets the address ranges, at most one per IP version. The first host address of each is the gateway, which
- *     the node serves. If empty, the subnets of the cluster's network with this name are used or, if there is no such
- *     network, they are allocated from the pools ({@link PoolsConfig})
+ * @param vni the VXLAN network identifier, which must be the same on all nodes. If null, it is inherited from the
+ *     cluster's existing network with this name. If there is no such network, it is allocated from the VNI pool
+ * @param subnets the subnets, at most one per IP version. The first host address of each is the gateway address, which
+ *     the node handles itself. If empty, the subnets are inherited from the cluster's existing network with this name.
+ *     If there is no such network, they are allocated from the address pools ({@link PoolsConfig})
  * @param isEncrypted whether packets are encrypted on the underlay and unencrypted ones are dropped; must be the same
  *     on all nodes. A specification without a VNI or subnet inherits this setting from an existing network
  * @param isInternal whether external DNS names are reported as nonexistent instead of being resolved upstream. A node
  *     that joins an internal network inherits this setting
- * @param mtu the size of the largest inner IP packet in bytes, which must be the same on all nodes, or 0 to derive it
- *     from the underlay MTU
+ * @param mtu the maximum size of an inner IP packet in bytes, or 0 to derive it from the underlay MTU. The MTU must be
+ *     the same on all nodes
  */
 public record NetworkSpec(
         String name, @Nullable Vni vni, List<Cidr> subnets, boolean isEncrypted, boolean isInternal, int mtu) {
-    /** The first VNI that is allocated automatically, as in Docker's overlay driver. */
+    /** The lowest VNI that is allocated automatically. Docker's overlay driver uses the same value. */
     public static final int FIRST_VNI = 4096;
 
     /**
@@ -55,8 +55,8 @@ public record NetworkSpec(
                         + " is too small for a gateway and an endpoint: expected a prefix of at most /" + maxPrefix);
             }
             if (!subnet.base().isIpv4() && mtu != 0 && mtu < 1280) {
-                throw new IllegalArgumentException(
-                        "network \"" + name + "\": MTU " + mtu + " is below the 1280 that IPv6 (" + subnet + ") needs");
+                throw new IllegalArgumentException("network \"" + name + "\": MTU " + mtu
+                        + " is below the IPv6 minimum of 1280 (subnet " + subnet + ")");
             }
         }
         if (subnets.size() > 2
@@ -98,7 +98,9 @@ public record NetworkSpec(
         return new NetworkSpec(name, vni, subnets, isEncrypted, true, mtu);
     }
 
-    /** Sets the size of the largest inner IP packet; 0 derives it from the underlay MTU. */
+    /**
+     * Sets the overlay MTU, which is the maximum size of an inner IP packet. If 0, it is derived from the underlay MTU.
+     */
     public NetworkSpec mtu(int bytes) {
         return new NetworkSpec(name, vni, subnets, isEncrypted, isInternal, bytes);
     }

@@ -112,8 +112,8 @@ public final class NetworkUpkeep implements AutoCloseable {
     }
 
     /**
-     * Returns the reason why each pending endpoint or service is not ready yet, in a map keyed by {@code endpoint NAME}
-     * or {@code service NAME}.
+     * Returns the endpoints and services that are not ready yet. Each key has the form {@code endpoint NAME} or
+     * {@code service NAME}, and each value is the reason for the delay.
      */
     public Map<String, String> waiting() {
         return reconcileLoop.waiting().stream()

@@ -39,7 +39,7 @@ final class NodeCluster {
     private volatile @Nullable GossipedAddresses addresses;
 
     /**
-     * The key rotation component, or null if gossip is not encrypted, because keys are distributed only over encrypted
+     * The key rotation component. Null if gossip is not encrypted, because keys are distributed only over encrypted
      * gossip. Assigned once during startup; the gossip thread may still see null.
      */
     private volatile @Nullable ClusterKeys keys;
@@ -100,8 +100,8 @@ final class NodeCluster {
     }
 
     /**
-     * Wraps the gossip update callback so that, in a swarm, it receives only announcements that match the managers'
-     * address allocations.
+     * Wraps the gossip update callback with an allocation check. In a swarm, only announcements that match the
+     * managers' address allocations reach the callback.
      */
     private Consumer<List<ClusterMember.Update>> withAllocationCheck(Consumer<List<ClusterMember.Update>> onUpdates) {
         if (managers == null) {
@@ -120,8 +120,8 @@ final class NodeCluster {
     }
 
     /**
-     * Returns the gossip configuration with a wildcard listen address replaced by the data-path address, unless an
-     * advertised address is set.
+     * Returns the effective gossip configuration. If gossip would listen on a wildcard address and has no advertised
+     * address, it listens on the data-path address instead.
      */
     private GossipConfig withListenAddress(GossipConfig gossip) {
         HostPort listen = gossip.listen();

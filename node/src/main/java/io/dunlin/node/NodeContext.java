@@ -34,15 +34,15 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The components of a node that its networks, endpoints and services share, and the lock that guards them. Every
- * modification goes through {@link #change}.
+ * Holds the node-wide components that networks, endpoints and services share, and the lock that guards those
+ * components. Every modification goes through {@link #change}.
  *
  * <p>The components are created in dependency order; {@link ShutdownSequence} defines the shutdown order.
  */
 final class NodeContext {
     /**
-     * The maximum interval between checks of an awaited condition, in milliseconds. Polling is needed because a gossip
-     * member's state can change without the node's lock being notified.
+     * The polling interval while waiting for a condition, in milliseconds. Polling is needed because a gossip member's
+     * state can change without a notification on the node's lock.
      */
     private static final long POLL_INTERVAL_MILLIS = 100;
 
@@ -140,7 +140,7 @@ final class NodeContext {
         shutdown.add(ShutdownSequence.Component.HOST_SOCKETS, this::closeHostSockets);
     }
 
-    /** A modification of the node that runs under its lock. */
+    /** An operation that modifies the node's state while holding the node's lock. */
     interface Change<T extends @Nullable Object, E extends Exception> {
         T run() throws E;
     }
@@ -190,7 +190,7 @@ final class NodeContext {
         synchronized (lock) {
             if (changeDepth > 0) {
                 throw new IllegalStateException(
-                        "a watcher of node \"" + name() + "\" must not wait for changes of that node");
+                        "a watcher of node \"" + name() + "\" must not block waiting for state changes on that node");
             }
             long deadline = nanoClock.getAsLong() + TimeUnit.NANOSECONDS.convert(timeout);
             while (true) {
@@ -205,8 +205,8 @@ final class NodeContext {
     }
 
     /**
-     * Queues a route modification, which the data path sees when the {@link #change} completes or after
-     * {@link #publishRoutes}. The caller must hold the lock.
+     * Queues a route update. It becomes visible to the data path when the enclosing {@link #change} completes, or when
+     * {@link #publishRoutes} is called. The caller must hold the lock.
      */
     void route(Consumer<ForwardingTable.Edit> edit) {
         pendingRouteEdits.add(edit);
@@ -311,8 +311,8 @@ final class NodeContext {
     }
 
     /**
-     * Returns the registry of clients outside the overlay that connect through published ports. The caller must hold
-     * the lock.
+     * Returns the registry of external clients, which connect from outside the overlay through published ports. The
+     * caller must hold the lock.
      */
     ExternalClients clients() {
         return clients;

@@ -7,8 +7,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 
 /**
- * The list of a node's problems, shared by the {@code status} command, the web page, the metrics and {@code node ls}.
- * Thread-safe.
+ * A node's health report, which lists its current problems. The {@code status} command, the web page, the metrics and
+ * {@code node ls} all use this report. Thread-safe.
  *
  * <p>Nothing is cached: each call queries every source, so a problem disappears as soon as its cause does.
  *
@@ -38,7 +38,8 @@ public final class NodeHealth {
     }
 
     /**
-     * Adds a source of problems for the lifetime of the node.
+     * Registers a health check that contributes problems to the report. It stays registered for the lifetime of the
+     * node.
      *
      * @param source called for each report, on the requesting thread. If it throws, the exception is reported as a
      *     problem

@@ -54,7 +54,7 @@ final class NodeNetworks {
             }
             if (other.vni().equals(spec.vni())) {
                 throw new IllegalStateException("network \"" + spec.name() + "\": VNI " + spec.vni()
-                        + " is taken by network \"" + other.spec().name() + "\"");
+                        + " is already used by network \"" + other.spec().name() + "\"");
             }
         }
     }
@@ -102,8 +102,8 @@ final class NodeNetworks {
     }
 
     /**
-     * Replaces the definition of each local service with the older one, if another node created the same service
-     * earlier. Must be called inside {@link NodeContext#change}.
+     * Resolves duplicate service definitions. If another node created the same service earlier, the local service
+     * adopts that older definition. Must be called inside {@link NodeContext#change}.
      */
     void adoptOlderServices() {
         networks.values().forEach(network -> network.services().adoptOlderDefinitions());

@@ -9,8 +9,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Settings of a node in addition to its {@link NodeConfig}. Immutable; each setter returns a modified copy. This class
- * is not a record, because adding a record component would break programs that use record patterns.
+ * Additional node settings that are not part of {@link NodeConfig}. Immutable; each setter returns a modified copy.
+ * This class is not a record, because adding a record component would break programs that use record patterns.
  */
 public final class NodeOptions {
     /** The defaults: no advertised address, the default gateway rules, and a drain timeout of 5 seconds. */
@@ -31,8 +31,8 @@ public final class NodeOptions {
     }
 
     /**
-     * Sets which addresses outside the overlay are reachable for workloads that have a
-     * {@linkplain EndpointOptions#gateway gateway}.
+     * Sets the egress rules, which control the external addresses that workloads can reach through the
+     * {@linkplain EndpointOptions#gateway egress gateway}.
      */
     public NodeOptions gateway(GatewayRules rules) {
         return new NodeOptions(advertise, rules, drainTimeout, bufferLimit);
@@ -44,10 +44,12 @@ public final class NodeOptions {
     }
 
     /**
-     * Sets how long closing an endpoint, a network or the node waits for peers to acknowledge the data of closed {@linkplain Endpoint#socketFactory sockets}. Connections that take
-     * longer are reset. The default of 5 seconds leaves time for the resets before a container runtime kills the process.
+     * Sets the drain timeout. When an endpoint, a network or the node is closed, it waits up to this long for peers to
+     * acknowledge data still pending on closed {@linkplain Endpoint#socketFactory sockets}. Connections that take
+     * longer are reset. The default of 5 seconds leaves time to send the resets before a container runtime kills the
+     * process.
      *
-     * @param timeout the limit for one call of {@code close}; zero resets all connections at once
+     * @param timeout the maximum wait per {@code close} call; zero resets all connections immediately
      * @throws IllegalArgumentException if the timeout is negative
      */
     public NodeOptions drainTimeout(Duration timeout) {
@@ -57,15 +59,18 @@ public final class NodeOptions {
         return new NodeOptions(advertise, gateway, timeout, bufferLimit);
     }
 
-    /** Returns how long closing waits for peers to acknowledge the data of closed sockets. */
+    /**
+     * Returns the drain timeout, which limits how long {@code close} waits for peers to acknowledge pending socket
+     * data.
+     */
     public Duration drainTimeout() {
         return drainTimeout;
     }
 
     /**
-     * Limits the total heap memory used by the buffers of the node's TCP connections, including endpoint sockets,
-     * published ports and egress gateways. The default is half of the JVM's maximum heap size, which is too high if
-     * several busy nodes share a JVM.
+     * Limits the total heap memory for the node's TCP buffers. The limit covers endpoint sockets, published ports and
+     * egress gateways. The default is half of the JVM's maximum heap size, which is too high if several busy nodes
+     * share a JVM.
      *
      * @param bytes the limit, from 256 KiB to 1 TiB
      * @throws IllegalArgumentException if the value is outside that range
@@ -100,9 +105,14 @@ public final class NodeOptions {
     }
 
     /**
-     * Returns the address at which other nodes reach a node's data path. This is the advertised address if one is set.
-     * Otherwise it is the address that gossip advertises, if gossip and the data path listen on the same address and
-     * are therefore behind the same NAT. Otherwise it is the data-path address.
+     * Returns the address at which other nodes reach a node's data path. The first of the following that applies is
+     * used:
+     * <ol>
+     *   <li>The address set with {@link #advertise}.
+     *   <li>The advertised gossip address, if gossip and the data path listen on the same address and are therefore
+     *       behind the same NAT.
+     *   <li>The data-path address.
+     * </ol>
      *
      * @return the address, or null if the configuration has no data-path address
      * @throws IllegalArgumentException if the data-path address and the advertised address have different IP versions
@@ -152,7 +162,7 @@ public final class NodeOptions {
 
     @Override
     public String toString() {
-        return "advertise " + (advertise == null ? "nothing" : advertise) + ", gateway " + gateway + ", drain timeout "
+        return "advertise " + (advertise == null ? "none" : advertise) + ", gateway " + gateway + ", drain timeout "
                 + drainTimeout + (bufferLimit == 0 ? "" : ", buffer limit " + bufferLimit);
     }
 }

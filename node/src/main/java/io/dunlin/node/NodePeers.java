@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** The other nodes of the cluster, as returned by {@link OverlayNode#peers}. Thread-safe. */
+/** A view of the other nodes in the cluster. Obtained from {@link OverlayNode#peers}. Thread-safe. */
 public final class NodePeers {
     private final NodeContext node;
 
@@ -56,8 +56,8 @@ public final class NodePeers {
     }
 
     /**
-     * Returns whether the named node is alive. Waiting threads call this under the lock after every change, so it
-     * avoids the much more expensive {@link #find}.
+     * Returns whether the named node is alive. This is a much cheaper check than {@link #find}, which matters because
+     * waiting threads run it under the lock after every change.
      */
     private boolean isAlive(String name) {
         ClusterMember member = node.member();

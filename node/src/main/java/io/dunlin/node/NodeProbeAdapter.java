@@ -9,7 +9,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Adapts a node to {@link PathProber}: exposes the cluster membership, and sends probes through the workers.
+ * Adapts a node to {@link PathProber}: exposes the cluster membership, and sends probes through the data-path workers.
  * Thread-safe.
  */
 final class NodeProbeAdapter implements PathProber.Node {

@@ -13,10 +13,10 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * The problems that a node can detect locally, with or without managers.
+ * Reports the health problems that a node can detect locally, whether or not it belongs to a swarm.
  *
- * @param isRemoved tests whether a node has been removed from the swarm. Gossip remembers such a node as failed for an
- *     hour
+ * @param isRemoved tests whether a node has been removed from the swarm. This is needed because gossip keeps listing a
+ *     removed node as failed for an hour
  * @param wallClock the current time in milliseconds since the epoch
  */
 record NodeProblems(
@@ -56,7 +56,7 @@ record NodeProblems(
     private static Optional<Problem> ofPeer(PeerStatus peer) {
         String subject = "node " + peer.name();
         if (peer.state() == PeerStatus.State.FAILED) {
-            return Optional.of(new Problem(Problem.NODE, subject, "down: it does not answer gossip"));
+            return Optional.of(new Problem(Problem.NODE, subject, "down: not responding to gossip"));
         }
         if (peer.path().state() == PeerPath.State.BLOCKED) {
             return Optional.of(new Problem(

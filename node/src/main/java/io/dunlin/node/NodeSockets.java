@@ -36,8 +36,8 @@ final class NodeSockets {
     }
 
     /**
-     * Waits, for at most the drain timeout, until the endpoints' closed connections have delivered their remaining
-     * data. Open sockets are not affected.
+     * Waits up to the drain timeout for the endpoints' closed connections to deliver their pending data. Open sockets
+     * are not affected.
      */
     void drain(List<Endpoint> endpoints) {
         hosts.drain(hostsOf(endpoints), drainTimeout);

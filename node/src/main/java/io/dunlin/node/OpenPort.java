@@ -9,18 +9,18 @@ public interface OpenPort extends AutoCloseable {
     /** Returns the name of the service that the port forwards to. */
     String service();
 
-    /** Returns the port as it was requested. */
+    /** Returns the published port configuration that was requested. */
     PublishedPort port();
 
     /**
-     * Returns the port numbers bound on this host. There is normally one, but {@code host} mode without a fixed
-     * published port binds one ephemeral port for each local backend.
+     * Returns the port numbers that are bound on this host. Normally there is one. In {@code host} mode without a fixed
+     * published port, there is one ephemeral port per local backend.
      */
     List<Integer> numbers();
 
     /**
-     * Returns the error that requires the port to be reopened (for example, the port is in use by another process), or
-     * empty if there is no error.
+     * Returns the port's current error, or empty if there is none. An error means that the port must be reopened, for
+     * example because it is in use by another process.
      */
     Optional<String> trouble();
 

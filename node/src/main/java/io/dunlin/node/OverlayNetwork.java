@@ -54,7 +54,7 @@ public final class OverlayNetwork implements AutoCloseable {
     private final Map<IpAddress, String> owners = new HashMap<>();
     private final Set<String> attaching = new HashSet<>();
 
-    /** The accumulated traffic of detached endpoints. */
+    /** The accumulated traffic counters of endpoints that have been detached. */
     private Traffic detachedTraffic = Traffic.NONE;
 
     private boolean closed;
@@ -88,7 +88,7 @@ public final class OverlayNetwork implements AutoCloseable {
         return vni;
     }
 
-    /** Returns the size of the largest inner IP packet, in bytes. */
+    /** Returns the overlay MTU, which is the maximum size of an inner IP packet in bytes. */
     public int mtu() {
         return mtu;
     }
@@ -101,8 +101,8 @@ public final class OverlayNetwork implements AutoCloseable {
     }
 
     /**
-     * Returns the traffic of this node's workloads in this network since the node joined it, including that of detached
-     * endpoints.
+     * Returns the traffic counters for this node's workloads in this network. The totals cover the time since the node
+     * joined the network, and include endpoints that have been detached.
      */
     public Traffic traffic() {
         synchronized (node.lock()) {
@@ -166,10 +166,9 @@ public final class OverlayNetwork implements AutoCloseable {
     }
 
     /**
-     * Reserves the addresses of an endpoint that will be attached later. The reservation lasts until the endpoint is
-     * attached or {@link #unreserve} is called. It covers the addresses in the specification or, in a swarm, the
-     * addresses previously allocated to the endpoint. Does not block, and does nothing if the endpoint is already
-     * attached.
+     * Reserves addresses for an endpoint that will be attached later. These are the addresses in the specification or,
+     * in a swarm, the addresses previously allocated to the endpoint. The reservation lasts until the endpoint is
+     * attached or {@link #unreserve} is called. Does not block, and does nothing if the endpoint is already attached.
      */
     public void reserve(EndpointSpec endpoint) {
         synchronized (node.lock()) {
@@ -194,12 +193,13 @@ public final class OverlayNetwork implements AutoCloseable {
     }
 
     /**
-     * Reserves addresses for an endpoint whose name is not yet known, until {@link #returnAddresses} is called. Attach
-     * the endpoint with {@link EndpointOptions#reservation}. Repeating the call with the same name returns the same
-     * addresses. Waits for the network's owner to allocate them.
+     * Reserves addresses for an endpoint whose name is not yet known. Blocks until the network's owner node has
+     * allocated them. To use the addresses, attach the endpoint with {@link EndpointOptions#reservation}. The
+     * reservation lasts until {@link #returnAddresses} is called, and repeating the call with the same name returns the
+     * same addresses.
      *
-     * @param reservation a name that no endpoint or other reservation on this node has
-     * @param wanted the addresses to reserve, or an empty list for one from each subnet
+     * @param reservation the reservation name, which must be unique among this node's endpoints and reservations
+     * @param wanted the addresses to reserve, or an empty list to allocate one from each subnet
      * @throws IllegalStateException if another endpoint uses an address, no address is free, or the network is closed
      * @throws IOException if the network's owner does not respond
      */
@@ -209,7 +209,7 @@ public final class OverlayNetwork implements AutoCloseable {
             for (IpAddress address : wanted) {
                 if (isTaken(address)) {
                     throw new IllegalStateException("network \"" + spec.name() + "\": address " + address
-                            + " is taken by an endpoint of another node");
+                            + " is already used by an endpoint on another node");
                 }
             }
         }
@@ -348,13 +348,13 @@ public final class OverlayNetwork implements AutoCloseable {
     }
 
     /**
-     * Creates a service, or joins the cluster's existing service with the same name. Unless the specification has
-     * virtual IPs, the network's owner allocates them, which may block for a few seconds.
+     * Creates a service, or joins the cluster's existing service with the same name. If the specification has no
+     * virtual IPs, the network's owner node allocates them, which may block for a few seconds.
      *
      * @throws IllegalArgumentException if a virtual IP is not valid in this network
      * @throws IllegalStateException if this node already announces the service, the existing service differs from the
      *     specification, a virtual IP is in use, no address is free, or the network is closed
-     * @throws IOException if the network's owner does not respond; all partial changes are undone
+     * @throws IOException if the network's owner does not respond; all partial changes are rolled back
      */
     public OverlayService service(ServiceSpec service) throws IOException {
         return services.add(service);
@@ -370,7 +370,7 @@ public final class OverlayNetwork implements AutoCloseable {
         return ports;
     }
 
-    /** Returns a view for listing and awaiting the endpoints of other nodes in this network. */
+    /** Returns a view of this network's endpoints on other nodes. Use it to list them or to wait for one to appear. */
     public NetworkPeers peers() {
         return new NetworkPeers(node, this);
     }
@@ -485,7 +485,7 @@ public final class OverlayNetwork implements AutoCloseable {
             String owner = owners.get(address);
             if (owner != null) {
                 throw new IllegalStateException(
-                        subject + ": address " + address + " is taken by endpoint \"" + owner + "\"");
+                        subject + ": address " + address + " is already used by endpoint \"" + owner + "\"");
             }
             NameInNetwork service = node.services().definitions().ownerOf(vni, address);
             if (service != null) {
@@ -546,8 +546,8 @@ public final class OverlayNetwork implements AutoCloseable {
     }
 
     /**
-     * Detaches all endpoints in reverse order and removes the network from the node. Their sockets are drained as by
-     * {@link Endpoint#close}, with one timeout for all. Idempotent.
+     * Detaches all endpoints in reverse order and removes the network from the node. The endpoints' sockets are drained
+     * as in {@link Endpoint#close}, with a single shared timeout. Idempotent.
      */
     @Override
     public void close() throws IOException {

@@ -42,7 +42,7 @@ public final class OverlayNode implements AutoCloseable {
     private static final int MAX_PACKET_SIZE = 65_535;
 
     /**
-     * The number of received packets after which the warm-up stops, because real traffic will trigger JIT compilation
+     * The JIT warm-up stops once the node has received this many packets, because real traffic triggers compilation
      * anyway. The threshold is high enough to ignore background traffic such as neighbor discovery.
      */
     private static final int BUSY_PACKETS = 1000;
@@ -170,10 +170,10 @@ public final class OverlayNode implements AutoCloseable {
     }
 
     /**
-     * Exercises the data path on the calling thread until the JIT compiler has compiled it. Without a warm-up, the
-     * first seconds of traffic run at a fraction of full speed. This takes four to six seconds of CPU time, including
-     * compilation, and stops early if the node receives traffic or is closed. Packets are forwarded in the meantime. It
-     * is useful once per JVM, and only on Linux.
+     * Warms up the data path by running it on the calling thread until it has been JIT-compiled. Without a warm-up, the
+     * first seconds of traffic run at a fraction of full speed. The warm-up takes four to six seconds of CPU time,
+     * including compilation, and stops early if the node receives traffic or is closed. The node keeps forwarding
+     * packets in the meantime. One call per JVM is enough, and the method is useful only on Linux.
      *
      * @return whether the warm-up ran to completion
      */
@@ -251,8 +251,8 @@ public final class OverlayNode implements AutoCloseable {
     }
 
     /**
-     * Attaches the node to several networks in the given order, in about the time needed for one. If one fails, the
-     * node is attached to none of them.
+     * Attaches the node to several networks in the given order. This takes about as long as attaching to one network.
+     * If any network fails, the node is attached to none of them.
      *
      * @throws IllegalArgumentException as for {@link #network}
      * @throws IllegalStateException as for {@link #network}
@@ -282,10 +282,10 @@ public final class OverlayNode implements AutoCloseable {
     }
 
     /**
-     * Sets the static security associations for encrypted networks. They are used in addition to those derived from the
-     * keys of an encrypted cluster, and take precedence for the same VTEP. When this method returns, all workers use
-     * the new associations and hold no keys of the previous ones, which the caller may then wipe. Without any
-     * association, all traffic of an encrypted network is dropped.
+     * Sets the static security associations (SAs) for encrypted networks. They supplement the SAs that are derived from
+     * the cluster's keys, and take precedence for the same VTEP. When this method returns, all workers use the new SAs
+     * and no longer hold the previous keys, so the caller may wipe those keys. If there is no SA, all traffic on an
+     * encrypted network is dropped.
      *
      * @throws IllegalArgumentException if the configured engine is not available on this machine
      * @throws IllegalStateException if the node is closed
@@ -342,9 +342,9 @@ public final class OverlayNode implements AutoCloseable {
     }
 
     /**
-     * Returns the prerequisites that are still missing before this node can exchange packets with the live nodes and
-     * resolve their DNS names: the cluster state and, for encrypted networks, the keys. Endpoints can be attached in
-     * the meantime. The list is usually empty a second after startup, and is always empty on a standalone node.
+     * Returns the node's unmet readiness prerequisites. To exchange packets with live peers and resolve their DNS
+     * names, the node needs the cluster state and, for encrypted networks, the keys. Endpoints can be attached in the
+     * meantime. The list is usually empty a second after startup, and is always empty on a standalone node.
      *
      * @return a short human-readable description of each missing prerequisite
      */
@@ -426,7 +426,7 @@ public final class OverlayNode implements AutoCloseable {
         }
     }
 
-    /** Returns a view for listing and awaiting the other nodes. */
+    /** Returns a view of the other nodes in the cluster. Use it to list them or to wait for one to join. */
     public NodePeers peers() {
         return new NodePeers(context);
     }
@@ -470,10 +470,9 @@ public final class OverlayNode implements AutoCloseable {
     }
 
     /**
-     * Waits until the peers have acknowledged the data of all closed {@linkplain Endpoint#socketFactory sockets}, for
-     * at most the {@linkplain NodeOptions#drainTimeout drain timeout}. Open sockets are not affected. {@link #close}
-     * drains the sockets automatically; call this method before any other action that disconnects the node from its
-     * peers.
+     * Drains closed {@linkplain Endpoint#socketFactory sockets}: waits up to the {@linkplain NodeOptions#drainTimeout
+     * drain timeout} for peers to acknowledge all pending data. Open sockets are not affected. {@link #close} does this
+     * automatically. Call this method before any other action that disconnects the node from its peers.
      */
     public void drainSockets() {
         networks.sockets().drain(endpoints());

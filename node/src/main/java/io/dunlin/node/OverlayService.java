@@ -5,8 +5,9 @@ import io.dunlin.vxlan.wire.IpAddress;
 import java.util.List;
 
 /**
- * A service that this node announces. {@link #close} withdraws the announcement; the service exists as long as any node
- * announces it. Its backends are the endpoints, on any node, that name it in {@link EndpointSpec#service}. Thread-safe.
+ * A handle to a service that this node announces to the cluster. {@link #close} withdraws the announcement; the service
+ * exists as long as any node announces it. An endpoint on any node becomes a backend by specifying the service with
+ * {@link EndpointSpec#service}. Thread-safe.
  */
 public final class OverlayService implements AutoCloseable {
     private final NetworkServices owner;

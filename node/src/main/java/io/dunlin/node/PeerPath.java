@@ -17,8 +17,8 @@ public record PeerPath(
     /** The result of probing a path. */
     public enum State {
         /**
-         * No probe response has arrived yet, and the cause is not yet known. Nodes that run the first release never
-         * respond to probes.
+         * No probe response has arrived yet, and the cause is not yet known. Nodes that run the first Dunlin release
+         * never respond to probes.
          */
         UNKNOWN,
         /** Packets get through in both directions. */

@@ -4,7 +4,7 @@ import io.dunlin.ipam.Usage;
 import java.util.List;
 
 /**
- * A snapshot of the pools and networks that a node knows.
+ * A snapshot of the address pools and networks that are known to a node.
  *
  * @param pools the usage of the subnet and VNI pools, as seen by this node
  * @param networks the known networks, sorted by name

@@ -21,8 +21,8 @@ public record PortOptions(Proxy proxy, boolean snat, List<Cidr> balancers) {
     public static final PortOptions DEFAULT = new PortOptions(Proxy.NONE, false, List.of());
 
     /**
-     * The maximum number of trusted load balancer address ranges per published port. The limit exists because the
-     * managers store the ranges of every port.
+     * The maximum number of trusted load balancer address ranges per published port. The limit bounds the state that
+     * the swarm managers store for each port.
      */
     public static final int MOST_BALANCERS = 32;
 

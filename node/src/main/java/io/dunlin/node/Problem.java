@@ -1,7 +1,8 @@
 package io.dunlin.node;
 
 /**
- * A current fault of a node or its cluster. A node is healthy if it has {@linkplain NodeHealth#problems() none}.
+ * A current health problem on a node or in its cluster. A node is healthy if it has {@linkplain NodeHealth#problems()
+ * no problems}.
  *
  * @param kind a stable identifier for scripts and alerts: one of the constants of this type. Later versions may add
  *     more
@@ -18,7 +19,7 @@ public record Problem(String kind, String subject, String detail) {
     /** Too few managers are reachable to commit changes. */
     public static final String QUORUM = "quorum";
 
-    /** A service is below its replica count, has unhealthy backends or cannot be scheduled. */
+    /** A service has fewer replicas than desired, has unhealthy backends or cannot be scheduled. */
     public static final String SERVICE = "service";
 
     /** A rolling update is paused. */

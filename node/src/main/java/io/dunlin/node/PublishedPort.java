@@ -15,11 +15,10 @@ import org.jspecify.annotations.Nullable;
  * @param protocol {@link IpProtocol#TCP}, {@link IpProtocol#UDP} or {@link IpProtocol#SCTP}
  * @param address the host address to listen on, or null for all addresses of all hosts
  * @param published the port number on the hosts, or 0 to let the swarm's managers allocate one
- * @param target the service port to forward to. For SCTP, which services do not offer themselves, this is the port of
- *     the backends
- * @param isOnHost true for {@code host} mode, in which only hosts with a backend listen, and forward only to local
- *     backends; false for {@code ingress} mode (the routing mesh), in which every host listens and forwards to all
- *     backends
+ * @param target the service port to forward to. Services do not expose SCTP ports, so for SCTP this is the backend port
+ * @param isOnHost true for {@code host} mode, false for {@code ingress} mode (the routing mesh). In host mode, only
+ *     hosts with a backend listen, and they forward only to local backends. In ingress mode, every host listens and
+ *     forwards to all backends
  * @param options the settings that control which client address backends see; TCP only
  */
 public record PublishedPort(
@@ -32,7 +31,7 @@ public record PublishedPort(
 
     static final int MAX_PORT = 65_535;
 
-    /** The default ports of the managers, gossip and the data path, which cannot be published. */
+    /** The default ports for manager, gossip and data-path traffic. These ports cannot be published. */
     private static final Set<Integer> RESERVED_TCP = Set.of(2377, 7946);
 
     private static final Set<Integer> RESERVED_UDP = Set.of(7946, NodeConfig.VXLAN_PORT);
@@ -128,7 +127,7 @@ public record PublishedPort(
             if (!isOffered) {
                 throw new IllegalArgumentException(subject + "cannot publish target port " + port.target + "/"
                         + name(port.protocol)
-                        + ": the service offers only "
+                        + ": the service exposes only "
                         + service.ports().stream().map(ServicePort::toString).toList());
             }
         }

@@ -39,7 +39,7 @@ public record RemoteSpec(
         return new RemoteSpec(name, List.of(), null, null);
     }
 
-    /** Adds an IP address of the remote endpoint. */
+    /** Adds an IP address to the remote endpoint. */
     public RemoteSpec address(String address) {
         var all = new ArrayList<>(addresses);
         all.add(IpAddress.parse(address));

@@ -20,8 +20,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A published port on this host, whose forwarding targets follow the backends of its service. It normally has one
- * listening socket. In {@code host} mode without a fixed published port, it listens on one ephemeral port for each
+ * A published port on this host. Its forwarding targets are updated whenever the service's backends change. It normally
+ * has one listening socket. In {@code host} mode without a fixed published port, it listens on one ephemeral port per
  * local backend.
  */
 final class ServedPort implements OpenPort {
@@ -41,7 +41,7 @@ final class ServedPort implements OpenPort {
     private final CloseAction onClose;
 
     // Guarded by this.
-    /** The sockets, by backend name. */
+    /** The listening host ports, keyed by backend name. */
     private final Map<String, HostPort> ports = new TreeMap<>();
 
     private @Nullable AutoCloseable watch;
@@ -144,7 +144,7 @@ final class ServedPort implements OpenPort {
         var removed = new HashSet<>(ports.keySet());
         for (ServiceStatus.BackendStatus backend :
                 service.map(ServiceStatus::backends).orElse(List.of())) {
-            // an unhealthy backend stays bound to its ephemeral port, but receives no connections
+            // an unhealthy backend keeps its ephemeral port, but receives no connections
             if (isLocal(backend)) {
                 portOf(backend.name()).setTargets(healthy.contains(backend) ? targets(service, backend) : List.of());
                 removed.remove(backend.name());

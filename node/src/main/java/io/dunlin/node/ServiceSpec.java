@@ -61,8 +61,8 @@ public record ServiceSpec(
         vips = vips.stream().sorted(IPV4_FIRST).toList();
         ports = ports.stream().sorted(BY_PORT).toList();
         if (ports.size() > MAX_PORTS) {
-            throw new IllegalArgumentException("service \"" + name + "\" offers " + ports.size()
-                    + " ports: expected at most " + MAX_PORTS + ", or none to offer all ports");
+            throw new IllegalArgumentException("service \"" + name + "\" exposes " + ports.size()
+                    + " ports: expected at most " + MAX_PORTS + ", or none to expose all ports");
         }
         timeouts = toMillis(timeouts);
         var _ = new Service(
@@ -110,12 +110,12 @@ public record ServiceSpec(
                 name, Service.Mode.DNS_ROUND_ROBIN, vips, ports, strategy, prefersLocal, timeouts, health);
     }
 
-    /** Adds a TCP port. A service with explicit ports offers only those. */
+    /** Exposes a TCP port. If any ports are specified, the service exposes only those ports. */
     public ServiceSpec port(int port) {
         return port(ServicePort.tcp(port));
     }
 
-    /** Adds a port. A service with explicit ports offers only those. */
+    /** Exposes a port. If any ports are specified, the service exposes only those ports. */
     public ServiceSpec port(ServicePort port) {
         var all = new ArrayList<>(ports);
         all.add(port);
@@ -127,7 +127,10 @@ public record ServiceSpec(
         return new ServiceSpec(name, mode, vips, ports, strategy, prefersLocal, timeouts, health);
     }
 
-    /** Keeps new flows on the client's node if that node has a healthy backend. */
+    /**
+     * Enables local preference: a new flow is sent to a backend on the client's own node, if that node has a healthy
+     * one.
+     */
     public ServiceSpec preferLocal() {
         return new ServiceSpec(name, mode, vips, ports, strategy, true, timeouts, health);
     }
@@ -138,8 +141,8 @@ public record ServiceSpec(
     }
 
     /**
-     * Sets the health check that backends must pass to receive flows. With null, they receive flows as long as they are
-     * attached.
+     * Sets the health check that backends must pass to receive flows. If null, backends receive flows as long as they
+     * are attached.
      */
     public ServiceSpec health(@Nullable HealthCheck health) {
         return new ServiceSpec(name, mode, vips, ports, strategy, prefersLocal, timeouts, health);

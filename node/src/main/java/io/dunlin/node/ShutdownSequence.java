@@ -19,12 +19,9 @@ final class ShutdownSequence {
         /** Health checks, whose results are announced through gossip. */
         HEALTH,
         GOSSIP,
-        /** The filter that checks gossip announcements against the managers' address allocations. */
+        /** The filter that validates gossip announcements against the managers' address allocations. */
         ALLOCATION_CHECK,
-        /**
-         * The host's sockets for egress and published ports, which carry only the traffic of workloads and their
-         * clients.
-         */
+        /** The host sockets for egress and published ports. They carry only workload and client traffic. */
         HOST_SOCKETS,
         /**
          * The DNS server. It stops before the data-path workers, because the workers process responses from upstream

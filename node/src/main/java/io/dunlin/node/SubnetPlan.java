@@ -11,9 +11,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The layout of a network's subnets. The first host address of each subnet is the gateway, which the node serves. The
- * network address and the IPv4 broadcast address are reserved. All other addresses are available for endpoints and
- * services. Immutable.
+ * The address layout of a network's subnets. The first host address of each subnet is the gateway address, which the
+ * node handles itself. The network address and the IPv4 broadcast address are reserved. All other addresses are
+ * available for endpoints and services. Immutable.
  */
 final class SubnetPlan {
     private final NetworkSpec network;
@@ -36,7 +36,7 @@ final class SubnetPlan {
         return network.subnets().stream().map(SubnetPlan::gatewayOf).toList();
     }
 
-    /** Returns the gateways of the subnets in which the endpoint has an address. */
+    /** Returns the gateway address of each subnet in which the endpoint has an address. */
     List<IpAddress> gatewaysOf(EndpointSpec endpoint) {
         return endpoint.addresses().stream()
                 .flatMap(address -> network.subnetOf(address).stream())

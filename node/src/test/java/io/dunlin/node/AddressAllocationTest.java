@@ -126,7 +126,7 @@ class AddressAllocationTest {
         var corrupt = config;
         assertThatThrownBy(() -> OverlayNode.start(corrupt))
                 .isInstanceOf(IOException.class)
-                .hasMessageStartingWith("state of address pools " + file
+                .hasMessageStartingWith("address pool state file " + file
                         + ": not an address allocation file: wrong magic number. If it is corrupt, remove it");
         Files.delete(file);
         OverlayNode.start(config).close(); // the data-path port was released
@@ -199,7 +199,7 @@ class AddressAllocationTest {
                     .isInstanceOf(IOException.class)
                     .hasMessage(
                             "endpoint \"e\" has no address: node n1, which owns network \"backend\" and allocates its"
-                                    + " addresses, did not answer: start it, or give the endpoint static addresses");
+                                    + " addresses, did not answer: start that node, or assign static addresses to the endpoint");
             joined.attach(EndpointSpec.named("e").address("10.20.0.9").inMemory());
             assertThat(joined.endpoints()).hasSize(2);
         }

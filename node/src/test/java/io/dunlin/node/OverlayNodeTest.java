@@ -224,7 +224,7 @@ class OverlayNodeTest {
             assertThatThrownBy(() ->
                             node.network(NetworkSpec.named("other").vni(4096).subnet("10.1.0.0/24")))
                     .isInstanceOf(IllegalStateException.class)
-                    .hasMessage("network \"other\": VNI 4096 is taken by network \"backend\"");
+                    .hasMessage("network \"other\": VNI 4096 is already used by network \"backend\"");
             network.attach(EndpointSpec.named("web").address("10.0.0.2").inMemory());
             network.remote(RemoteSpec.named("db").address("10.0.0.3").vtep("127.0.7.2"));
             assertThatThrownBy(() -> network.attach(
@@ -234,7 +234,7 @@ class OverlayNodeTest {
             assertThatThrownBy(() -> network.attach(
                             EndpointSpec.named("x").address("10.0.0.3").inMemory()))
                     .isInstanceOf(IllegalStateException.class)
-                    .hasMessage("endpoint \"x\": address 10.0.0.3 is taken by endpoint \"db\"");
+                    .hasMessage("endpoint \"x\": address 10.0.0.3 is already used by endpoint \"db\"");
             assertThatThrownBy(() -> network.attach(
                             EndpointSpec.named("x").address("10.0.0.1").inMemory()))
                     .isInstanceOf(IllegalArgumentException.class)
@@ -271,14 +271,15 @@ class OverlayNodeTest {
         try (var node = start("one", "127.0.7.1")) {
             assertThatThrownBy(() -> node.network(backend().mtu(1451)))
                     .isInstanceOf(IllegalArgumentException.class)
-                    .hasMessage("network \"backend\": MTU 1451 does not fit: the underlay's 1500 − 50 leaves 1450");
+                    .hasMessage(
+                            "network \"backend\": MTU 1451 does not fit: the maximum is 1450 (underlay MTU 1500 − 50 bytes of overhead)");
             assertThat(node.network(backend().mtu(1300)).mtu()).isEqualTo(1300);
         }
         try (var narrow =
                 OverlayNode.start(loopback.config("narrow", "127.0.7.1").underlayMtu(1280))) {
             assertThatThrownBy(() -> narrow.network(backend()))
                     .hasMessage(
-                            "network \"backend\" needs an MTU of at least 1280, but the underlay's 1280 − 50 leaves 1230");
+                            "network \"backend\" needs an MTU of at least 1280, but the maximum is 1230 (underlay MTU 1280 − 50 bytes of overhead)");
         }
     }
 

@@ -90,7 +90,7 @@ class PublishedPortTest {
         PublishedPort.check(web, ports("8080:80", "8081:80", "target=80"));
         PublishedPort.check(ServiceSpec.named("all"), ports("8080:80", "8081:81"));
         PublishedPort.check(web, ports("8080:80", "8080:5001/sctp"));
-        refused(web, "cannot publish target port 81/tcp: the service offers only [80/tcp]", "8080:81");
+        refused(web, "cannot publish target port 81/tcp: the service exposes only [80/tcp]", "8080:81");
         refused(web, "port 8080/tcp is published twice", "8080:80", "192.0.2.1:8080:80");
         refused(web.dnsRoundRobin(), "port published with ingress mode can't be used with dnsrr mode", "8080:80");
         PublishedPort.check(web.dnsRoundRobin(), ports("target=80,mode=host"));

@@ -107,7 +107,7 @@ class ServicesReaderTest {
         assertThatThrownBy(() ->
                         NodeFile.parse("node.yaml", withService("{name: web, ports: [80:8080], publish: [8088:8080]}")))
                 .hasMessage(
-                        "node.yaml:14: networks[0].services[0]: service \"web\": cannot publish target port 8080/tcp: the service offers only [80:8080/tcp]");
+                        "node.yaml:14: networks[0].services[0]: service \"web\": cannot publish target port 8080/tcp: the service exposes only [80:8080/tcp]");
         assertThatThrownBy(() -> NodeFile.parse("node.yaml", withService("{name: web, publish: [7946:80]}")))
                 .hasMessageStartingWith("node.yaml:14: networks[0].services[0].publish[0]: published port 7946/tcp is");
     }

@@ -28,10 +28,10 @@ import java.util.function.Predicate;
  * The server side of the address allocation protocol. It allocates addresses in the networks that this node owns, and
  * reclaims unused addresses. Confined to the thread of {@link AddressProtocol}.
  *
- * <p>An address that a node announces counts as allocated to that node. If an allocated address is not announced and
- * its node is alive, the allocator asks the node whether the address is still in use. If the node has failed or
- * stopped, its addresses are retained for {@code PoolsConfig.reclaimAfter}. An exhausted subnet reclaims addresses
- * earlier, starting with the endpoint that has been absent the longest.
+ * <p>An address that a node announces counts as allocated to that node. If a live node does not announce one of its
+ * allocated addresses, the allocator asks that node whether the address is still in use. The addresses of a failed or
+ * stopped node are retained for {@code PoolsConfig.reclaimAfter}. If a subnet is exhausted, they are reclaimed earlier,
+ * starting with the endpoint that has been absent the longest.
  */
 final class AddressAllocator {
     /**
@@ -40,7 +40,7 @@ final class AddressAllocator {
     static final Duration AUDIT_INTERVAL = Duration.ofSeconds(5);
 
     /**
-     * The grace period for a node to announce a newly allocated address. After it, the node is asked whether the
+     * The grace period for a node to announce a newly allocated address. When it expires, the node is asked whether the
      * address is still in use.
      */
     static final Duration ANNOUNCEMENT_GRACE = Duration.ofSeconds(10);
@@ -64,8 +64,8 @@ final class AddressAllocator {
     }
 
     /**
-     * Sends a protocol message to a node (possibly the local node), after the allocations that the message depends on
-     * have been persisted.
+     * Sends a protocol message to a node, which may be the local node. Sending is deferred until the allocations that
+     * the message depends on have been persisted.
      */
     @FunctionalInterface
     interface Sender {
@@ -128,8 +128,8 @@ final class AddressAllocator {
     }
 
     /**
-     * Releases the addresses of the endpoint that has been absent the longest, unless a recently released address is
-     * about to leave quarantine anyway.
+     * Frees an address in an exhausted network by reclaiming it from the endpoint that has been absent the longest.
+     * Does nothing if a recently released address is about to leave quarantine anyway.
      *
      * @return whether an address is in quarantine and will therefore be free soon
      */

@@ -9,8 +9,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Allocates the VNIs and subnets of networks and the addresses of endpoints. Without managers, the nodes do this among
- * themselves with {@link GossipedAddresses}. Thread-safe; blocking methods must not be called under the node's lock.
+ * The IP address management (IPAM) interface, which allocates VNIs and subnets to networks, and addresses to endpoints.
+ * In a cluster without managers, the nodes coordinate allocation through {@link GossipedAddresses}. Thread-safe;
+ * blocking methods must not be called under the node's lock.
  */
 public interface AddressAuthority {
     /**
@@ -40,12 +41,15 @@ public interface AddressAuthority {
     /** Returns the reason why the endpoint's allocation has been revoked, or empty if it is valid. Does not block. */
     Optional<String> refusal(String network, String endpoint);
 
-    /** Claims the addresses of statically configured endpoints, so that they are not allocated to others. */
+    /**
+     * Claims the addresses of statically configured endpoints, so that they are not allocated to other endpoints or
+     * services.
+     */
     void claimStatic(String network, Map<String, List<IpAddress>> endpoints);
 
     /**
-     * Keeps the previously allocated addresses of an endpoint reserved, because the endpoint will be attached later.
-     * Applies to endpoints without static addresses.
+     * Retains an endpoint's previously allocated addresses, because the endpoint will be attached later. Applies only
+     * to endpoints without static addresses.
      */
     default void expect(String network, String endpoint) {}
 
@@ -63,8 +67,8 @@ public interface AddressAuthority {
     PoolsStatus status();
 
     /**
-     * Returns whether the node's view of the cluster is presumed complete, because it has heard from the other nodes or
-     * is standalone.
+     * Returns whether the node's view of the cluster is presumed complete. This is the case if the node has received
+     * state from its peers, or is standalone.
      */
     boolean knowsCluster();
 }

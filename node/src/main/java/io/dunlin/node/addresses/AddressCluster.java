@@ -9,7 +9,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.SortedSet;
 
-/** The view of the cluster that address allocation needs. */
+/** Gives the address allocation protocol access to cluster membership, gossip tables and messaging. */
 public interface AddressCluster {
     /** The cluster view of a standalone node, which contains no other nodes. */
     AddressCluster STANDALONE = new AddressCluster() {

@@ -45,8 +45,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The allocations that a node knows of. It records all known networks, whose subnets and VNIs are unavailable for new
- * ones, and the addresses of each endpoint in the networks that this node owns. Not thread-safe.
+ * A node's record of IPAM allocations. It lists all known networks, so that their subnets and VNIs are not allocated
+ * again. For the networks that this node owns, it also lists each endpoint's addresses. Not thread-safe.
  *
  * <p>Subnets are allocated in pool order, and VNIs as described in {@link VniPool}.
  */
@@ -156,8 +156,8 @@ final class AddressLedger {
     }
 
     /**
-     * Returns the IPAM requester ID used to claim a VNI or subnet that was specified explicitly or belongs to another
-     * node's network.
+     * Returns the IPAM requester ID for claiming a specific VNI or subnet. It is used for explicitly configured values,
+     * and for networks that other nodes own.
      */
     private static Requester claimant(String network) {
         return new Requester(network);
@@ -295,8 +295,8 @@ final class AddressLedger {
     }
 
     /**
-     * Returns the existing allocation of an endpoint or service, or null. For a service, the allocation of any node is
-     * returned, because a service has the same virtual IPs on every node that announces it, even while the node that
+     * Returns the existing allocation of an endpoint or service, or null. For a service, an allocation made for any
+     * node matches. This is because all nodes that announce a service share its virtual IPs, even while the node that
      * created it is down.
      */
     @Nullable
@@ -422,7 +422,10 @@ final class AddressLedger {
 
     // Usage and serialization.
 
-    /** Returns the usage of the subnet pools and the VNI pool. Port pools are not managed here. */
+    /**
+     * Returns the usage of the subnet pools and the VNI pool. Port pools are omitted, because this ledger does not
+     * manage them.
+     */
     List<Usage> usage() {
         return pools.usage(now()).subList(0, pools.config().pools().size() + 1);
     }

@@ -30,10 +30,10 @@ record AddressMessage(String from, String to, Attempt attempt, Content content) 
     private static final int MAX_LENGTH = 4 + 5 * MAX_STRING_BYTES + ATTEMPT_BYTES;
 
     /**
-     * Identifies one attempt of a node to attach an endpoint. A delayed message about an earlier attempt never affects
-     * a later attempt.
+     * Identifies one attempt by a node to attach an endpoint. This ensures that a delayed message from an earlier
+     * attempt never affects a later one.
      *
-     * @param number a sequence number, greater than that of all earlier attempts of the node
+     * @param number a sequence number that increases with each attempt by the node
      */
     record Attempt(String network, String endpoint, long number) {
         /**
@@ -47,13 +47,13 @@ record AddressMessage(String from, String to, Attempt attempt, Content content) 
 
     sealed interface Content {
         /**
-         * A request that the network's owner allocate addresses.
+         * Asks the network's owner node to allocate addresses.
          *
          * @param wanted the specific addresses to claim, or an empty list for automatic allocation
          */
         record Request(List<IpAddress> wanted) implements Content {}
 
-        /** A request that the network's owner release an endpoint's addresses. */
+        /** Asks the network's owner node to release an endpoint's addresses. */
         record Release() implements Content {}
 
         /**
@@ -106,8 +106,8 @@ record AddressMessage(String from, String to, Attempt attempt, Content content) 
     }
 
     /**
-     * Returns whether the bytes start with this protocol's magic number and do not exceed the maximum length. The
-     * length is checked before queuing, because thousands of messages may be queued.
+     * Returns whether the message starts with this protocol's magic number and is within the maximum length. The length
+     * is checked before queuing to bound memory use, because the queue can hold thousands of messages.
      */
     static boolean matches(Bytes message) {
         return message.length() <= MAX_LENGTH && new RecordReader(message).number(2) == MAGIC;

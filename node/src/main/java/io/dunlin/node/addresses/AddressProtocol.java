@@ -15,10 +15,10 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The protocol by which nodes without managers agree on networks and addresses. Each network has an owner node, which
- * allocates its addresses. Responses, announcements and results are deferred until the allocations that they depend on
- * have been persisted. While the disk is full, allocations already in the state file are still confirmed, but no new
- * ones are made. Confined to one thread, which may block on disk I/O.
+ * The decentralized IPAM protocol, which nodes use to agree on networks and addresses in a cluster without managers.
+ * Each network has an owner node, which allocates its addresses. Responses, announcements and results are deferred
+ * until the allocations that they depend on have been persisted. While the disk is full, allocations already in the
+ * state file are still confirmed, but no new ones are made. Confined to one thread, which may block on disk I/O.
  */
 final class AddressProtocol {
     /**
@@ -40,8 +40,8 @@ final class AddressProtocol {
     private boolean isDirty;
 
     /**
-     * The allocations in the state file, cached while failed writes leave the file out of date. Null while writes
-     * succeed.
+     * A cached copy of the allocations in the state file. It is used while write failures keep the file out of date,
+     * and is null while writes succeed.
      */
     private @Nullable StoredAllocations stored;
 
@@ -101,8 +101,8 @@ final class AddressProtocol {
     }
 
     /**
-     * Delivers the result of an allocation request. A success is deferred until the state file has been written. A
-     * failure is delivered immediately, because a failing disk may be its cause.
+     * Delivers the result of an allocation request. A successful result is deferred until the state file has been
+     * written. A failure is delivered immediately, because it may have been caused by a disk error.
      */
     private void deliver(AddressRequests.Outcome outcome, Consumer<AddressRequests.Outcome> done) {
         if (outcome instanceof AddressRequests.Outcome.Allocated) {
@@ -129,7 +129,10 @@ final class AddressProtocol {
         return ledger;
     }
 
-    /** Handles a gossip user message, ignoring those of other protocols or for other nodes. */
+    /**
+     * Handles a gossip user message. Messages that belong to other protocols or are addressed to other nodes are
+     * ignored.
+     */
     void onMessage(Bytes message) {
         if (outbox.size() < MAX_DEFERRED_ACTIONS) {
             AddressMessage.decode(message)
@@ -182,8 +185,8 @@ final class AddressProtocol {
     }
 
     /**
-     * Returns the networks that cannot accept new endpoints because their definitions conflict, with the reason for
-     * each. Thread-safe.
+     * Returns the networks that have conflicting definitions, each mapped to the reason for the conflict. These
+     * networks cannot accept new endpoints. Thread-safe.
      */
     Map<String, String> conflicts() {
         return conflicts;

@@ -25,8 +25,8 @@ final class AddressRequests {
     static final Duration MAX_BACKOFF = Duration.ofSeconds(15);
 
     /**
-     * How long a release request is retried. After that, the allocating node is expected to reclaim the addresses
-     * itself, because they are no longer announced.
+     * How long a release request is retried. After this timeout, the allocating node is expected to reclaim the
+     * addresses on its own, because they are no longer announced.
      */
     static final Duration RELEASE_TIMEOUT = Duration.ofMinutes(5);
 
@@ -101,8 +101,8 @@ final class AddressRequests {
     /**
      * Creates the client side of the protocol.
      *
-     * @param firstAttempt the initial attempt number, which exceeds the numbers used before the node restarted, unless
-     *     the clock was set back
+     * @param firstAttempt the initial attempt number. It is higher than any number used before the node restarted,
+     *     unless the system clock has moved backward
      */
     AddressRequests(String self, NetworkDefinitions definitions, AddressTimes times, Sender sender, long firstAttempt) {
         this.self = self;
@@ -219,7 +219,7 @@ final class AddressRequests {
                 ? "this node allocates the addresses of network \"" + attachment.network
                         + "\" but cannot save them: see its log for the cause, such as a full disk"
                 : "node " + owner + ", which owns network \"" + attachment.network
-                        + "\" and allocates its addresses, did not answer: start it, or give the endpoint static addresses";
+                        + "\" and allocates its addresses, did not answer: start that node, or assign static addresses to the endpoint";
         attachment.done.accept(new Outcome.TimedOut(reason));
     }
 

@@ -34,8 +34,8 @@ record AddressTimes(
     private static final Duration SLOW_DISK = Duration.ofSeconds(10);
 
     /**
-     * Returns an upper bound on the duration of any allocation operation. It allows for discovering the cluster,
-     * resolving two network conflicts, and one request timeout.
+     * Returns an upper bound on the duration of any allocation operation. The bound includes the time to discover the
+     * cluster and to resolve two network conflicts, plus one request timeout.
      */
     Duration maxOperationTime() {
         return Duration.ofNanos(2 * timeoutNanos + 10 * settleNanos).plus(SLOW_DISK);

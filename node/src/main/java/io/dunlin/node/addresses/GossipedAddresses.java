@@ -45,8 +45,8 @@ public final class GossipedAddresses implements AddressAuthority {
     private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(5);
 
     /**
-     * The number of bits by which the wall clock time in milliseconds is shifted left to form the initial attempt
-     * number. This allows for a million attempts per second.
+     * The left shift that converts the wall clock time in milliseconds to the initial attempt number. It leaves enough
+     * numbers for a million attempts per second.
      */
     private static final int MILLIS_SHIFT = 10;
 
@@ -86,13 +86,13 @@ public final class GossipedAddresses implements AddressAuthority {
         var file = config.pools().stateFile();
         LedgerStore store = file == null ? LedgerStore.NONE : new LedgerFile(file);
         if (file != null) {
-            FileWarning.warnIfForeignOwner(config.name(), "state of address pools", file, "changed it");
+            FileWarning.warnIfForeignOwner(config.name(), "address pool state file", file, "changed it");
         }
         AddressLedger ledger;
         try {
             ledger = ledger(config.name(), ranges(config.pools(), dataPath), store, wallClock, nanoClock);
         } catch (IOException e) {
-            throw new IOException("state of address pools " + file + ": " + e.getMessage(), e);
+            throw new IOException("address pool state file " + file + ": " + e.getMessage(), e);
         }
         var times = AddressTimes.of(config.pools(), config.gossip(), nanoClock.getAsLong());
         var protocol = new AddressProtocol(
@@ -144,7 +144,7 @@ public final class GossipedAddresses implements AddressAuthority {
         return ledger;
     }
 
-    /** Handles a gossip user message, ignoring those of other protocols. Thread-safe. */
+    /** Handles a gossip user message. Messages that belong to other protocols are ignored. Thread-safe. */
     public void onMessage(Bytes message) {
         if (AddressMessage.matches(message)) {
             agent.submit(message);
@@ -282,7 +282,7 @@ public final class GossipedAddresses implements AddressAuthority {
 
     @Override
     public PoolsStatus status() {
-        return call("the state of address pools", done -> done.accept(statusOf(protocol.ledger())));
+        return call("the address pool status", done -> done.accept(statusOf(protocol.ledger())));
     }
 
     @Override

@@ -3,9 +3,10 @@ package io.dunlin.node.addresses;
 import io.dunlin.ipam.Requester;
 
 /**
- * An endpoint or service on a node, to which addresses can be allocated.
+ * Identifies the holder of an address allocation, which is an endpoint or service on a specific node.
  *
- * @param name the name of an endpoint of the node, or of a service that it announces; see {@link HolderNames#isHolder}
+ * @param name the endpoint name, or the allocation name of a service that the node announces; see
+ *     {@link HolderNames#isHolder}
  */
 record Holder(String node, String name) implements Comparable<Holder> {
     Requester requester() {

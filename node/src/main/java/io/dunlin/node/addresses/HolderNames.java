@@ -3,12 +3,13 @@ package io.dunlin.node.addresses;
 import io.dunlin.lb.LegalName;
 
 /**
- * Builds the names under which addresses are allocated. An endpoint's addresses are allocated under the endpoint's
- * name, and a service's virtual IPs under the name returned by {@link #ofVips}.
+ * Builds the names that identify address allocations. An endpoint's allocation uses the endpoint name. A service's
+ * virtual IP allocation uses the name returned by {@link #ofVips}.
  */
 public final class HolderNames {
     /**
-     * The prefix of the name under which a service's virtual IPs are allocated. It cannot occur in an endpoint name.
+     * The name prefix for a service's virtual IP allocation. It is not valid in an endpoint name, so the two cannot
+     * collide.
      */
     private static final String VIP = "vip:";
 

@@ -6,8 +6,8 @@ import io.dunlin.vxlan.wire.Cidr;
 import io.dunlin.vxlan.wire.IpAddress;
 
 /**
- * Converts addresses and subnets between the types of the IPAM module and those of the data path. The two modules are
- * independent, but use the same 128-bit representation.
+ * Converts addresses and subnets between the IPAM types and the data-path types. The two modules are independent, but
+ * use the same 128-bit representation.
  */
 public final class IpamAddresses {
     private IpamAddresses() {}

@@ -8,8 +8,8 @@ import java.util.Optional;
 /** Stores a node's address allocations in a {@link PrivateFile}. */
 final class LedgerFile implements LedgerStore {
     /**
-     * The maximum file size in bytes, enough for half a million endpoints. Parsing a file takes up to thirteen times
-     * its size in memory, or 800 MiB at this limit (see {@code LedgerMemoryTest}).
+     * The maximum file size in bytes, enough for half a million endpoints. Parsing needs up to 13 times the file size
+     * in memory, which is 800 MiB at this limit (see {@code LedgerMemoryTest}).
      */
     static final int MAX_LENGTH = 1 << 26;
 

@@ -154,8 +154,8 @@ final class NetworkDefinitions {
     }
 
     /**
-     * Returns the networks that cannot accept new endpoints because an older network uses the same VNI, with an error
-     * message for each.
+     * Returns the networks whose VNI conflicts with an older network, each mapped to an error message. These networks
+     * cannot accept new endpoints.
      */
     Map<String, String> conflicts() {
         var conflicts = new HashMap<String, String>();
@@ -369,7 +369,7 @@ final class NetworkDefinitions {
         }
     }
 
-    /** Removes the networks that have been unused by all known nodes for longer than the reclamation period. */
+    /** Removes each network that no known node has used for longer than the reclamation period. */
     private void removeUnused(long now) {
         for (String network : List.copyOf(ledger.networks().keySet())) {
             boolean isUsed = open.containsKey(network)
@@ -407,8 +407,9 @@ final class NetworkDefinitions {
     }
 
     /**
-     * Returns whether a network definition can be announced given the contents of the state file. Only the node that
-     * owns the network must persist the definition first; other nodes relearn it through gossip after a restart.
+     * Returns whether it is safe to announce a network definition, given what the state file contains. The network's
+     * owner node must persist the definition first. Other nodes need not, because they relearn it through gossip after
+     * a restart.
      */
     private boolean isCovered(StoredAllocations file, String network, NetworkRecord record) {
         return !record.owner().equals(self) || file.has(network, record);

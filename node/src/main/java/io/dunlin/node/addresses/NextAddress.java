@@ -19,9 +19,9 @@ import io.dunlin.vxlan.wire.IpAddress;
 import java.util.function.Predicate;
 
 /**
- * Allocates the next unused address of a subnet. The IPAM pools cannot do this on their own, because they do not know
- * about addresses that are in use without a local allocation, and because they offer a requester the address that it
- * released previously.
+ * Allocates the next unused address in a subnet. The IPAM pools alone are not sufficient for two reasons. They are
+ * unaware of addresses that are in use without a local allocation, and they give a requester the same address that it
+ * released earlier.
  *
  * @param isUsedElsewhere tests whether an address that is free in the pools is actually in use
  */

@@ -38,7 +38,9 @@ final class Outbox {
         return deferred.size();
     }
 
-    /** Runs all currently queued actions, after the state file has been written. Returns whether any action ran. */
+    /**
+     * Runs all currently queued actions. Called after the state file has been written. Returns whether any action ran.
+     */
     boolean runAll() {
         int count = deferred.size();
         for (int i = 0; i < count; i++) {
@@ -48,8 +50,8 @@ final class Outbox {
     }
 
     /**
-     * Runs only the queued actions whose allocations are already in the state file, after a failed write has left that
-     * file out of date. Returns whether any action ran.
+     * Runs only the queued actions whose allocations are already in the state file. Called when a failed write has left
+     * the file out of date. Returns whether any action ran.
      */
     boolean runCovered(StoredAllocations stored) {
         boolean hasRun = false;

@@ -13,10 +13,10 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Tracks the virtual IPs announced through gossip, to detect endpoints that use the same address. During a network
- * partition, an address may be allocated to a service on one side and to an endpoint on the other. The service keeps
- * the address, because changing a virtual IP would affect all clients and every node that announces the service,
- * whereas a single node can readdress an endpoint. Not thread-safe.
+ * Tracks the virtual IPs announced through gossip, to detect conflicts with endpoint addresses. During a network
+ * partition, one side may allocate an address to a service while the other side allocates it to an endpoint. The
+ * service keeps the address. Changing a virtual IP would affect all clients and every node that announces the service,
+ * whereas changing an endpoint's address involves only one node. Not thread-safe.
  */
 final class VirtualIps {
     private final AddressCluster cluster;
@@ -30,8 +30,8 @@ final class VirtualIps {
     }
 
     /**
-     * Returns the services with virtual IPs that are announced in a network. Malformed or inconsistent announcements
-     * are skipped.
+     * Returns the announced services in a network that have virtual IPs. Malformed or inconsistent announcements are
+     * skipped.
      */
     static Stream<Announced> announced(AddressCluster cluster, Vni vni) {
         return cluster.services(vni).stream()

@@ -1,9 +1,9 @@
 /**
  * Decentralized address allocation (IPAM) for clusters without managers: the allocation ledger, its state file, and the
- * protocol by which nodes request addresses from each other.
+ * protocol that nodes use to request addresses from each other.
  *
- * <p>This package is internal: only {@code io.dunlin.node} is API. Its public types serve the other packages of the
- * node, and may change in any version.
+ * <p>This package is internal; the public API is {@code io.dunlin.node}. The types here are public only for use by the
+ * node's other packages, and may change in any release.
  */
 @NullMarked
 package io.dunlin.node.addresses;

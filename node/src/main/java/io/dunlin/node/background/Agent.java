@@ -35,7 +35,8 @@ public final class Agent<M> {
      * @param name the agent's name in the error log
      * @param thread a dedicated executor; see {@link #thread}
      * @param handler processes one message
-     * @param afterBatch runs after each task and after each batch of messages, so that a batch shares one disk write
+     * @param afterBatch runs after each task and after each batch of messages, so that a whole batch can be persisted
+     *     with one disk write
      */
     public Agent(
             String name,
@@ -78,11 +79,11 @@ public final class Agent<M> {
         try {
             thread.execute(() -> runGuarded(task));
         } catch (RejectedExecutionException e) {
-            // the agent has stopped, and no caller waits for the task
+            // the agent has stopped; the task can be discarded, because no caller waits for it
         }
     }
 
-    /** Runs a task now, and then repeatedly with the given delay. */
+    /** Runs a task immediately, and then periodically with a fixed delay between runs. */
     @SuppressWarnings("FutureReturnValueIgnored") // the task is cancelled when the executor stops
     public void repeat(Duration delay, Runnable task) {
         thread.scheduleWithFixedDelay(() -> runGuarded(task), 0, delay.toMillis(), TimeUnit.MILLISECONDS);
@@ -102,7 +103,7 @@ public final class Agent<M> {
         return thread.isShutdown();
     }
 
-    /** Stops the agent after the queued tasks have run, waiting for at most the given time. */
+    /** Shuts the agent down gracefully, waiting up to the given timeout for queued tasks to finish. */
     public void finish(Duration timeout) {
         thread.shutdown();
         try {

@@ -12,13 +12,13 @@ import java.util.function.LongSupplier;
 
 /**
  * Records a node's run-time failures. Each distinct failure is logged once and counted, and recurring or persistent
- * ones are {@linkplain #current() part of the health report}. Thread-safe. Recording never fails: if there is no memory
- * to describe a failure, it is counted under {@value #OVERFLOW_KEY}.
+ * ones are {@linkplain #current() included in the health report}. Thread-safe. Recording never throws: if the JVM runs
+ * out of memory while formatting a failure, the failure is counted under {@value #OVERFLOW_KEY}.
  */
 public final class ErrorLog {
     /**
-     * The maximum number of distinct failures to track. The limit is usually exceeded only when an error message
-     * contains a varying value.
+     * The maximum number of distinct failures to track. This limit is normally reached only if an error message
+     * includes a value that differs on each occurrence.
      */
     private static final int MAX_DISTINCT = 64;
 
@@ -87,7 +87,8 @@ public final class ErrorLog {
      * Raises an error condition that persists until it is {@linkplain #clear cleared}. The condition is logged only
      * when it is first raised.
      *
-     * @param subject the condition's identifier, which is shown as its subject; must come from a bounded set
+     * @param subject identifies the condition, and is shown as the problem's subject in the health report. The number
+     *     of distinct subjects must be bounded
      */
     public void raise(String subject, String cause) {
         boolean isNew;
@@ -107,8 +108,8 @@ public final class ErrorLog {
     }
 
     /**
-     * Returns the cause of each current problem, keyed by subject. The result includes all raised conditions, and the
-     * failures that have occurred more than once and most recently within the last minute.
+     * Returns the cause of each current problem, keyed by subject. All raised conditions are included. A failure is
+     * included if it has occurred more than once and its last occurrence was within the past minute.
      */
     public Map<String, String> current() {
         long now = nanoClock.getAsLong();

@@ -6,8 +6,8 @@ import io.dunlin.vxlan.io.FileOwner;
 import java.nio.file.Path;
 
 /**
- * Warns at startup if a file that the node trusts is owned by another user. The file is still used, because this
- * happens when the node previously ran as that user, and the next write changes the owner.
+ * Warns at startup if a file that the node trusts is owned by another user. The file is still used, because the node
+ * may simply have run as that user before. The next write changes the file's owner to the current user.
  */
 public final class FileWarning {
     private FileWarning() {}

@@ -6,8 +6,8 @@ import java.util.Set;
 /** Remembers which messages have been logged, so that each is logged only once. Not thread-safe. */
 public final class LogOnce {
     /**
-     * The maximum number of distinct messages to remember. Remote nodes can influence the message keys, so further
-     * messages are suppressed to bound memory use.
+     * The maximum number of distinct messages to remember. Beyond this limit, new messages are suppressed. This bounds
+     * memory use, because remote nodes can influence the message keys.
      */
     private static final int MAX_KEYS = 1024;
 

@@ -8,8 +8,8 @@ import jdk.jfr.Name;
 import jdk.jfr.StackTrace;
 
 /**
- * A Java Flight Recorder event for an infrequent occurrence in a node. There are no per-packet events.
- * {@link RareEvents} commits them.
+ * The base class of a node's Java Flight Recorder events. All of them are infrequent; there are no per-packet events.
+ * They are committed through {@link RareEvents}.
  */
 @Category("Dunlin")
 @StackTrace(false)
@@ -45,7 +45,7 @@ public abstract sealed class RareEvent extends Event {
     @Label("Key Rotation")
     public static final class KeyTurn extends RareEvent {
         @Label("Epoch")
-        @Description("The number of the new key")
+        @Description("The new key epoch")
         final long epoch;
 
         public KeyTurn(String node, long epoch) {

@@ -3,8 +3,8 @@ package io.dunlin.node.background;
 import jdk.jfr.FlightRecorder;
 
 /**
- * Commits {@link RareEvent}s, but only once the Flight Recorder has been initialized. Loading an event class earlier
- * would make the JVM build the recorder's metadata, which takes a tenth of a node's startup time.
+ * Commits {@link RareEvent}s, but only if the Flight Recorder has already been initialized. Otherwise, loading an event
+ * class would make the JVM build the recorder's metadata, which accounts for 10% of a node's startup time.
  */
 public final class RareEvents {
 

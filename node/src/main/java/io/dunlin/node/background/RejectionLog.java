@@ -25,14 +25,14 @@ public final class RejectionLog {
     }
 
     /**
-     * Counts a rejected announcement. The human-readable {@code detail} is logged only for the first rejection with
-     * this announcing node and reason.
+     * Counts a rejected gossip announcement. The human-readable {@code detail} is logged only once per announcing node
+     * and reason.
      */
     public void reject(ClusterStats.Refusal reason, String owner, String detail) {
         counts.merge(reason, 1L, Long::sum);
         if (warned.isNew(reason + " " + owner)) {
             LOG.warn(
-                    "node {}: rejected an announcement of node {}: {}; further ones of this kind are only counted",
+                    "node {}: rejected an announcement from node {}: {}; further rejections of this kind are counted but not logged",
                     self,
                     owner,
                     detail);

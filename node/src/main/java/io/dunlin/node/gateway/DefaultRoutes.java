@@ -18,10 +18,10 @@ public final class DefaultRoutes {
     private DefaultRoutes() {}
 
     /**
-     * Returns the default routes that must still be added for an endpoint, for each IP version that it has an address
-     * of.
+     * Returns the default routes that still need to be added for an endpoint. Only the IP versions of the endpoint's
+     * addresses are considered.
      *
-     * @param keepsExistingDefault whether an existing default route of the workload takes precedence
+     * @param keepsExistingDefault whether the workload's existing default route takes precedence
      * @param hasIpv4 whether the workload already has an IPv4 default route
      */
     public static List<Cidr> missing(

@@ -15,9 +15,9 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which destinations workloads may reach through a node's gateways. Workers query it for every packet, so
- * addresses are passed as two longs, as {@link IpAddress} stores them. Queries are thread-safe; networks are added and
- * removed under the node's lock.
+ * Decides which destinations workloads may reach through a node's egress gateways. Data-path workers query the policy
+ * for every packet, so an address is passed as its two 64-bit halves, as in {@link IpAddress}. Queries are thread-safe;
+ * networks are added and removed under the node's lock.
  */
 final class EgressPolicy {
     /** The address ranges that workloads can never reach through a gateway: loopback, unspecified and multicast. */
@@ -52,7 +52,7 @@ final class EgressPolicy {
         List<IpAddress> list() throws SocketException;
     }
 
-    /** Creates a policy that lists the host's addresses only once. */
+    /** Creates a policy that reads the host's IP addresses once and never refreshes them. */
     EgressPolicy(GatewayRules rules) {
         this(rules, () -> 0);
     }
@@ -122,8 +122,8 @@ final class EgressPolicy {
     }
 
     /**
-     * Returns whether the address may belong to this host. This method is called only for packets to a port that is
-     * blocked on the host, and it lists the network interfaces at most once per {@link #HOST_REFRESH}.
+     * Returns whether the address may belong to this host. Called only for packets to a port that is blocked on the
+     * host. The list of host addresses is cached for {@link #HOST_REFRESH}.
      */
     private boolean mayBeHost(long high, long low) {
         long now = nanoClock.getAsLong();

@@ -9,11 +9,13 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * An endpoint that may use the gateway, with its open connections and flows. Per-endpoint limits keep one endpoint from
- * starving the others.
+ * Tracks the open connections and flows of one endpoint that may use the egress gateway. Per-endpoint limits keep one
+ * endpoint from starving the others.
  */
 final class GatewayClient {
-    /** The maximum number of TCP connections per endpoint. Each uses a file descriptor of the node. */
+    /**
+     * The maximum number of TCP connections per endpoint. Each connection uses a file descriptor in the node's process.
+     */
     static final int MAX_CONNECTIONS = 4096;
 
     static final int MAX_FLOWS = 1024;
@@ -29,7 +31,7 @@ final class GatewayClient {
     private boolean isDetached;
 
     /**
-     * Reserves one of the endpoint's permitted TCP connections. Returns false if the connection limit is reached.
+     * Reserves one TCP connection from the endpoint's quota. Returns false if the connection limit is reached.
      * Thread-safe.
      */
     boolean tryAcquireConnection() {

@@ -18,20 +18,21 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The device through which workers hand egress packets to a {@link NetworkGateway}. It checks the source and
- * destination of each packet, and passes TCP segments to the gateway's user-space stack directly from the worker's
- * memory.
+ * The packet device through which data-path workers pass egress packets to a {@link NetworkGateway}. It validates each
+ * packet's source and destination. TCP segments go directly from the worker's buffer to the gateway's user-space TCP
+ * stack.
  */
 final class GatewayDevice implements PacketDevice {
-    /** The device of the gateway's TCP stack, which this device wraps. */
+    /** The wrapped packet device, which belongs to the gateway's TCP stack. */
     private final MemoryDevice tcp;
 
     private final NetworkGateway gateway;
     private final EgressPolicy policy;
 
     /**
-     * Caches the flow of the last datagram, because the next one usually belongs to the same flow. Races between
-     * workers are benign: a flow is immutable, and is compared before it is used.
+     * Caches the most recent UDP flow, because the next datagram usually belongs to the same flow. Races between
+     * workers are benign, because {@code Flow} is immutable and the cached value is checked against the datagram before
+     * use.
      */
     private @Nullable Flow lastFlow;
 

@@ -16,8 +16,8 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The egress gateway of one network: a transparent proxy for all hosts outside the overlay. It responds on behalf of a
- * host only after it has reached that host through {@link HostSockets}.
+ * The egress gateway of one network. It acts as a transparent proxy for all hosts outside the overlay. It responds to a
+ * workload on behalf of an external host only after reaching that host through {@link HostSockets}.
  * <pre>
  * workload ── device ── OutboundPath ── GatewayDevice ─┬─ SocketHost ── TcpRelay ──┬── the host's sockets ── outside
  *                                                      └─ UdpFlow, Pings ──────────┘
@@ -64,7 +64,10 @@ public final class NetworkGateway {
         });
     }
 
-    /** Returns the device that receives egress packets and produces their replies. Closing it stops the gateway. */
+    /**
+     * Returns the gateway's packet device, which accepts egress packets and returns the replies. Closing the device
+     * stops the gateway.
+     */
     public PacketDevice device() {
         return device;
     }

@@ -10,8 +10,8 @@ import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
 /**
- * The state that the gateways of a node's networks share: the egress rules and the ping threads. Guarded by the node's
- * lock.
+ * Holds the state shared by all of a node's egress gateways: the egress rules and the ping threads. Guarded by the
+ * node's lock.
  */
 public final class NodeGateway {
     private final EgressPolicy policy;

@@ -19,7 +19,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Forwards the echo requests of workloads to external hosts. Each request occupies a thread until its reply arrives,
+ * Forwards workloads' ICMP echo requests to external hosts. Each request occupies a thread until its reply arrives,
  * because the JDK has no selectable ICMP socket. Must be called on the {@link HostSockets} thread, so that the ping
  * threads inherit its network namespace.
  */

@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class TcpRelay implements HostSockets.Handler {
     /**
-     * The heap usage of a relay that is still connecting, including its channel and request, in bytes. Once the
-     * external host has accepted, the memory is charged to the TCP connection instead.
+     * The heap usage of a relay that is still connecting, in bytes, including its socket channel and connection
+     * request. Once the external host accepts the connection, the memory is accounted to the TCP connection instead.
      */
     static final int CONNECTING_MEMORY = 1500;
 
@@ -202,7 +202,7 @@ final class TcpRelay implements HostSockets.Handler {
         try {
             boolean hasMore = currentRelay.carry(workload, sockets.buffer());
             if (currentRelay.isOver()) {
-                channel.close(); // only the workload's final ACK is outstanding
+                channel.close(); // both directions are finished; only the workload's final ACK is still outstanding
                 finishIfClosed(workload);
             } else if (key != null) {
                 key.interestOps(currentRelay.operations());

@@ -21,14 +21,18 @@ import jdk.net.ExtendedSocketOptions;
  * filters out other senders and reports closed ports. Confined to the {@link HostSockets} thread.
  */
 final class UdpFlow implements HostSockets.Handler {
-    // The idle timeouts of Linux's NAT: nf_conntrack_udp_timeout, and nf_conntrack_udp_timeout_stream after a reply.
+    // These idle timeouts match Linux conntrack: nf_conntrack_udp_timeout for unreplied flows, and
+    // nf_conntrack_udp_timeout_stream once a reply has been seen.
     private static final long UNREPLIED_TIMEOUT = Duration.ofSeconds(30).toNanos();
     private static final long REPLIED_TIMEOUT = Duration.ofMinutes(2).toNanos();
 
     /** The maximum number of datagrams to forward before yielding to other sockets. */
     private static final int MAX_BURST = 64;
 
-    /** The second word of the UDP header quoted in an ICMP error: a length of 8 and no checksum. */
+    /**
+     * The second 32-bit word of the UDP header that is quoted in an ICMP error. It encodes a length of 8 and a zero
+     * checksum.
+     */
     private static final int LENGTH_IN_QUOTE = 8 << 16;
 
     /** The heap usage of a flow including its channel, in bytes. */
@@ -89,8 +93,8 @@ final class UdpFlow implements HostSockets.Handler {
         try {
             var opened = new UdpFlow(sockets, budget, client, flow, toWorkload, channel);
             if (channel.supportedOptions().contains(ExtendedSocketOptions.IP_DONTFRAGMENT)) {
-                // Let routers fragment the datagram if the path MTU is below the overlay's, because the workload would
-                // not see the ICMP error.
+                // Allow fragmentation in case the path MTU is below the overlay MTU. The workload would never see the
+                // ICMP error that it needs for path MTU discovery.
                 channel.setOption(ExtendedSocketOptions.IP_DONTFRAGMENT, false);
             }
             var _ = channel.connect(new InetSocketAddress(flow.target().toInetAddress(), flow.targetPort()));

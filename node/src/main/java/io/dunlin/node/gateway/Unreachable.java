@@ -14,8 +14,8 @@ enum Unreachable {
     PROHIBITED(13, 1);
 
     /**
-     * The number of bytes after the IP header of the original packet that an ICMP error must quote, in both IP
-     * versions. These bytes include the port numbers.
+     * The number of payload bytes that an ICMP error must quote from the original packet, in addition to the IP header.
+     * The value applies to both IP versions, and covers the port numbers.
      */
     static final int QUOTED = 8;
 
@@ -43,7 +43,10 @@ enum Unreachable {
                 target, client, isIpv4 ? IpProtocol.ICMP : IpProtocol.ICMPV6, ByteBuffer.wrap(message.toArray()));
     }
 
-    /** Builds the ICMP error for a UDP datagram or a TCP segment. A TCP sender validates the quoted sequence number. */
+    /**
+     * Builds the ICMP error for a UDP datagram or a TCP segment. For TCP, {@code sequence} must be the segment's
+     * sequence number, because the sender validates it.
+     */
     IpPacket error(Flow flow, int protocol, int sequence) {
         byte[] ports = ByteBuffer.allocate(QUOTED)
                 .putShort((short) flow.clientPort())

@@ -1,9 +1,9 @@
 /**
- * Egress from workloads to hosts outside the overlay. Their TCP and UDP flows are terminated in the node's user-space
- * stack, and proxied through the host's sockets.
+ * Egress from workloads to hosts outside the overlay. TCP and UDP flows are terminated in the node's user-space stack,
+ * and proxied through host sockets.
  *
- * <p>This package is internal: only {@code io.dunlin.node} is API. Its public types serve the other packages of the
- * node, and may change in any version.
+ * <p>This package is internal; the public API is {@code io.dunlin.node}. The types here are public only for use by the
+ * node's other packages, and may change in any release.
  */
 @NullMarked
 package io.dunlin.node.gateway;
