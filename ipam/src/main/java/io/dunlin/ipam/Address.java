@@ -17,7 +17,10 @@ import java.util.regex.Pattern;
 public record Address(long high, long low) implements Comparable<Address> {
     private static final long IPV4 = 0x0000_ffff_0000_0000L;
 
-    /** Matches all four octets without leading zeros, which some parsers read as octal (RFC 6943 section 3.1.1). */
+    /**
+     * Matches a dotted-decimal IPv4 address with all four octets. Leading zeros are rejected, because some parsers read
+     * such octets as octal (RFC 6943 section 3.1.1).
+     */
     private static final Pattern IPV4_TEXT = Pattern.compile("(0|[1-9][0-9]{0,2})(\\.(0|[1-9][0-9]{0,2})){3}");
     /** Matches the characters of an IPv6 literal without a scope ID. */
     private static final Pattern IPV6_TEXT = Pattern.compile("(?=.*:)[0-9a-fA-F:.]{2,45}");
@@ -74,7 +77,9 @@ public record Address(long high, long low) implements Comparable<Address> {
         return ByteBuffer.allocate(2 * Long.BYTES).putLong(high).putLong(low).array();
     }
 
-    /** Returns the MAC address of the endpoint with this address: 02:42 followed by the last four address bytes. */
+    /**
+     * Returns the MAC address derived from this IP address: 02:42 followed by the last four bytes of the IP address.
+     */
     public Mac mac() {
         return new Mac(Mac.LOCAL_PREFIX | low & 0xffff_ffffL);
     }

@@ -16,15 +16,15 @@ import org.jspecify.annotations.Nullable;
 public record AddressPlan(
         Subnet subnet, @Nullable Address gateway, @Nullable Subnet range) {
     /**
-     * The number of addresses at the top of an IPv6 subnet that RFC 2526 reserves for anycast. They are excluded from
-     * allocation only in a /64, where the loss is negligible.
+     * The number of reserved anycast addresses at the end of an IPv6 subnet (RFC 2526). They are excluded from
+     * allocation only in a /64, where losing them makes no practical difference.
      */
     private static final long ANYCAST = 128;
 
     /** The minimum IPv6 prefix length, which ensures that the host part of an address fits in an unsigned long. */
     static final int MIN_IPV6_PREFIX = 64;
 
-    /** Returns a plan with the default gateway, in which addresses are allocated from the whole subnet. */
+    /** Returns an address plan that uses the default gateway address and allocates from the whole subnet. */
     public static AddressPlan of(Subnet subnet) {
         return new AddressPlan(subnet, null, null);
     }

@@ -4,8 +4,8 @@ package io.dunlin.ipam;
  * An address range that is divided into subnets of equal size, for example 10.0.0.0/8 into /24 subnets.
  *
  * @param range the range to divide
- * @param subnetPrefix the prefix length of each subnet. It must be at least that of the range, and leave addresses for
- *     a gateway and one endpoint
+ * @param subnetPrefix the prefix length of each subnet. It must not be shorter than the range's prefix length, and each
+ *     subnet must have room for a gateway and one endpoint
  */
 public record AddressPool(Subnet range, int subnetPrefix) {
     /** The default pool: 10.0.0.0/8, divided into 65,536 subnets of 254 usable addresses. */
@@ -17,8 +17,8 @@ public record AddressPool(Subnet range, int subnetPrefix) {
     static final int MAX_BITS = 60;
 
     /**
-     * Returns the width of a subnet's index within this pool, in bits: the subnet prefix length minus the pool's prefix
-     * length.
+     * Returns the number of bits needed to index this pool's subnets, which is the subnet prefix length minus the
+     * pool's prefix length.
      */
     int bits() {
         return subnetPrefix - range.prefix();

@@ -12,8 +12,8 @@ final class CellBranch extends CellNode {
     private final int shift;
     private CellNode[] children = NO_NODES;
     /**
-     * The cached lengths of this node's leading, longest and trailing free ranges. Computed lazily, and reset to null
-     * when the node is modified.
+     * The cached lengths of three free ranges in this node: the one at its start, the longest one, and the one at its
+     * end. They are computed lazily, and the cache is reset to null when the node is modified.
      */
     private @Nullable FreeRuns cachedRuns;
 

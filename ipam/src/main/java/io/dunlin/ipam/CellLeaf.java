@@ -2,16 +2,18 @@ package io.dunlin.ipam;
 
 /**
  * A leaf of the {@link CellTree} allocation bitmap. It covers 64 subranges of 64 numbers each, and stores a 64-bit
- * bitmap word for each subrange that is partially allocated. Up to {@value #MAX_PACKED} words are stored in a packed
- * array. Beyond that, the array is indexed directly by subrange, because shifting packed words took a third of the time
- * in a nearly full pool (IpamBenchmark).
+ * bitmap word for each subrange that is partially allocated.
+ *
+ * <p>Up to {@value #MAX_PACKED} words are stored in a packed array, without gaps. With more words, the leaf switches to
+ * an array that is indexed directly by subrange. This avoids moving words within the packed array, which took a third
+ * of the run time in a nearly full pool (IpamBenchmark).
  */
 final class CellLeaf extends CellNode {
     private static final int MAX_PACKED = 16;
     /**
-     * The number of bitmap words below which the directly indexed array is converted back to a packed array. It is
-     * lower than {@link #MAX_PACKED} (hysteresis), so that repeatedly allocating and releasing one number does not
-     * cause repeated conversions.
+     * The threshold for converting the directly indexed array back to a packed array, in bitmap words. It is lower than
+     * {@link #MAX_PACKED} to provide hysteresis. Otherwise, repeatedly allocating and releasing one number could
+     * trigger a conversion each time.
      */
     private static final int MIN_EXPANDED = 8;
 

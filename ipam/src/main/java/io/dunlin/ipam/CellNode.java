@@ -16,7 +16,10 @@ abstract sealed class CellNode permits CellBranch, CellLeaf {
      */
     long mixed;
 
-    /** Returns the right shift that converts a number to the index of the subrange that contains it. */
+    /**
+     * Returns this radix tree node's shift. Shifting a number right by this many bits gives the index of the subrange
+     * that contains the number.
+     */
     abstract int shift();
 
     // The following methods operate on one partially allocated subrange; numbers are relative to the start of that
@@ -210,8 +213,8 @@ abstract sealed class CellNode permits CellBranch, CellLeaf {
     }
 
     /**
-     * Feeds the free and allocated ranges between {@code first} and {@code last} to the accumulator {@code runs}, in
-     * ascending order.
+     * Reports each free or allocated range between {@code first} and {@code last} to {@code runs}, in ascending order.
+     * The {@code runs} accumulator uses them to find the longest free range.
      */
     void runs(long first, long last, FreeRuns runs) {
         int from = part(first);

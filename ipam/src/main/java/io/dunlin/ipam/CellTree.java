@@ -4,10 +4,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A sparse bitmap that records which of up to 2<sup>64</sup> numbers (cells) are allocated. It is a radix tree with a
- * fan-out of 64. A subrange that is entirely free or entirely allocated costs two bits, so a full pool needs no more
- * memory than an empty one, and a pool of 2<sup>56</sup> numbers needs memory only for the allocated ones. Finding the
- * next free or allocated number, and allocating or freeing a range of any length, cost a few word operations per tree
- * level (4 levels for 2<sup>24</sup> numbers).
+ * fan-out of 64. A subrange that is entirely free or entirely allocated takes only two bits. A full pool therefore
+ * needs no more memory than an empty one, and a pool of 2<sup>56</sup> numbers needs memory only for the allocated
+ * ones.
+ *
+ * <p>Finding the next free or allocated number takes a few word operations per tree level, and so does allocating or
+ * freeing a range of any length. A tree for 2<sup>24</sup> numbers has 4 levels.
  *
  * <p>docs/adr/0019 describes the rejected alternatives: a flat bitmap with summaries (too large for IPv6), sorted
  * ranges in a balanced tree (40 bytes and a traversal per isolated address), and a hash map (50 bytes per address).
@@ -41,14 +43,15 @@ final class CellTree {
         this.root = root;
     }
 
-    /** Returns the highest number that fits in the root node's range. */
+    /** Returns the highest number that this radix tree can hold, given its height. */
     private long limit() {
         int bits = rootShift + CellNode.PART_BITS;
         return bits < MAX_BITS ? (1L << bits) - 1 : MAX_CELL;
     }
 
     /**
-     * Returns the smallest shift for the root node at which its 64 subranges cover all numbers of the given bit width.
+     * Returns the shift for the radix tree's root node. A node with shift s has 64 subranges of 2<sup>s</sup> numbers
+     * each. The result is the smallest valid shift that lets the root cover every number of the given bit width.
      */
     static int rootShift(int bits) {
         if (bits < 1 || bits > MAX_BITS) {
@@ -77,8 +80,8 @@ final class CellTree {
     }
 
     /**
-     * Returns the first free number from {@code first} to {@code last} that is within the bitmap's capacity, or
-     * {@link #NONE} if there is none.
+     * Returns the first free number between {@code first} and {@code last}, inclusive, or {@link #NONE} if there is
+     * none. Numbers beyond the bitmap's capacity are never returned.
      */
     long nextFree(long first, long last) {
         if (!isWithin(first)) {

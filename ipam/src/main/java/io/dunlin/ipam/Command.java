@@ -1,8 +1,9 @@
 package io.dunlin.ipam;
 
 /**
- * An operation for {@link IpamState#apply}. Every command carries a timestamp in milliseconds, and all timestamps must
- * come from the same clock. A timestamp earlier than the latest one that a pool has seen is treated as equal to it.
+ * An allocation or release command for {@link IpamState#apply}. Every command carries a timestamp in milliseconds, and
+ * all timestamps must come from the same clock. If timestamps go backwards, a pool uses the latest timestamp it has
+ * seen instead.
  *
  * @param <T> the type of the value that is allocated or released
  */
@@ -11,7 +12,7 @@ public sealed interface Command<T> {
 
     long nowMillis();
 
-    /** Allocates the next free subnet from the pools of an address family. */
+    /** Allocates the next free subnet from the IPv4 or IPv6 address pools. */
     record RequestSubnet(Requester requester, Family family, long nowMillis) implements Command<Subnet> {}
 
     /** Allocates one IPv4 and one IPv6 subnet atomically. */
@@ -26,10 +27,10 @@ public sealed interface Command<T> {
     /** Releases a subnet that has no allocated addresses. */
     record ReleaseSubnet(Requester requester, Subnet subnet, long nowMillis) implements Command<Subnet> {}
 
-    /** Allocates the next free address of an allocated subnet. */
+    /** Allocates the next free address in an allocated subnet. */
     record RequestAddress(Requester requester, Subnet subnet, long nowMillis) implements Command<Address> {}
 
-    /** Allocates a specific address of an allocated subnet. */
+    /** Allocates a specific address in an allocated subnet. */
     record ClaimAddress(Requester requester, Subnet subnet, Address address, long nowMillis)
             implements Command<Address> {}
 

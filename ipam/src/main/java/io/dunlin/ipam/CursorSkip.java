@@ -3,11 +3,13 @@ package io.dunlin.ipam;
 import java.util.List;
 
 /**
- * Advances a pool's next-fit allocation cursor past a percentage of its free numbers. The skipped numbers stay free,
- * but are allocated last.
+ * Advances a pool's next-fit allocation cursor, skipping a given percentage of the pool's free values. The skipped
+ * values stay free, but are allocated last.
  */
 final class CursorSkip {
-    /** The cap on counts of free numbers, which prevents signed overflow even for an IPv6 /64. */
+    /**
+     * The upper bound applied when counting a pool's free values. It prevents signed overflow, even for an IPv6 /64.
+     */
     private static final long MAX_COUNT = 1L << 32;
 
     private static final int PERCENT = 100;

@@ -6,8 +6,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A map whose keys are non-overlapping subnets of any size. Two subnets overlap only if one contains the other, so an
- * overlap test needs to check only the last key that starts at or before the end of the subnet.
+ * A map keyed by non-overlapping subnets of any size. Two subnets overlap only if one contains the other. An overlap
+ * query therefore needs to check only one key: the last one that starts at or before the end of the queried subnet.
  */
 final class DisjointSubnets<V> {
     private final TreeMap<Subnet, V> values = new TreeMap<>();

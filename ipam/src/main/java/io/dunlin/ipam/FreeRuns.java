@@ -1,8 +1,8 @@
 package io.dunlin.ipam;
 
 /**
- * An accumulator that computes the longest contiguous free range of a bitmap, whose free and allocated ranges are fed
- * to it in ascending order. Lengths are unsigned.
+ * Computes the longest contiguous free range in an allocation bitmap. The caller reports the bitmap's free and
+ * allocated ranges in ascending order. Lengths are unsigned.
  */
 final class FreeRuns {
     private static final long UNKNOWN = -1;
@@ -27,7 +27,8 @@ final class FreeRuns {
     }
 
     /**
-     * Appends a partially allocated block, described by the lengths of its leading, longest and trailing free ranges.
+     * Adds a partially allocated block of the bitmap. The arguments are the lengths of three free ranges: the one at
+     * the start of the block, the longest one, and the one at the end.
      */
     void mixed(long first, long longestRun, long last) {
         trailing += first;

@@ -11,10 +11,11 @@ import java.util.function.LongFunction;
 import java.util.function.Supplier;
 
 /**
- * A thread-safe allocator of subnets, addresses, VNIs and ports: an {@link IpamState} with a lock and a clock.
+ * A thread-safe allocator of subnets, addresses, VNIs and ports. It wraps an {@link IpamState} with a lock and a clock.
  *
- * <p>A lock is used because a request takes less time than a handoff to another thread. The listener is called outside
- * the lock, on the thread whose request crossed the usage threshold, and may call back into this object.
+ * <p>A lock is used because handling a request is faster than handing it off to another thread. The usage listener is
+ * called outside the lock, on the thread whose request crossed the usage threshold. The listener may call back into
+ * this allocator.
  */
 public final class Ipam {
     private record Warning(int percent, Usage usage) {}
@@ -35,7 +36,7 @@ public final class Ipam {
         this.warnings = warnings;
     }
 
-    /** Creates an allocator in which everything is free. Rejects the same configurations as {@link IpamState#of}. */
+    /** Creates an allocator with no allocations. Rejects the same configurations as {@link IpamState#of}. */
     public static Result<Ipam> open(IpamConfig config, InstantSource clock, UsageListener listener) {
         var warnings = new ArrayList<Warning>();
         return switch (IpamState.of(config, (percent, usage) -> warnings.add(new Warning(percent, usage)))) {
@@ -56,7 +57,7 @@ public final class Ipam {
         return new Ipam(state, clock, listener, warnings);
     }
 
-    /** Allocates the next free subnet from the pools of an address family. */
+    /** Allocates the next free subnet from the IPv4 or IPv6 address pools. */
     public Result<Subnet> requestSubnet(Requester requester, Family family) {
         return apply(now -> new Command.RequestSubnet(requester, family, now));
     }
@@ -79,12 +80,12 @@ public final class Ipam {
         return apply(now -> new Command.ReleaseSubnet(requester, subnet, now));
     }
 
-    /** Allocates the next free address of an allocated subnet. */
+    /** Allocates the next free address in an allocated subnet. */
     public Result<Address> requestAddress(Requester requester, Subnet subnet) {
         return apply(now -> new Command.RequestAddress(requester, subnet, now));
     }
 
-    /** Allocates a specific address of an allocated subnet. */
+    /** Allocates a specific address in an allocated subnet. */
     public Result<Address> claimAddress(Requester requester, Subnet subnet, Address address) {
         return apply(now -> new Command.ClaimAddress(requester, subnet, address, now));
     }

@@ -16,9 +16,9 @@ import java.util.Optional;
  * @param exclusions networks that are in use elsewhere, such as host routes and underlay networks. Subnets that overlap
  *     an excluded network are never allocated
  * @param policy how the next free subnet, address, VNI or port is chosen
- * @param quarantine how long a released value cannot be allocated to another requester, so that the new user of an
- *     address does not receive traffic from old flows. The duration is truncated to milliseconds, and zero disables the
- *     quarantine. A duration above the longest idle connection timeout is safe, but keeps more addresses unavailable
+ * @param quarantine the delay before a released value can be allocated to another requester. It keeps the new owner of
+ *     an address from receiving traffic for old flows. The delay is truncated to milliseconds, and zero disables it. A
+ *     delay longer than the longest idle connection timeout is safe, but keeps more addresses unavailable
  */
 public record IpamConfig(List<AddressPool> pools, List<Subnet> exclusions, Policy policy, Duration quarantine) {
     /** The maximum number of address pools. The number is limited because every request scans the pools. */
@@ -81,15 +81,16 @@ public record IpamConfig(List<AddressPool> pools, List<Subnet> exclusions, Polic
     }
 
     /**
-     * Returns the reason why this configuration is invalid, or empty if it is valid. A pool that is entirely covered by
-     * a combination of excluded networks is not detected here, but when the allocator is created.
+     * Returns the reason why this configuration is invalid, or empty if it is valid. This method does not detect a pool
+     * that is fully covered by several excluded networks together. That error is reported when the allocator is
+     * created.
      */
     public Optional<Refusal> refusal() {
         if (pools.isEmpty() || pools.size() > MAX_POOLS) {
-            return invalid(pools.size() + " address pools: expected 1 to " + MAX_POOLS);
+            return invalid("invalid address pool count " + pools.size() + ": expected 1 to " + MAX_POOLS);
         }
         if (exclusions.size() > MAX_EXCLUSIONS) {
-            return invalid(exclusions.size() + " excluded networks: expected 0 to " + MAX_EXCLUSIONS);
+            return invalid("invalid excluded network count " + exclusions.size() + ": expected 0 to " + MAX_EXCLUSIONS);
         }
         if (quarantine.isNegative() || quarantine.compareTo(MAX_QUARANTINE) > 0) {
             return invalid("invalid quarantine of " + quarantine + ": expected 0 to " + MAX_QUARANTINE);

@@ -27,15 +27,19 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A deterministic state machine that records to which requester each subnet, address, VNI and port is allocated. The
- * result of {@link #apply} depends only on the preceding commands, so replicas that apply the same log agree and have
- * identical {@linkplain #toBytes serialized forms}. Not thread-safe; use {@link Ipam} for concurrent access.
+ * A deterministic state machine that tracks the owner of each allocated subnet, address, VNI and port. The result of
+ * {@link #apply} depends only on the preceding commands. Replicas that apply the same log therefore reach the same
+ * state, with identical {@linkplain #toBytes serialized forms}. Not thread-safe; use {@link Ipam} for concurrent
+ * access.
  */
 public final class IpamState {
     private final IpamConfig config;
     private final UsageListener listener;
     private final Map<Family, SubnetPools> subnets = new EnumMap<>(Family.class);
-    /** The address pools of allocated subnets, created when an address is first requested. */
+    /**
+     * The host address pool for each allocated subnet. A pool is created lazily, on the first address request for its
+     * subnet.
+     */
     private final TreeMap<Subnet, SubnetAddresses> addresses = new TreeMap<>();
 
     /**
@@ -347,9 +351,9 @@ public final class IpamState {
     }
 
     /**
-     * Returns the latest command timestamp in milliseconds, or {@link Long#MIN_VALUE} if there has been no command. If
-     * the clock resumes from this value after a restore, released values stay in quarantine for the rest of their
-     * period, and the requesters that released them can still reclaim them.
+     * Returns the latest command timestamp in milliseconds, or {@link Long#MIN_VALUE} if no command has been applied.
+     * After a restore, the caller can resume its clock from this value. Released values then stay quarantined for the
+     * rest of their quarantine period, and their previous owners can still reclaim them.
      */
     public long latestMillis() {
         var pools = new ArrayList<ValuePool<?>>(numbers.values());

@@ -15,7 +15,7 @@ import java.util.List;
  * {@link CellTree#MAX_CELL}.
  */
 final class NumberPool {
-    /** The result of an allocation or release request, and the number that the result refers to. */
+    /** The outcome of an allocation or release request: a status code and the affected number. */
     record Outcome(Kind kind, long number) {}
 
     enum Kind {
@@ -63,8 +63,9 @@ final class NumberPool {
     }
 
     /**
-     * Allocates the next free number. If a named requester already has an allocation, that number is returned instead.
-     * If the number that it last released is still quarantined, that number is allocated to it again.
+     * Allocates the next free number. For a named requester, there are two exceptions. If the requester already has an
+     * allocation, that number is returned. If its most recently released number is still quarantined, that number is
+     * allocated to it again.
      */
     Outcome request(Requester requester, long nowMillis) {
         expireQuarantine(nowMillis);
@@ -236,8 +237,8 @@ final class NumberPool {
     }
 
     /**
-     * Allocates a range of free numbers without recording a requester name. The caller must release the range with
-     * {@link #freeRange}.
+     * Allocates a range of free numbers anonymously, that is, without recording an owner. The caller must release the
+     * range with {@link #freeRange}.
      */
     void takeRange(long first, long last) {
         taken.take(first, last);
@@ -276,7 +277,7 @@ final class NumberPool {
         return segments;
     }
 
-    /** Returns how many numbers of a segment are in quarantine. */
+    /** Returns how many numbers in the given allocation range are quarantined (released, but not yet reusable). */
     long inQuarantine(Segment segment) {
         return quarantine.count(segment.first(), segment.last());
     }
@@ -324,7 +325,7 @@ final class NumberPool {
      */
     void restore(CellTree read, long[] cursors, long first, long last) {
         boolean isWithin = read.nextTaken(last + 1) == CellTree.NONE && (first == 0 || read.count(0, first - 1) == 0);
-        check(isWithin, "numbers outside the pool are taken");
+        check(isWithin, "the allocation bitmap marks numbers outside the pool's range as in use");
         reserved.forEachAllocatedRange(
                 (begin, end) -> check(read.nextFree(begin, end) == CellTree.NONE, "a reserved number is free"));
         taken = read;

@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Delays the reuse of released numbers (addresses, subnets, VNIs or ports) until a quarantine period has expired. The
- * period is the same for all numbers, so they form a FIFO queue. A named requester may reclaim the number that it
- * released, because any lingering traffic to that number is its own.
+ * period is the same for all numbers, so they are kept in a FIFO queue. A named requester may reclaim its own released
+ * number early, because any lingering traffic to that number was meant for that requester.
  */
 final class Quarantine {
     /**
@@ -33,8 +33,8 @@ final class Quarantine {
 
     private final long millis;
     /**
-     * The quarantined ranges in expiry order. Reclaimed entries are always removed from the tail, so a new entry can
-     * safely be merged into the last one.
+     * The quarantined ranges in expiry order. The tail of the queue is never a reclaimed entry, because those are
+     * removed eagerly. A new entry can therefore safely be merged into the tail entry.
      */
     // small initial capacity, because most pools have an empty quarantine
     private final ArrayDeque<Entry> entries = new ArrayDeque<>(1);
@@ -75,8 +75,8 @@ final class Quarantine {
     }
 
     /**
-     * Returns the number that the requester released most recently if it is still quarantined, or {@link CellTree#NONE}
-     * otherwise.
+     * Returns the requester's most recently released number, or {@link CellTree#NONE} if that number is not in
+     * quarantine.
      */
     long of(Requester requester) {
         Entry entry = byRequester.get(requester);
@@ -171,8 +171,8 @@ final class Quarantine {
         if (!entry.requester.isAnonymous()) {
             byRequester.put(entry.requester, entry);
         }
-        // do not merge adjacent anonymous entries: they can be separate in the saved state, because an entry becomes
-        // anonymous when its requester releases another number
+        // Do not merge adjacent anonymous entries. The saved state can contain them separately, because a named entry
+        // becomes anonymous when its requester releases another number.
         entries.add(entry);
     }
 }

@@ -21,9 +21,9 @@ public sealed interface Refusal {
     }
 
     /**
-     * Two ranges that must be disjoint overlap.
+     * The requested address range overlaps an existing one.
      *
-     * @param with the existing range: an allocated subnet, a pool, or a network of the host
+     * @param with the existing range: an allocated subnet, an address pool, or a host network
      */
     record Overlaps(Subnet wanted, Subnet with, String what) implements Refusal {
         @Override
@@ -57,8 +57,8 @@ public sealed interface Refusal {
     }
 
     /**
-     * The requester asked for a specific value while a different value is allocated to it. The current value must be
-     * released first.
+     * The requester asked for a specific value, but already holds a different one. It must release its current value
+     * first.
      */
     record HoldsAnother(Requester requester, String holds, String wanted) implements Refusal {
         @Override

@@ -4,9 +4,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * The identity on whose behalf a value is allocated. Requests are idempotent: repeating a request with the same name
- * returns the same value. A requester that has released its value also gets the same value back, as long as the value
- * is still in quarantine.
+ * Identifies the owner of an allocation. Requests are idempotent: repeating a request with the same name returns the
+ * same value. A requester that has released its value also gets the same value back, as long as the value is still in
+ * quarantine.
  *
  * <p>Requesters are ordered by name. This keeps hash map lookups fast even if an attacker chooses names with colliding
  * hash codes.

@@ -30,24 +30,24 @@ final class RequesterIndex {
     private static final int NAME_OFFSET = LENGTH_OFFSET + 1;
 
     /**
-     * The maximum chain length. At a load factor of 0.5, the probability that any of sixteen million buckets reaches it
-     * by chance is 1 in 10<sup>12</sup>.
+     * The maximum length of a hash chain. With sixteen million buckets and a load factor of 0.5, the probability that
+     * any chain reaches this length by chance is 1 in 10<sup>12</sup>.
      */
     static final int MAX_CHAIN_LENGTH = 16;
 
     /** The initial number of buckets, which is small because most pools have few named requesters or none. */
     private static final int MIN_BUCKETS = 2;
     /**
-     * The shared bucket array of empty indexes. It is never written; an index allocates its own array for the first
-     * entry.
+     * A read-only bucket array shared by all empty indexes. An index allocates its own array when its first entry is
+     * added.
      */
     private static final int[] NO_BUCKETS = new int[1];
     /** The maximum size of the entry array in bytes, including the gaps left by removed entries. */
     private static final int MAX_ENTRY_BYTES = Integer.MAX_VALUE - 64;
 
     /**
-     * The size of the entry array, in bytes, above which the space of removed entries is reused through free lists. For
-     * smaller arrays, compaction is cheaper.
+     * The size threshold for using free lists, in bytes. An entry array larger than this reuses the space of removed
+     * entries through free lists. For smaller arrays, compaction is cheaper.
      */
     private static final int FREE_LIST_THRESHOLD = 1 << 16;
 
@@ -74,7 +74,7 @@ final class RequesterIndex {
 
     private int size;
     /**
-     * The numbers that are allocated to named requesters, and that an anonymous requester therefore must not release.
+     * The set of numbers that are allocated to named requesters. An anonymous requester must not release these numbers.
      */
     private final CellTree cells;
 
@@ -315,8 +315,8 @@ final class RequesterIndex {
             }
         }
         Arrays.sort(byCell);
-        // for each number in sorted order: the offset of its entry or, if negative, the bitwise complement of its index
-        // in the list of overflow names
+        // The location of each number's entry, in sorted order. A non-negative value is an offset in the entry array. A
+        // negative value is the bitwise complement of an index into the list of overflow names.
         var where = new int[size];
         for (int i = 0; i < names.size(); i++) {
             long cell = Objects.requireNonNull(overflow.get(names.get(i)));

@@ -6,18 +6,21 @@ package io.dunlin.ipam;
  */
 final class Segment {
     private static final int[] WARNINGS = {80, 95};
-    /** The percentage points by which usage must fall below a threshold before its warning can be raised again. */
+    /**
+     * The hysteresis for utilization warnings, in percentage points. Utilization must fall this far below a threshold
+     * before the warning can be raised again.
+     */
     private static final int HYSTERESIS_PERCENT = 5;
 
     private final long first;
     private final long last;
-    /** The count of numbers that can be allocated, which excludes reserved ones. */
+    /** The capacity of this range: how many of its values can be allocated, excluding reserved values. */
     private long size;
-    /** The count of numbers that are allocated or in quarantine. */
+    /** How many values in this range are allocated or quarantined. */
     private long used;
     /**
-     * The number at which the next search starts under {@link Policy#NEXT_FIT}. Once the search has passed this
-     * segment, the cursor stays one past the last number until the pool wraps around.
+     * The search cursor for {@link Policy#NEXT_FIT}: the position where the next search starts. After the search has
+     * passed this segment, the cursor stays just past the segment's end until the search wraps around.
      */
     private long cursor;
     /** The utilization threshold for which a warning was last raised, in percent. Not part of the replicated state. */

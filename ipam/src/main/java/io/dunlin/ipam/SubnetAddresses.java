@@ -9,10 +9,10 @@ final class SubnetAddresses implements ValuePool.Mapping<Address> {
     private final ValuePool<Address> addresses;
 
     /**
-     * Creates an empty pool.
+     * Creates an address pool with no allocations.
      *
      * @param plan a valid address plan
-     * @param gateway the gateway reservation, as returned by {@link #gateway}
+     * @param gateway the bitmap that reserves the gateway address, as returned by {@link #gateway}
      */
     SubnetAddresses(AddressPlan plan, CellTree gateway, Policy policy, long quarantineMillis) {
         this.plan = plan;

@@ -31,7 +31,10 @@ final class SubnetPools implements ValuePool.Mapping<Subnet> {
         }
     }
 
-    /** The index range of the pool subnets that overlap a given subnet. */
+    /**
+     * An inclusive range of subnet indexes. It identifies the subnets in an address pool that overlap some other
+     * subnet.
+     */
     private record Overlap(long first, long last) {}
 
     private final Family family;
@@ -93,7 +96,7 @@ final class SubnetPools implements ValuePool.Mapping<Subnet> {
                 return numbered;
             }
         }
-        throw new IllegalArgumentException("no " + family + " subnet has number " + number);
+        throw new IllegalArgumentException("no " + family + " pool subnet has index " + number);
     }
 
     @Override
@@ -191,8 +194,9 @@ final class SubnetPools implements ValuePool.Mapping<Subnet> {
     }
 
     /**
-     * Returns whether the pool subnet with the given index is larger than {@code wanted} and is already unavailable
-     * because it contains an excluded network or another explicitly requested subnet.
+     * Returns whether {@code wanted} would share a larger pool subnet with another network. This is the case if the
+     * pool subnet at index {@code number} is larger than {@code wanted}, and already contains an excluded network or
+     * another explicitly requested subnet.
      */
     private boolean isShared(long number, Subnet wanted) {
         Subnet whole = valueOf(number);
@@ -228,7 +232,10 @@ final class SubnetPools implements ValuePool.Mapping<Subnet> {
         }
     }
 
-    /** Returns, for each pool that overlaps {@code subnet}, the index range of the overlapping pool subnets. */
+    /**
+     * Finds the pool subnets that overlap {@code subnet}. Returns one range of subnet indexes for each affected address
+     * pool.
+     */
     private List<Overlap> overlaps(Subnet subnet) {
         var overlaps = new ArrayList<Overlap>();
         for (NumberedPool numbered : numberedPools) {
@@ -286,8 +293,8 @@ final class SubnetPools implements ValuePool.Mapping<Subnet> {
     }
 
     /**
-     * Restores, during deserialization, an explicitly requested subnet that lies outside the pools or has a different
-     * prefix length. The pools must have been restored first.
+     * Restores an explicitly requested subnet during deserialization. This method is for subnets that lie outside the
+     * address pools or differ from the pool's subnet size. The pools must have been restored first.
      *
      * @throws IllegalArgumentException if the subnet could not have been allocated
      */
@@ -297,14 +304,14 @@ final class SubnetPools implements ValuePool.Mapping<Subnet> {
                 && numberedPools.stream().noneMatch(numbered -> isPoolSubnet(numbered, subnet))
                 && excluded.overlapping(subnet) == null
                 && others.overlapping(subnet) == null;
-        StateFormat.check(isOther, subnet + " cannot have been allocated");
+        StateFormat.check(isOther, subnet + " is not a valid explicitly allocated subnet");
         StateFormat.check(
                 requester.isAnonymous() || heldBy(requester).isEmpty(), requester + " holds more than one subnet");
         NumberPool numbers = subnets.numbers();
         for (Overlap range : overlaps(subnet)) {
             StateFormat.check(
                     numbers.isAllocatedAnonymously(range.first(), range.last()) || isShared(range.first(), subnet),
-                    "pool subnets are free although " + subnet + " overlaps them");
+                    "pool subnets are marked as free, but the allocated subnet " + subnet + " overlaps them");
         }
         others.put(subnet, requester);
         if (!requester.isAnonymous()) {

@@ -7,8 +7,8 @@ public interface UsageListener {
     UsageListener NONE = (_, _) -> {};
 
     /**
-     * Called when the share of a pool that is allocated or in quarantine reaches a threshold. It is not called again
-     * for that threshold until usage has fallen five percentage points below it.
+     * Called when a pool's utilization reaches a threshold. Utilization includes both allocated and quarantined values.
+     * The warning is not repeated until utilization has fallen five percentage points below the threshold.
      *
      * @param percent the threshold, 80 or 95
      */

@@ -5,7 +5,7 @@ import io.dunlin.ipam.Result.Refused;
 import java.util.List;
 
 /**
- * A {@link NumberPool} whose numbers represent values: addresses, subnets or plain integers.
+ * A typed wrapper around a {@link NumberPool}, which maps the pool's numbers to addresses, subnets or plain integers.
  *
  * @param <T> the type of the values
  */
@@ -55,7 +55,7 @@ final class ValuePool<T> {
             case EXHAUSTED -> new Refused<>(exhausted());
             case INDEX_FULL ->
                 Refusal.Invalid.because(
-                        mapping.name() + " cannot store the name of another requester: its index is full");
+                        mapping.name() + " cannot record another named allocation: the requester index is full");
             case TAKEN -> new Refused<>(new Refusal.Taken(format(number)));
             case RESERVED -> new Refused<>(new Refusal.Reserved(format(number), mapping.name()));
             case IN_QUARANTINE -> new Refused<>(new Refusal.InQuarantine(format(number), numbers.quarantineMillis()));

@@ -75,12 +75,12 @@ class IpamConfigTest {
 
     @Test
     void countsAndTimesHaveTheirLimits() {
-        assertThat(refusal(IpamConfig.of())).isEqualTo("0 address pools: expected 1 to 256");
+        assertThat(refusal(IpamConfig.of())).isEqualTo("invalid address pool count 0: expected 1 to 256");
         var pools = new AddressPool[IpamConfig.MAX_POOLS + 1];
         for (int i = 0; i < pools.length; i++) {
             pools[i] = new AddressPool(Subnet.of(Address.ofIpv4(0x0a00_0000 | i << 8), 24), 24);
         }
-        assertThat(refusal(IpamConfig.of(pools))).isEqualTo("257 address pools: expected 1 to 256");
+        assertThat(refusal(IpamConfig.of(pools))).isEqualTo("invalid address pool count 257: expected 1 to 256");
         assertThat(refusal(IpamConfig.defaults().quarantine(Duration.ofMillis(-1))))
                 .isEqualTo("invalid quarantine of PT-0.001S: expected 0 to PT720H");
         assertThat(refusal(IpamConfig.defaults().quarantine(Duration.ofDays(31))))
@@ -93,7 +93,7 @@ class IpamConfigTest {
         var exclusions = new Subnet[IpamConfig.MAX_EXCLUSIONS + 1];
         Arrays.fill(exclusions, Subnet.parse("192.168.0.0/24"));
         assertThat(refusal(IpamConfig.defaults().exclude(exclusions)))
-                .isEqualTo("65537 excluded networks: expected 0 to 65536");
+                .isEqualTo("invalid excluded network count 65537: expected 0 to 65536");
     }
 
     @Test

@@ -105,9 +105,9 @@ class SubnetPoolsTest {
         assertCannotBe(pools, "10.0.4.0/24", B);
         assertThatThrownBy(() -> pools.restore(OTHER, A)).hasMessage("a holds more than one subnet");
         assertThatThrownBy(() -> pools.restore(Subnet.parse("10.0.4.0/22"), B))
-                .hasMessage("pool subnets are free although 10.0.4.0/22 overlaps them");
+                .hasMessage("pool subnets are marked as free, but the allocated subnet 10.0.4.0/22 overlaps them");
         assertThatThrownBy(() -> pools.restore(Subnet.parse("10.0.0.0/25"), B))
-                .hasMessage("pool subnets are free although 10.0.0.0/25 overlaps them");
+                .hasMessage("pool subnets are marked as free, but the allocated subnet 10.0.0.0/25 overlaps them");
         pools.restore(OTHER, B);
         assertCannotBe(pools, "10.0.4.0/25", Requester.ANONYMOUS);
         assertThatThrownBy(() -> pools.restore(Subnet.parse("10.9.0.0/16"), B))
@@ -119,6 +119,6 @@ class SubnetPoolsTest {
 
     private static void assertCannotBe(SubnetPools pools, String subnet, Requester requester) {
         assertThatThrownBy(() -> pools.restore(Subnet.parse(subnet), requester))
-                .hasMessage(subnet + " cannot have been allocated");
+                .hasMessage(subnet + " is not a valid explicitly allocated subnet");
     }
 }

@@ -5,9 +5,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Formats security associations, <em>including their keys</em>, for Wireshark's ESP SA table (a profile's
- * {@code esp_sa} file, or {@code -o 'uat:esp_sa:…'}), so that a capture can be decrypted. Show the output only at a
- * user's explicit request.
+ * Formats security associations, <em>including their keys</em>, so that Wireshark can decrypt a packet capture. The
+ * output is in the format of Wireshark's ESP SA table (a profile's {@code esp_sa} file, or {@code -o 'uat:esp_sa:…'}).
+ * Show it only at a user's explicit request.
  *
  * <p>Wireshark 4.0 does not support extended sequence numbers. It decrypts the packets, but reports every ICV as
  * invalid if ICV checking is enabled.
@@ -17,7 +17,10 @@ public final class EspTable {
 
     private EspTable() {}
 
-    /** Returns one line, without a line terminator, for each of a node's associations. */
+    /**
+     * Returns one Wireshark ESP SA table row for each of a node's security associations. The rows have no line
+     * terminators.
+     */
     public static List<String> lines(IpAddress node, SecurityAssociations associations) {
         var lines = new ArrayList<String>();
         for (var each : associations.outbound()) {

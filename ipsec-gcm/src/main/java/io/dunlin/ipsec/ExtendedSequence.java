@@ -7,8 +7,8 @@ final class ExtendedSequence {
     private ExtendedSequence() {}
 
     /**
-     * Reconstructs a 64-bit sequence number from its low 32 bits (RFC 4303 appendix A2). The result is within the
-     * replay window, or among the 2^32 − size numbers above it.
+     * Reconstructs a 64-bit sequence number from its low 32 bits (RFC 4303 appendix A2). The result is either within
+     * the replay window, or at most 2^32 − {@code size} above the window.
      *
      * @param low the received low 32 bits
      * @param highest the highest authenticated sequence number

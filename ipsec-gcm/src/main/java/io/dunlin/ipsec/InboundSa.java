@@ -38,12 +38,13 @@ public final class InboundSa {
     private long highest;
 
     /**
-     * Creates an association that has not received any packets.
+     * Creates an inbound security association that has not received any packets.
      *
-     * @param isExtended whether sequence numbers have 64 bits, of which the low 32 are transmitted
-     * @param isIvSequence whether the sender is known to use the full sequence number as the IV, as Dunlin does. The
-     *     high half then need not be inferred, and is recovered after a gap of any size. It is authenticated in both
-     *     cases
+     * @param isExtended whether to use extended (64-bit) sequence numbers, of which only the low 32 bits are
+     *     transmitted
+     * @param isIvSequence whether the sender is known to use the full sequence number as the IV, as Dunlin does. If so,
+     *     the high 32 bits are read from the IV instead of being inferred, which works after any amount of packet loss.
+     *     The high bits are authenticated in both cases
      * @param window the size of the replay window, which must be 64 · (2^n − 1)
      */
     public InboundSa(Spi spi, SaKey key, boolean isExtended, boolean isIvSequence, int window) {
@@ -113,7 +114,8 @@ public final class InboundSa {
             return false;
         }
         window.accept(sequence);
-        HIGHEST.setOpaque(this, window.highest()); // read by expect(), only as a hint
+        // checkReplay() reads this value without the lock, and tolerates a stale value
+        HIGHEST.setOpaque(this, window.highest());
         return true;
     }
 }

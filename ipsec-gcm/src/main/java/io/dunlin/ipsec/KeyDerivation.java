@@ -8,10 +8,10 @@ import javax.crypto.KDF;
 import javax.crypto.spec.HKDFParameterSpec;
 
 /**
- * Derives the keys of security associations from a cluster-wide key, using HKDF with SHA-256 (RFC 5869). Each direction
- * of each pair of nodes has its own key. The key changes whenever either node restarts, because boot IDs are random. A
- * node that was restarted, cloned or restored from a snapshot therefore never reuses a key and sequence number, and a
- * node that lost its replay windows never accepts old packets again.
+ * Derives security association keys from a cluster-wide key, using HKDF with SHA-256 (RFC 5869). Each pair of nodes has
+ * a separate key for each direction. The derivation includes both nodes' random boot IDs, so the key changes whenever
+ * either node restarts. A node that was restarted, cloned or restored from a snapshot therefore never reuses a sequence
+ * number with the same key. Likewise, a node that has lost its replay windows never accepts replayed packets.
  */
 public final class KeyDerivation {
     public static final int BOOT_ID_LENGTH = 16;
@@ -23,10 +23,10 @@ public final class KeyDerivation {
     private KeyDerivation() {}
 
     /**
-     * Derives the key for one direction.
+     * Derives the ESP key for traffic from one node to another.
      *
      * @param ringKey the cluster key, 16 or 32 bytes; the derived key has the same length
-     * @param epoch the epoch of the ring key
+     * @param epoch the epoch of the cluster key
      * @param sender the ID of the sending node
      * @param receiver the ID of the receiving node
      * @param senderBoot the sender's boot ID: {@value #BOOT_ID_LENGTH} random bytes generated at each start
@@ -84,13 +84,15 @@ public final class KeyDerivation {
 
     private static void checkRingKey(byte[] ringKey) {
         if (ringKey.length != 16 && ringKey.length != 32) {
-            throw new IllegalArgumentException("a ring key of " + ringKey.length + " bytes: expected 16 or 32");
+            throw new IllegalArgumentException(
+                    "invalid cluster key length of " + ringKey.length + " bytes: expected 16 or 32");
         }
     }
 
     private static void checkBootId(byte[] bootId) {
         if (bootId.length != BOOT_ID_LENGTH) {
-            throw new IllegalArgumentException("a boot id of " + bootId.length + " bytes: expected " + BOOT_ID_LENGTH);
+            throw new IllegalArgumentException(
+                    "invalid boot ID length of " + bootId.length + " bytes: expected " + BOOT_ID_LENGTH);
         }
     }
 }

@@ -4,8 +4,8 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 
 /**
- * An outbound security association: its key and its remaining sequence numbers. Thread-safe: all workers that send to a
- * node reserve their sequence numbers here, and no number is issued twice.
+ * An outbound security association, which holds a key and a sequence number counter. Thread-safe: all worker threads
+ * that send to the same peer reserve sequence numbers from this object, and no number is issued twice.
  */
 public final class OutboundSa {
     private static final VarHandle USED;
@@ -53,7 +53,7 @@ public final class OutboundSa {
         SequenceNumbers.checkFirst(first, isExtended);
         long maxPackets = SequenceNumbers.last(isExtended) - (first - 1);
         if (packets < 1 || packets > maxPackets) {
-            throw new IllegalArgumentException(packets + " packets for one security association"
+            throw new IllegalArgumentException("invalid limit of " + packets + " packets for one security association"
                     + (first == 1 ? "" : " starting at sequence number " + first) + ": expected 1 to " + maxPackets);
         }
         this.spi = spi;

@@ -3,8 +3,8 @@ package io.dunlin.ipsec;
 import java.util.Arrays;
 
 /**
- * The anti-replay window (RFC 4303 section 3.4.3), implemented as the ring of words described in RFC 6479: advancing
- * the window clears words instead of shifting bits. Sequence numbers are unsigned and start at 1.
+ * The anti-replay window (RFC 4303 section 3.4.3), implemented as the circular bitmap described in RFC 6479. Advancing
+ * the window clears whole words instead of shifting bits. Sequence numbers are unsigned and start at 1.
  *
  * <p>Not thread-safe.
  */
@@ -24,8 +24,8 @@ final class ReplayWindow {
     ReplayWindow(long first, int size) {
         int wordCount = size / WORD + 1;
         if (size <= 0 || size % WORD != 0 || Integer.bitCount(wordCount) != 1) {
-            throw new IllegalArgumentException(
-                    "a replay window of " + size + ": expected a size of 64 · (2^n − 1), such as 64, 4032 or 8128");
+            throw new IllegalArgumentException("invalid replay window size " + size
+                    + ": expected a size of 64 · (2^n − 1), such as 64, 4032 or 8128");
         }
         this.size = size;
         this.words = new long[wordCount];

@@ -8,8 +8,8 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * The key and salt (RFC 4106 section 8.1) for one direction between two nodes. The key is stored off-heap and wiped on
- * close. Thread-safe.
+ * The AES-GCM key and salt (RFC 4106 section 8.1) of a security association, which covers one direction of traffic
+ * between two nodes. The key is stored off-heap and wiped on close. Thread-safe.
  */
 public final class SaKey implements AutoCloseable {
     public static final int SALT_LENGTH = 4;
@@ -27,8 +27,8 @@ public final class SaKey implements AutoCloseable {
     public SaKey(byte[] keyAndSalt) {
         int length = keyAndSalt.length - SALT_LENGTH;
         if (length != 16 && length != 32) {
-            throw new IllegalArgumentException(
-                    "key and salt of " + keyAndSalt.length + " bytes: expected 20 (AES-128) or 36 (AES-256)");
+            throw new IllegalArgumentException("invalid key and salt length of " + keyAndSalt.length
+                    + " bytes: expected 20 (AES-128) or 36 (AES-256)");
         }
         key = arena.allocate(length);
         MemorySegment.copy(keyAndSalt, 0, key, JAVA_BYTE, 0, length);

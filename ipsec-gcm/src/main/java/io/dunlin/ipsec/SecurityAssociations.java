@@ -17,7 +17,7 @@ public record SecurityAssociations(List<Outbound> outbound, List<Inbound> inboun
     private static final int MAX_PORT = 65_535;
 
     /**
-     * The association that encrypts packets for a VTEP.
+     * The outbound security association that encrypts packets sent to a VTEP.
      *
      * @param vtep the VTEP's underlay address
      * @param port the UDP port on which the VTEP receives ESP, or 0 for the data-path port
@@ -32,7 +32,7 @@ public record SecurityAssociations(List<Outbound> outbound, List<Inbound> inboun
     }
 
     /**
-     * An association that decrypts packets from one specific VTEP.
+     * An inbound security association that decrypts packets from one specific VTEP.
      *
      * @param vtep the VTEP's underlay address
      */

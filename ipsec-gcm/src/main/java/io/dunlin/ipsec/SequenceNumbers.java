@@ -21,7 +21,7 @@ final class SequenceNumbers {
     static void checkFirst(long first, boolean isExtended) {
         if (first < 1 || first > last(isExtended)) {
             throw new IllegalArgumentException(
-                    "first sequence number " + first + ": expected 1 to " + last(isExtended));
+                    "invalid first sequence number " + first + ": expected 1 to " + last(isExtended));
         }
     }
 }

@@ -16,7 +16,10 @@ public record Spi(int value) {
         }
     }
 
-    /** Returns whether the SPI is in the upper half of the range, from which nodes choose their own SPIs. */
+    /**
+     * Returns whether this SPI has its high bit set. Dunlin nodes always allocate their own SPIs from that half of the
+     * range.
+     */
     public boolean isOwn() {
         return value < 0;
     }

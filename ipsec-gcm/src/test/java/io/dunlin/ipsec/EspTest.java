@@ -223,7 +223,8 @@ class EspTest {
         assertThat(sa.used()).isEqualTo(10);
         assertThatThrownBy(() -> new OutboundSa(SPI, key(1), false, 1L << 32))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessage("4294967296 packets for one security association: expected 1 to 4294967295");
+                .hasMessage(
+                        "invalid limit of 4294967296 packets for one security association: expected 1 to 4294967295");
     }
 
     @Test
@@ -262,14 +263,14 @@ class EspTest {
         assertThatThrownBy(() -> new OutboundSa(SPI, key(1), false, first, 6, 0))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage(
-                        "6 packets for one security association starting at sequence number 4294967291: expected 1 to 5");
+                        "invalid limit of 6 packets for one security association starting at sequence number 4294967291: expected 1 to 5");
         for (long none : new long[] {0, -1, 1L << 32}) {
             assertThatThrownBy(() -> new OutboundSa(SPI, key(1), false, none, 1, 0))
                     .isInstanceOf(IllegalArgumentException.class)
-                    .hasMessage("first sequence number " + none + ": expected 1 to 4294967295");
+                    .hasMessage("invalid first sequence number " + none + ": expected 1 to 4294967295");
             assertThatThrownBy(() -> new InboundSa(SPI, key(1), false, false, none, WINDOW))
                     .isInstanceOf(IllegalArgumentException.class)
-                    .hasMessage("first sequence number " + none + ": expected 1 to 4294967295");
+                    .hasMessage("invalid first sequence number " + none + ": expected 1 to 4294967295");
         }
     }
 
@@ -297,7 +298,7 @@ class EspTest {
         assertThat(key.reveal()).isEqualTo("0x000102030405060708090a0b0c0d0e0fa0a1a2a3");
         assertThatThrownBy(() -> new SaKey(new byte[16]))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessage("key and salt of 16 bytes: expected 20 (AES-128) or 36 (AES-256)");
+                .hasMessage("invalid key and salt length of 16 bytes: expected 20 (AES-128) or 36 (AES-256)");
         assertThatThrownBy(() -> new Spi(255)).isInstanceOf(IllegalArgumentException.class);
         assertThat(new Spi(-1).isOwn()).isTrue();
     }

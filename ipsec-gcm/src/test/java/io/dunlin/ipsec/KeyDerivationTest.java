@@ -61,7 +61,7 @@ class KeyDerivationTest {
         assertThat(KeyDerivation.derive(new byte[32], 7, "gossip")).hasSize(32);
         assertThatThrownBy(() -> KeyDerivation.derive(new byte[24], 1, "gossip"))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessage("a ring key of 24 bytes: expected 16 or 32");
+                .hasMessage("invalid cluster key length of 24 bytes: expected 16 or 32");
     }
 
     @Test
@@ -89,9 +89,9 @@ class KeyDerivationTest {
     void rejectsInvalidKeyAndBootIdLengths() {
         assertThatThrownBy(() -> KeyDerivation.derive(new byte[24], 1, "a", "b", BOOT, RECEIVER_BOOT))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessage("a ring key of 24 bytes: expected 16 or 32");
+                .hasMessage("invalid cluster key length of 24 bytes: expected 16 or 32");
         assertThatThrownBy(() -> KeyDerivation.derive(RING_KEY, 1, "a", "b", BOOT, new byte[8]))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessage("a boot id of 8 bytes: expected 16");
+                .hasMessage("invalid boot ID length of 8 bytes: expected 16");
     }
 }

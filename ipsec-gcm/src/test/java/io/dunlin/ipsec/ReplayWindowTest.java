@@ -130,6 +130,6 @@ class ReplayWindowTest {
     void rejectsInvalidSizes(int size) {
         assertThatThrownBy(() -> new ReplayWindow(1, size))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("a replay window of " + size);
+                .hasMessageContaining("invalid replay window size " + size);
     }
 }

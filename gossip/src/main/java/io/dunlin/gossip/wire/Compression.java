@@ -58,9 +58,10 @@ final class Compression {
     }
 
     /**
-     * Decompresses the envelope in {@code bytes} whose type byte is at {@code from}.
+     * Decompresses a compression envelope. The envelope starts with its type byte, at offset {@code from} in
+     * {@code bytes}.
      *
-     * @param budget the budget that is charged for the output, even if decompression fails
+     * @param budget the limit on decompressed bytes. Output counts against it even if decompression fails
      */
     byte[] decompress(byte[] bytes, int from, int to, DecompressionBudget budget) throws ProtocolException {
         var in = new MsgPackReader(bytes, from + 1, to);

@@ -2,8 +2,8 @@ package io.dunlin.gossip.wire;
 
 /**
  * Limits the total size of decompressed data, to guard against decompression bombs. Bytes are deducted from the budget
- * before they are written and are not returned if decoding fails, so invalid input cannot cause more work than valid
- * input.
+ * before they are written, and are not refunded if decoding fails. Invalid input therefore cannot cause more work than
+ * valid input.
  */
 final class DecompressionBudget {
     private final int limit;

@@ -11,17 +11,17 @@ import javax.crypto.spec.GCMParameterSpec;
 import org.jspecify.annotations.Nullable;
 
 /**
- * memberlist's encryption, AES-GCM with random nonces:
+ * Implements memberlist's message encryption, which is AES-GCM with random nonces:
  * <pre>
  *   version, 1 byte | nonce, 12 | ciphertext | tag, 16
  * </pre>
  * Version 0 adds 1 to 16 bytes of PKCS #7 padding to the plaintext; version 1 has no padding. Both versions are
- * accepted. Random nonces limit the use of a key: among 2^32 nonces, the probability of a collision is 2^−33 (NIST SP
- * 800-38D, 8.3).
+ * accepted. Random nonces limit how many messages one key can safely encrypt: among 2^32 nonces, the probability of a
+ * collision is 2^−33 (NIST SP 800-38D, 8.3).
  *
- * <p>The version byte is not authenticated. By changing it, an attacker can make trailing plaintext that looks like
- * padding be stripped, or make padding be read as plaintext. Apart from replaying packets, that is the only attack
- * possible without a key.
+ * <p>The version byte is not authenticated. If an attacker changes it, the receiver either treats padding as plaintext,
+ * or strips trailing plaintext that looks like padding. Apart from replaying packets, that is the only attack possible
+ * without a key.
  *
  * <p>Not thread-safe, because the ciphers are reused.
  */
@@ -79,9 +79,9 @@ final class Encryption {
     }
 
     /**
-     * Encrypts {@code text} into {@code out}, starting at offset {@code at}.
+     * Encrypts the plaintext {@code text} into {@code out}, starting at {@code offset}.
      *
-     * @param by the key to use. The primary key is used instead if this is null or has been wiped
+     * @param by the encryption key. If it is null or has been wiped, the primary key is used instead
      * @param authenticated the additional authenticated data
      */
     void encrypt(KeyRing.@Nullable Key by, byte[] text, byte[] out, int offset, byte[]... authenticated) {

@@ -32,8 +32,8 @@ enum Field {
     VERSIONS("Vsn");
 
     /**
-     * An open-addressing hash table, indexed by {@link #slot}. Its size is a power of two, and it is sparse so that
-     * most lookups need one probe.
+     * An open-addressing hash table for looking up fields by name, with {@link #slot} as the hash function. Its size is
+     * a power of two. The load factor is low, so most lookups need only one probe.
      */
     private static final @Nullable Field[] SLOTS = new Field[128];
 

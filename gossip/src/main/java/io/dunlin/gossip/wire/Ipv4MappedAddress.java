@@ -20,7 +20,10 @@ final class Ipv4MappedAddress extends InetSocketAddress {
         super(address, port);
     }
 
-    /** Returns the address in {@code raw}, preserving its encoded length, or null if it is not a valid address. */
+    /**
+     * Creates a socket address from raw IP address bytes and a port, or returns null if the bytes are not a valid
+     * address. The result remembers whether an IPv4 address was encoded in 4 or 16 bytes.
+     */
     static @Nullable InetSocketAddress of(byte[] raw, int port) {
         try {
             InetAddress address = InetAddress.getByAddress(raw);

@@ -4,9 +4,9 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * The IDs of a member's rotating encryption keys, appended to its gossip metadata. Because the IDs travel in the alive
- * message, peers learn which keys a member has as soon as they learn of the member, and a restarted member overrides
- * its earlier list:
+ * The IDs of a member's rotating encryption keys, appended to its gossip metadata. The metadata is part of the alive
+ * message, so peers learn a member's key IDs as soon as they discover the member. When a member restarts, its new list
+ * replaces the old one. The format is:
  * <pre>
  * other metadata │ key IDs (8 each), newest first │ count (1) │ "DKey" (4)
  * </pre>
@@ -16,8 +16,8 @@ import java.util.Arrays;
  */
 public final class KeyAnnouncement {
     /**
-     * The maximum number of keys announced, newest first. Four are enough for the key in use, keys being added or
-     * retired, and a key from another partition of the cluster.
+     * The maximum number of key IDs that a member advertises, newest first. Four are enough for the active key, keys
+     * that are being added or retired, and a key from the other side of a network partition.
      */
     public static final int MAX_KEYS = 4;
 
@@ -29,8 +29,8 @@ public final class KeyAnnouncement {
     private KeyAnnouncement() {}
 
     /**
-     * Returns {@code meta} with an announcement of the first {@link #MAX_KEYS} key IDs appended, or {@code meta} itself
-     * if {@code ids} is empty.
+     * Returns the member metadata {@code meta} with up to {@link #MAX_KEYS} key IDs appended, taken from the start of
+     * {@code ids}. Returns {@code meta} unchanged if {@code ids} is empty.
      */
     static Bytes append(Bytes meta, long[] ids) {
         if (ids.length == 0) {
@@ -46,7 +46,7 @@ public final class KeyAnnouncement {
         return Bytes.wrap(all.put((byte) count).putInt(MAGIC).array());
     }
 
-    /** Returns whether {@code meta} ends with an announcement that contains the given key ID. */
+    /** Returns whether the key ID list at the end of the member metadata {@code meta} contains the given ID. */
     static boolean contains(Bytes meta, long id) {
         int count = count(meta);
         var bytes = ByteBuffer.wrap(meta.array());
@@ -66,7 +66,7 @@ public final class KeyAnnouncement {
                 : Bytes.wrap(Arrays.copyOf(meta.array(), meta.length() - TRAILER - count * Long.BYTES));
     }
 
-    /** Returns the number of IDs in the announcement, or 0 if there is no announcement. */
+    /** Returns the number of key IDs appended to the member metadata, or 0 if there are none. */
     private static int count(Bytes meta) {
         if (meta.length() < TRAILER) {
             return 0;

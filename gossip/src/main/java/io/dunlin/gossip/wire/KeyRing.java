@@ -23,13 +23,14 @@ import org.jspecify.annotations.Nullable;
  */
 public final class KeyRing implements Keys, AutoCloseable {
     /**
-     * The maximum number of keys in a ring. The number is limited because every key is tried on a packet that cannot be
-     * decrypted.
+     * The maximum number of keys in a key ring. The limit bounds the cost of an undecryptable packet, because the
+     * receiver tries every key.
      */
     public static final int MAX_KEYS = 16;
 
     /**
-     * The keys, primary first; empty only after {@link #close}. The list is replaced as a whole under this ring's lock.
+     * The installed keys, primary key first. The list is empty only after {@link #close}. Updates are copy-on-write,
+     * under the key ring's lock.
      */
     private volatile List<Key> keys;
 
@@ -48,7 +49,7 @@ public final class KeyRing implements Keys, AutoCloseable {
             if (ring.install(other) == Outcome.FULL) {
                 ring.close();
                 throw new IllegalArgumentException(
-                        (1 + others.length) + " keys are too many: the maximum is " + MAX_KEYS);
+                        "too many keys (" + (1 + others.length) + "): the maximum is " + MAX_KEYS);
             }
         }
         return ring;

@@ -4,7 +4,10 @@ import java.util.List;
 
 /** The keys that a member uses to encrypt and decrypt gossip traffic. Thread-safe. */
 public sealed interface Keys permits KeyRing, TurningKeys {
-    /** Returns the default encryption key, which is used unless a rotating key is selected for the recipient. */
+    /**
+     * Returns the primary encryption key. It is used unless automatic key rotation selects a different key for the
+     * recipient.
+     */
     KeyRing.Key primary();
 
     /** Returns the keys accepted for decryption, in the order in which they are tried. */

@@ -8,21 +8,21 @@ import static io.dunlin.gossip.wire.LzwEncoder.MIN_WIDTH;
 import java.util.Arrays;
 
 /**
- * Decompresses the output of {@link LzwEncoder} and of Go's compress/lzw. Each code stands for bytes that were already
- * written, so the table stores only their position in the output. No data is duplicated, and no code can expand to more
- * than the existing output.
+ * Decompresses the output of {@link LzwEncoder} and of Go's compress/lzw. Each LZW code refers to bytes that are
+ * already in the output, so the dictionary stores only their position. No data is duplicated, and no code can expand to
+ * more than the existing output.
  *
- * <p>Not thread-safe, because the table (32 KiB) is reused.
+ * <p>Not thread-safe, because the dictionary (32 KiB) is reused.
  */
 final class LzwDecoder {
     private final int[] starts = new int[1 << MAX_WIDTH];
     private final int[] lengths = new int[1 << MAX_WIDTH];
 
     /**
-     * Decompresses {@code in} from {@code from} to the end code, which must occur before {@code to}. Trailing bytes are
-     * ignored, as in Go.
+     * Decompresses {@code in}, starting at offset {@code from}. The LZW end code must occur before offset {@code to}.
+     * Any bytes after the end code are ignored, as in Go.
      *
-     * @param budget the budget that is charged for the output, even if decompression fails
+     * @param budget the limit on decompressed bytes. Output counts against it even if decompression fails
      */
     byte[] decode(byte[] in, int from, int to, DecompressionBudget budget) throws ProtocolException {
         int max = budget.remaining();
@@ -32,8 +32,8 @@ final class LzwDecoder {
         long bits = 0;
         int bitCount = 0;
         int width = MIN_WIDTH;
-        // the dictionary entry that the next code will define, as the previous code's output plus the first byte of the
-        // next code's output
+        // The index of the pending LZW dictionary entry. Its value will be the previous code's output plus the first
+        // byte of the next code's output.
         int last = END;
         int lastLength = 0; // the length of the previous code's output, or 0 if the next code adds no dictionary entry
         while (true) {

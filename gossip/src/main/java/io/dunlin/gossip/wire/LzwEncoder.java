@@ -38,8 +38,8 @@ final class LzwEncoder {
     private int lastCode;
 
     /**
-     * Returns an upper bound on the compressed size of {@code length} bytes: 12 bits per byte, a clear code per full
-     * table, and the first and last code.
+     * Returns an upper bound on the compressed size of {@code length} bytes. The bound allows for 12 bits per input
+     * byte, one clear code each time the dictionary fills up, and the initial clear code and final end code.
      */
     static int maxLength(int length) {
         return length + length / 2 + length / 1024 + 16;
@@ -77,8 +77,8 @@ final class LzwEncoder {
     }
 
     /**
-     * Extends the current sequence by one byte and returns its code. If the extended sequence is not in the table,
-     * writes {@code prefix} and starts a new sequence with that byte.
+     * Extends the current LZW match by one byte and returns the code for the new match. If the extended match is not in
+     * the dictionary, emits {@code prefix} and starts a new match with that byte.
      */
     private int next(int prefix, int literal) {
         int pair = prefix << 8 | literal;
@@ -100,7 +100,7 @@ final class LzwEncoder {
         return (pair * 0x9E37_79B1 >>> 16 & entries - 1);
     }
 
-    /** Allocates the next code. Returns false if the codes were exhausted and the table was cleared. */
+    /** Allocates the next LZW code. Returns false if the code space was exhausted and the dictionary was reset. */
     private boolean growOrClear() {
         lastCode++;
         if (lastCode == 1 << width) {
@@ -132,7 +132,7 @@ final class LzwEncoder {
         if (length < out.length) {
             out[length] = (byte) bits;
         }
-        length++; // keep counting past the end, so that the overflow is detected
+        length++; // keep counting past the end of the output buffer, so that the overflow can be detected
         bits >>>= 8;
         bitCount -= 8;
     }

@@ -21,7 +21,10 @@ public sealed interface Message {
         public static final Source UNKNOWN = new Source(null, null);
     }
 
-    /** Requests an {@link Ack} from {@code node}. A receiver with a different name does not respond. */
+    /**
+     * A failure detection probe, which requests an {@link Ack} from the member named {@code node}. A receiver with a
+     * different name does not respond.
+     */
     record Ping(long sequence, String node, Source source) implements Message {}
 
     /**
@@ -37,7 +40,10 @@ public sealed interface Message {
     /** Reports that the target of an {@link IndirectPing} did not respond in time. */
     record Nack(long sequence) implements Message {}
 
-    /** Announces that the member {@code from} suspects that the member {@code node} has failed. */
+    /**
+     * A gossip message in which the member named {@code from} reports a suspected failure of the member named
+     * {@code node}.
+     */
     record Suspect(long incarnation, String node, String from) implements Message {}
 
     /** Announces that a member is alive, with its address, metadata and protocol versions. */
@@ -72,8 +78,8 @@ public sealed interface Message {
     }
 
     /**
-     * The supported version ranges and current versions of a node, for the memberlist protocol and for the application
-     * layer (delegate).
+     * A node's minimum, maximum and current protocol versions. There is one set for the memberlist protocol and one for
+     * the application protocol, which memberlist calls the delegate.
      */
     record Versions(int protocolMin, int protocolMax, int protocol, int delegateMin, int delegateMax, int delegate) {}
 }

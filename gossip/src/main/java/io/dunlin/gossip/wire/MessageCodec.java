@@ -25,7 +25,10 @@ import org.jspecify.annotations.Nullable;
  * 4 or 16 bytes long, or if it is missing from a message that requires it.
  */
 public final class MessageCodec {
-    /** The maximum length of a node name, in bytes of UTF-8. memberlist has no limit, but any host name fits. */
+    /**
+     * The maximum length of a node name, in UTF-8 bytes. This is enough for any host name; memberlist itself has no
+     * limit.
+     */
     public static final int MAX_NAME = 255;
     /** The maximum accepted length of the error string in a {@link Refusal} (error response), in bytes. */
     static final int MAX_ERROR = 4096;
@@ -206,7 +209,8 @@ public final class MessageCodec {
     }
 
     /**
-     * Decodes the message whose type byte is at {@code from}. Trailing bytes before {@code to} are ignored, as in Go.
+     * Decodes one message, starting with its type byte at offset {@code from}. Any bytes between the end of the message
+     * and {@code to} are ignored, as in Go.
      */
     static Message decode(byte[] bytes, int from, int to) throws ProtocolException {
         if (from == to) {

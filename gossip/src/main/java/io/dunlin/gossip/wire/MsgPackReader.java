@@ -8,9 +8,9 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads MessagePack the way Go's decoder fills a struct: any encoding of a number or byte string is accepted, nil
- * yields the zero value, and unknown fields are skipped. Value ranges are checked strictly. Memory is never allocated
- * for a declared length before the bytes are present.
+ * Reads MessagePack with the same rules that Go's decoder uses for structs: any encoding of a number or byte string is
+ * accepted, nil yields the zero value, and unknown fields are skipped. Value ranges are checked strictly. A length
+ * prefix never causes an allocation until that many bytes have been received.
  */
 final class MsgPackReader {
     /** The maximum number of fields in a map. memberlist's largest message has 8, and later versions may add more. */
@@ -139,8 +139,8 @@ final class MsgPackReader {
     }
 
     /**
-     * Reads the header of a byte string and returns the string's length. The string's bytes are verified to be present,
-     * and start at {@link #position}.
+     * Reads the header of a byte string, checks that the whole string is in the buffer, and returns its length. The
+     * string's contents start at {@link #position}.
      */
     int rawLength() throws ProtocolException {
         int lead = next();

@@ -26,9 +26,9 @@ final class MsgPackSkipper {
     }
 
     /**
-     * Skips as many values as have arrived.
+     * Skips all MessagePack values that have been received so far.
      *
-     * @param end the offset up to which {@code bytes} is valid
+     * @param end the end offset of the valid data in {@code bytes}
      * @return true if all values were skipped, or false if more bytes are needed
      */
     boolean skip(byte[] bytes, int end) throws ProtocolException {
@@ -98,7 +98,7 @@ final class MsgPackSkipper {
             case 0xcb, 0xcf, 0xd3 -> 8;
             case 0xd7 -> 9;
             case 0xd8 -> 17;
-            case 0xc1 -> throw new ProtocolException(Refused.MALFORMED, "invalid MessagePack lead byte 0xc1");
+            case 0xc1 -> throw new ProtocolException(Refused.MALFORMED, "invalid MessagePack format byte 0xc1");
             default -> 0; // nil, booleans, array 16/32 and map 16/32 have no payload besides nested values
         };
     }

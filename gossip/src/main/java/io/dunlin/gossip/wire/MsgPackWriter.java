@@ -51,7 +51,7 @@ final class MsgPackWriter {
         return append(field.encoded());
     }
 
-    /** Writes a value of an unsigned Go type of up to 32 bits. */
+    /** Writes an integer as Go's MessagePack encoder writes unsigned types of up to 32 bits. */
     MsgPackWriter unsigned(long value) {
         if (value < 0x80) {
             return type((int) value);
@@ -62,7 +62,7 @@ final class MsgPackWriter {
         return value <= 0xffff ? number(0xcd, value, 2) : number(0xce, value, 4);
     }
 
-    /** Writes a non-negative value of a signed Go type. */
+    /** Writes a non-negative integer as Go's MessagePack encoder writes signed types. */
     MsgPackWriter signed(int value) {
         if (value < 0x80) {
             return type(value);

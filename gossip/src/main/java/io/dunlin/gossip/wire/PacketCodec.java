@@ -20,11 +20,11 @@ import org.jspecify.annotations.Nullable;
 public final class PacketCodec {
     /** The maximum size of a packet, before and after decompression. A UDP datagram has a 16-bit length. */
     public static final int MAX_PACKET = 0xffff;
-    /** The maximum number of messages in a compound message, whose count is one byte. */
+    /** The maximum number of messages in a compound message, limited by its one-byte count field. */
     public static final int MAX_COMPOUND = 255;
     /** The maximum number of messages accepted from one packet, across all nesting levels. */
     public static final int MAX_PARTS = 512;
-    /** The maximum number of compound and compression envelopes around a message. memberlist uses at most two. */
+    /** The maximum nesting depth of compound and compression envelopes. memberlist itself nests at most two. */
     public static final int MAX_NESTING = 3;
     /** The fixed overhead of a compound message, in bytes. */
     public static final int COMPOUND_HEADER = 2;
@@ -162,11 +162,11 @@ public final class PacketCodec {
     }
 
     /**
-     * Decodes a packet and passes its messages to {@code out} in order, each with the key that decrypted the packet, or
-     * null for plaintext.
+     * Decodes a packet and passes its messages to {@code out} in order. Each message is passed with the key that
+     * decrypted the packet, or with null if the packet was not encrypted.
      *
-     * @return null if the whole packet was valid, or otherwise the first error. As in memberlist, an invalid part of a
-     *     compound message is skipped, so other parts may have been delivered
+     * @return the first error, or null if the whole packet was valid. As in memberlist, an invalid part of a compound
+     *     message is skipped, so other parts may have been delivered despite an error
      */
     public @Nullable Refused decode(byte[] packet, Sink out) {
         if (packet.length > MAX_PACKET) {
@@ -195,7 +195,7 @@ public final class PacketCodec {
             return from;
         }
         if (bytes.length - from < CRC_LENGTH) {
-            throw new ProtocolException(Refused.TRUNCATED, "packet is truncated in its CRC");
+            throw new ProtocolException(Refused.TRUNCATED, "truncated packet: incomplete CRC");
         }
         int crc = 0;
         for (int i = 1; i < CRC_LENGTH; i++) {
@@ -207,7 +207,7 @@ public final class PacketCodec {
         return from + CRC_LENGTH;
     }
 
-    /** Receives the messages of a packet. */
+    /** A callback that receives each message decoded from a packet. */
     public interface Sink {
         void accept(Message message, KeyRing.@Nullable Key by);
     }
@@ -250,13 +250,15 @@ public final class PacketCodec {
             int count = to - from < COMPOUND_HEADER ? 0 : bytes[from + 1] & 0xff;
             int offset = from + COMPOUND_HEADER + COMPOUND_PART * count;
             if (offset > to) {
-                throw new ProtocolException(Refused.TRUNCATED, "compound message is truncated in its length table");
+                throw new ProtocolException(Refused.TRUNCATED, "truncated compound message: incomplete length table");
             }
             for (int i = 0; i < count; i++) {
                 int lengthOffset = from + COMPOUND_HEADER + COMPOUND_PART * i;
                 int length = (bytes[lengthOffset] & 0xff) << 8 | bytes[lengthOffset + 1] & 0xff;
                 if (length > to - offset) {
-                    throw new ProtocolException(Refused.TRUNCATED, "compound message is truncated in one of its parts");
+                    throw new ProtocolException(
+                            Refused.TRUNCATED,
+                            "truncated compound message: a part is shorter than its declared length");
                 }
                 if (++parts > MAX_PARTS) {
                     throw new ProtocolException(

@@ -1,13 +1,14 @@
 package io.dunlin.gossip.wire;
 
 /**
- * Sanitizes text from other machines, files or programs for a log or a terminal. Otherwise, an attacker who controls a
- * name could forge log lines or send escape sequences to the terminal.
+ * Sanitizes untrusted text before it is written to a log or a terminal. Such text may come from other machines, files
+ * or programs. Without sanitizing, an attacker who controls a name could forge log lines or inject terminal escape
+ * sequences.
  */
 public final class PrintableText {
     private PrintableText() {}
 
-    /** Returns {@code text} with a space in place of each character that {@link #isPrintable} rejects. */
+    /** Returns {@code text} with each {@linkplain #isPrintable non-printable} character replaced by a space. */
     public static String of(String text) {
         int i = 0;
         while (i < text.length() && isPrintable(text.charAt(i))) {
@@ -24,9 +25,10 @@ public final class PrintableText {
     }
 
     /**
-     * Returns whether a character neither ends a line nor changes how surrounding text is displayed. This excludes
-     * control characters, including those from U+0080 that terminals also interpret (ECMA-48), line and paragraph
-     * separators, and bidirectional controls (Unicode UAX 9).
+     * Returns whether a character is safe to print, meaning that it neither ends a line nor changes how the surrounding
+     * text is displayed. Returns false for control characters, line and paragraph separators, and bidirectional
+     * controls (Unicode UAX 9). Control characters include the C1 set from U+0080, which terminals also interpret
+     * (ECMA-48).
      */
     public static boolean isPrintable(char c) {
         return !Character.isISOControl(c)

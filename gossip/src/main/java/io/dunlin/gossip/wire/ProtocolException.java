@@ -1,8 +1,8 @@
 package io.dunlin.gossip.wire;
 
 /**
- * Thrown when received bytes are not a valid message. It has no stack trace, because an attacker controls how often it
- * is thrown.
+ * Thrown when received bytes are not a valid message. The stack trace is omitted to keep the exception cheap, because
+ * an attacker can trigger it at will.
  */
 public final class ProtocolException extends Exception {
     private static final long serialVersionUID = 1;

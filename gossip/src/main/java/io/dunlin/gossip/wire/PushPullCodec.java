@@ -20,8 +20,8 @@ import java.util.List;
  */
 final class PushPullCodec {
     /**
-     * The minimum encoded size of a node, in bytes, which is that of a node with only an address. It limits the initial
-     * capacity of the node list to what the received bytes could contain.
+     * The minimum encoded size of a node entry, in bytes; the smallest entry contains only an address. The decoder uses
+     * this size to avoid preallocating more list entries than the received bytes could hold.
      */
     private static final int MIN_NODE_SIZE = 11;
 
@@ -34,9 +34,9 @@ final class PushPullCodec {
         int nodes = state.nodes().size();
         int userState = state.userState().length();
         if (nodes > StreamCodec.MAX_NODES || userState > StreamCodec.MAX_USER_STATE) {
-            throw new IllegalArgumentException(
-                    nodes + " nodes and " + userState + " bytes of user state are too much: the limits are "
-                            + StreamCodec.MAX_NODES + " and " + StreamCodec.MAX_USER_STATE);
+            throw new IllegalArgumentException("push/pull message is too large (" + nodes + " nodes, " + userState
+                    + " bytes of user state): the limits are " + StreamCodec.MAX_NODES + " and "
+                    + StreamCodec.MAX_USER_STATE);
         }
         MsgPackWriter out = new MsgPackWriter(64 + TYPICAL_NODE_SIZE * nodes + userState)
                 .type(MessageType.PUSH_PULL)

@@ -8,7 +8,7 @@ public enum Refused {
     TRUNCATED,
     /** The message is not in memberlist's format, or a value is out of range. */
     MALFORMED,
-    /** The label differs from this cluster's label, or only one side has a label. */
+    /** The message's cluster label differs from the local one, or only one of the sender and receiver uses a label. */
     WRONG_LABEL,
     /** The message is plaintext, but this member has a key ring. */
     NOT_ENCRYPTED,
@@ -18,8 +18,8 @@ public enum Refused {
      */
     ENCRYPTED,
     /**
-     * No installed key can decrypt the message. A plaintext ping can also cause this, because its type byte equals an
-     * encryption version.
+     * No installed key can decrypt the message. An unencrypted ping can also cause this error, because its type byte is
+     * mistaken for an encryption version.
      */
     NO_KEY_FITS,
     /** The checksum does not match, so the packet was corrupted in transit. */

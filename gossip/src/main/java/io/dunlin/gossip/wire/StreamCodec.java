@@ -33,8 +33,8 @@ public final class StreamCodec {
     /** The maximum size of an encrypted or compressed message that memberlist accepts, in bytes. */
     public static final int MAX_WRAPPED = 20 << 20;
     /**
-     * The maximum size of an unencrypted, uncompressed message, and of a compressed message after decompression, in
-     * bytes.
+     * The maximum message size without encryption or compression, in bytes. The same limit applies to the decompressed
+     * size of a compressed message.
      */
     public static final int MAX_CLEAR = 40 << 20;
     /** The maximum size of a user message, in bytes. */
@@ -46,12 +46,15 @@ public final class StreamCodec {
 
     static final int ENCRYPTED_HEADER = 5;
 
-    /** A decompressed message may be at most the maximum heap size divided by this value. */
+    /**
+     * The divisor for the decompression limit: a decompressed message may not exceed the maximum heap size divided by
+     * this value.
+     */
     private static final int DECOMPRESSED_DIVISOR = 16;
 
     /**
-     * The heap size budgeted per node of a push/pull message, in bytes. A node encoded in eleven bytes can occupy a few
-     * hundred bytes once decoded, so this limits the decoded node list to a tenth of the heap.
+     * The heap budget for each node entry in a push/pull message, in bytes. An 11-byte entry can occupy a few hundred
+     * bytes once decoded, so this budget limits the decoded node list to a tenth of the heap.
      */
     private static final int HEAP_PER_NODE = 4096;
 
@@ -63,8 +66,8 @@ public final class StreamCodec {
     private final Compression compression = new Compression();
 
     /**
-     * Creates a codec that accepts messages up to the protocol's limits; see {@link #withHeap} for lower ones. The
-     * parameters are those of {@link PacketCodec#PacketCodec}.
+     * Creates a codec that accepts messages up to the protocol's size limits. Use {@link #withHeap} to lower the
+     * limits. The parameters are the same as for {@link PacketCodec#PacketCodec}.
      */
     public StreamCodec(String label, @Nullable Keys keys, boolean compress, RandomGenerator nonces) {
         this(new Label(label), Encryption.of(keys, Encryption.PLAIN, nonces), compress, nonces, Long.MAX_VALUE);
@@ -198,7 +201,7 @@ public final class StreamCodec {
         };
     }
 
-    /** A decoded request and the key that decrypted it, which is null for plaintext. */
+    /** A decoded request and the key that decrypted it. The key is null if the request was not encrypted. */
     public record Request(Message message, KeyRing.@Nullable Key by) {}
 
     /**
@@ -250,7 +253,7 @@ public final class StreamCodec {
             throw new ProtocolException(Refused.ENCRYPTED, "message is encrypted, but no key ring is configured");
         }
         if (message.length - from < ENCRYPTED_HEADER) {
-            throw new ProtocolException(Refused.TRUNCATED, "encrypted message is truncated in its length field");
+            throw new ProtocolException(Refused.TRUNCATED, "truncated encrypted message: incomplete length field");
         }
         byte[] lengthHeader = Arrays.copyOfRange(message, from, from + ENCRYPTED_HEADER);
         return encryption.decrypt(message, from + ENCRYPTED_HEADER, message.length, lengthHeader, label.text());

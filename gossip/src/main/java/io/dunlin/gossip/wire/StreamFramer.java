@@ -1,9 +1,9 @@
 package io.dunlin.gossip.wire;
 
 /**
- * Finds the end of the first message in a stream as its bytes arrive. Only encrypted messages have a length prefix; for
- * the others, the MessagePack values must be skipped. The framer remembers its position, so each byte is examined only
- * once.
+ * Incrementally finds the end of the first message in a stream. Only encrypted messages have a length prefix; the end
+ * of any other message is found by scanning its MessagePack values. The framer remembers its position, so each byte is
+ * examined only once.
  *
  * <p>Not thread-safe. Each instance frames one message.
  */

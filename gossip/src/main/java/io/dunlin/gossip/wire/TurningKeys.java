@@ -5,32 +5,32 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A member's encryption keys under automatic key rotation. They consist of the rotating keys and the static key ring,
- * which is all that a new member needs in order to join. Rotating keys are supplied by the application, never by gossip
- * messages, and may temporarily differ between members.
+ * A member's encryption keys when automatic key rotation is enabled. They consist of a static key ring and a list of
+ * rotating keys. A new member needs only the key ring to join. Rotating keys are supplied by the application, never by
+ * gossip messages, and may temporarily differ between members.
  *
- * <p>A message to a member is encrypted with the newest local key that the member has {@linkplain KeyAnnouncement
- * announced}. If there is none, because the member is new, has lost its keys or runs plain memberlist, the ring's
- * primary key is used. Two members thus use a new key as soon as both have it, and no coordinated switch is needed. All
- * keys are accepted for decryption, regardless of which one is used for sending.
+ * <p>Each message is encrypted with the newest local key that the recipient has {@linkplain KeyAnnouncement announced}.
+ * If there is no such key, the key ring's primary key is used. This happens when the recipient is new, has lost its
+ * keys or runs plain memberlist. Two members thus use a new key as soon as both have it, and no coordinated switchover
+ * is needed. All keys are accepted for decryption, regardless of which one is used for sending.
  *
  * <p>Thread-safe.
  */
 public final class TurningKeys implements Keys, AutoCloseable {
     /**
-     * The maximum number of rotating keys. The number is limited because every key is tried on a packet that cannot be
-     * decrypted.
+     * The maximum number of rotating keys. The limit bounds the cost of an undecryptable packet, because the receiver
+     * tries every key.
      */
     public static final int MAX_KEYS = 8;
 
     private final KeyRing ring;
-    /** The rotating keys, newest first. The list is replaced as a whole under this object's lock. */
+    /** The rotating keys, newest first. Updates are copy-on-write, under this object's lock. */
     private volatile List<KeyRing.Key> rotating = List.of();
 
     /**
-     * Creates an instance without rotating keys.
+     * Creates a key set that initially has no rotating keys.
      *
-     * @param ring the key ring, which the caller still owns and may modify while in use
+     * @param ring the static key ring. The caller retains ownership, and may modify the ring while it is in use
      */
     public TurningKeys(KeyRing ring) {
         this.ring = ring;
@@ -46,7 +46,7 @@ public final class TurningKeys implements Keys, AutoCloseable {
     public synchronized void turn(List<byte[]> newestFirst) {
         if (newestFirst.size() > MAX_KEYS) {
             throw new IllegalArgumentException(
-                    newestFirst.size() + " rotating keys are too many: the maximum is " + MAX_KEYS);
+                    "too many rotating keys (" + newestFirst.size() + "): the maximum is " + MAX_KEYS);
         }
         List<KeyRing.Key> before = rotating;
         var next = new ArrayList<KeyRing.Key>();
@@ -81,7 +81,7 @@ public final class TurningKeys implements Keys, AutoCloseable {
         return all;
     }
 
-    /** Returns the key for encrypting messages to a member with the metadata {@code meta}. */
+    /** Returns the encryption key to use for a recipient, based on the key IDs in its member metadata {@code meta}. */
     public KeyRing.Key keyFor(Bytes meta) {
         for (KeyRing.Key key : rotating) {
             if (KeyAnnouncement.contains(meta, key.id())) {

@@ -77,7 +77,7 @@ class KeyRingTest {
         tooMany[others.length] = SECOND;
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> KeyRing.of(FIRST, tooMany))
-                .withMessage("17 keys are too many: the maximum is 16");
+                .withMessage("too many keys (17): the maximum is 16");
     }
 
     @ParameterizedTest

@@ -258,12 +258,12 @@ class StreamCodecTest {
                 .isThrownBy(() -> codec.encode(
                         new PushPull(false, List.of(), Bytes.wrap(new byte[StreamCodec.MAX_USER_STATE + 1]))))
                 .withMessage(
-                        "0 nodes and 20971521 bytes of user state are too much: the limits are 1048576 and 20971520");
+                        "push/pull message is too large (0 nodes, 20971521 bytes of user state): the limits are 1048576 and 20971520");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> codec.encode(
                         new PushPull(false, Collections.nCopies(StreamCodec.MAX_NODES + 1, NODE), Bytes.EMPTY)))
                 .withMessage(
-                        "1048577 nodes and 0 bytes of user state are too much: the limits are 1048576 and 20971520");
+                        "push/pull message is too large (1048577 nodes, 0 bytes of user state): the limits are 1048576 and 20971520");
         refuses(Refused.MALFORMED, codec, pushPullHeader(StreamCodec.MAX_NODES + 1, 0));
         refuses(Refused.MALFORMED, codec, pushPullHeader(0, StreamCodec.MAX_USER_STATE + 1));
         // nothing is allocated for data that has not arrived

@@ -152,7 +152,7 @@ class TurningKeysTest {
         TurningKeys keys = holding();
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> keys.turn(Collections.nCopies(9, key(1))))
-                .withMessage("9 rotating keys are too many: the maximum is 8");
+                .withMessage("too many rotating keys (9): the maximum is 8");
         assertThatIllegalArgumentException().isThrownBy(() -> keys.turn(List.of(new byte[15])));
         assertThat(keys.keys()).hasSize(1);
     }

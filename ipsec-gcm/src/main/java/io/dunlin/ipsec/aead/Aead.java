@@ -13,14 +13,17 @@ public interface Aead extends AutoCloseable {
     int NONCE_LENGTH = 12;
     int TAG_LENGTH = 16;
 
-    /** The offset of the nonce in the parameter block passed to {@link #seal} and {@link #open}. */
+    /**
+     * The offset of the nonce in the parameter block. The parameter block is the buffer that passes the nonce and the
+     * additional authenticated data to {@link #seal} and {@link #open}.
+     */
     int NONCE = 0;
     /** The offset of the additional authenticated data in the parameter block. */
     int AAD = 16;
 
     /**
-     * Encrypts a plaintext and appends the tag. The output may replace the input, or go elsewhere to save the caller a
-     * copy.
+     * Encrypts a plaintext and appends the authentication tag. Encryption can be in place, or to a different offset so
+     * that the caller avoids a copy.
      *
      * @param memory the memory that holds {@code length} bytes of plaintext at offset {@code from}
      * @param to the output offset, with space for {@value #TAG_LENGTH} additional bytes; it must equal {@code from}, or

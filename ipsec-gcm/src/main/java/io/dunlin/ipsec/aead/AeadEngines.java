@@ -60,7 +60,8 @@ public final class AeadEngines {
     }
 
     /**
-     * Returns the same engine as {@link #named}, but loads other engines only if the requested one is unavailable.
+     * Loads the AES-GCM implementation with the given name, using the same matching rules as {@link #named}. Other
+     * implementations are loaded only if the requested one is unavailable.
      *
      * @throws IllegalArgumentException if no such engine is available; the message lists the available engines and
      *     explains why others are missing
@@ -106,9 +107,9 @@ public final class AeadEngines {
     }
 
     /**
-     * Returns the engine with the best measured speed, excluding Bouncy Castle. Bouncy Castle is excluded because the
-     * measurement runs in a cold JVM: the JDK's engine is just as slow while interpreted, but twenty times faster after
-     * JIT compilation.
+     * Returns the AES-GCM implementation with the best measured speed, excluding Bouncy Castle. The measurement runs in
+     * a cold JVM, where the JDK's implementation is as slow as Bouncy Castle. After JIT compilation, however, the JDK's
+     * is twenty times faster.
      */
     public AeadEngine fastest() {
         Tested best = tested.getFirst();

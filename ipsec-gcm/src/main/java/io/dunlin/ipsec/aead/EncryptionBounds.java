@@ -4,8 +4,8 @@ import io.dunlin.vxlan.wire.Memory;
 import java.util.Objects;
 
 /**
- * Validates the input and output ranges of an encryption. All engines use it, and it is the only bounds check for
- * native code.
+ * Validates the input and output buffer ranges for an encryption call. All AES-GCM implementations use this class. For
+ * the native implementations, it is the only bounds check.
  */
 final class EncryptionBounds {
     private EncryptionBounds() {}

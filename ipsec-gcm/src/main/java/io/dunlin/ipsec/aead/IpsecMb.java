@@ -15,8 +15,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Intel's multi-buffer crypto library, the fastest engine on x86-64. Its functions are reached through a structure
- * whose layout can change between versions, so only {@linkplain IpsecMbVersion#isKnown known} versions are accepted.
+ * AES-GCM using Intel's multi-buffer crypto library (ipsec-mb), the fastest implementation on x86-64. The library is
+ * called through function pointers in a struct whose layout can change between versions. Only
+ * {@linkplain IpsecMbVersion#isKnown known} versions are therefore accepted.
  */
 final class IpsecMb implements AeadEngine {
     /** The library file names, newest first. */
@@ -41,7 +42,10 @@ final class IpsecMb implements AeadEngine {
         return new AeadEngines.Probe.Missing("ipsec-mb", why);
     }
 
-    /** Returns the newest library with a known version, otherwise any installed library, or null if there is none. */
+    /**
+     * Loads the newest supported version of the ipsec-mb library. If only unsupported versions are installed, returns
+     * one of those. Returns null if the library is not installed.
+     */
     private static @Nullable NativeLibrary load() {
         NativeLibrary unknown = null;
         for (String file : FILES) {
@@ -144,7 +148,10 @@ final class IpsecMb implements AeadEngine {
         }
     }
 
-    /** The library's functions for this CPU. This class must be initialized only after the version has been checked. */
+    /**
+     * The native ipsec-mb functions selected for this CPU. This class must not be initialized until the library version
+     * has been checked.
+     */
     private static final class Functions {
         // Field offsets in struct IMB_MGR and the size of struct gcm_context_data, which are the same in all supported
         // versions (intel-ipsec-mb.h).

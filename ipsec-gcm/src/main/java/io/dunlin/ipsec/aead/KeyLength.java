@@ -13,7 +13,7 @@ final class KeyLength {
     static int of(MemorySegment key) {
         long length = key.byteSize();
         if (length != AES_128 && length != AES_256) {
-            throw new IllegalArgumentException("a key of " + length + " bytes: expected 16 or 32");
+            throw new IllegalArgumentException("invalid key length of " + length + " bytes: expected 16 or 32");
         }
         return (int) length;
     }

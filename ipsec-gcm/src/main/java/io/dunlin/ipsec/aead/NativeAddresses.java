@@ -11,7 +11,8 @@ final class NativeAddresses {
     private NativeAddresses() {}
 
     /**
-     * Returns the address of a message of {@code length} bytes, after checking that its tag also fits.
+     * Returns the native address of a message, after checking that both the message and its authentication tag are
+     * within bounds.
      *
      * @param isClosed whether the cipher has been closed and its key memory freed
      */

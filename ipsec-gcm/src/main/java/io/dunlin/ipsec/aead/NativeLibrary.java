@@ -42,12 +42,18 @@ final class NativeLibrary {
         return LINKER.downcallHandle(symbols.findOrThrow(name), type);
     }
 
-    /** Links a short, per-packet function as a critical call. */
+    /**
+     * Links a native function as a critical downcall, which skips the JVM's thread state transition. Intended for short
+     * functions that are called for every packet.
+     */
     MethodHandle linkCritical(String name, FunctionDescriptor type) {
         return LINKER.downcallHandle(symbols.findOrThrow(name), type, CRITICAL);
     }
 
-    /** Links a short, per-packet function at a known address as a critical call. */
+    /**
+     * Links the native function at the given address as a critical downcall, which skips the JVM's thread state
+     * transition. Intended for short functions that are called for every packet.
+     */
     static MethodHandle linkCritical(MemorySegment function, FunctionDescriptor type) {
         return LINKER.downcallHandle(function, type, CRITICAL);
     }
@@ -57,7 +63,10 @@ final class NativeLibrary {
         return MemorySegment.ofAddress(address).reinterpret(size);
     }
 
-    /** Wraps the throwable that {@code invokeExact} declares. A native function never throws. */
+    /**
+     * Wraps an exception from a native call in an {@link AssertionError}. {@code invokeExact} is declared to throw
+     * {@link Throwable}, but native functions never throw.
+     */
     static AssertionError unexpected(Throwable thrown) {
         return new AssertionError("unexpected exception from a native call", thrown);
     }

@@ -53,7 +53,8 @@ final class SelfTest {
     }
 
     /**
-     * Tests the engine and returns its time to encrypt one kilobyte in nanoseconds, as the best of {@value #RUNS} runs.
+     * Runs the self-test and measures the engine's speed. Returns the time to encrypt one kilobyte, in nanoseconds,
+     * taking the best of {@value #RUNS} runs.
      */
     static long run(AeadEngine engine, LongSupplier nanoTime) {
         try (var arena = Arena.ofConfined()) {

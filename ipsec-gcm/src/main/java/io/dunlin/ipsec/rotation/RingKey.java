@@ -43,7 +43,7 @@ public final class RingKey implements AutoCloseable {
 
     static void checkLength(int length) {
         if (!isValidLength(length)) {
-            throw new IllegalArgumentException("a ring key of " + length + " bytes: expected 16 or 32");
+            throw new IllegalArgumentException("invalid cluster key length of " + length + " bytes: expected 16 or 32");
         }
     }
 

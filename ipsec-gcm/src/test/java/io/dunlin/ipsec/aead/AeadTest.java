@@ -134,7 +134,7 @@ class AeadTest {
         try (var arena = Arena.ofConfined()) {
             assertThatThrownBy(() -> engine.withKey(arena.allocate(24)))
                     .isInstanceOf(IllegalArgumentException.class)
-                    .hasMessage("a key of 24 bytes: expected 16 or 32");
+                    .hasMessage("invalid key length of 24 bytes: expected 16 or 32");
             try (Aead aead = engine.withKey(arena.allocate(16))) {
                 Memory beside = Memory.of(arena.allocate(Aead.AAD + 8));
                 Memory memory = Memory.of(arena.allocate(100));
