@@ -1,4 +1,4 @@
-/** Load balancing of virtual IPs in the data path, and DNS service discovery from the same service table. */
+/** Virtual IP load balancing in the data path, and DNS service discovery. Both use the same service table. */
 module io.dunlin.lb {
     requires transitive io.dunlin.vxlan;
     requires static transitive org.jspecify;

@@ -20,8 +20,8 @@ final class AddressRewrite {
     private AddressRewrite() {}
 
     /**
-     * Rewrites the addresses and ports of a packet or GSO packet. Drops the packet if it requests checksum offload at
-     * an offset other than that of its protocol's checksum field.
+     * Rewrites the addresses and ports of a packet, which may be a GSO packet. Drops the packet if its checksum offload
+     * offset does not point to the transport protocol's checksum field.
      *
      * @param packet the packet's current addresses and ports
      * @param to the new addresses and ports, of the same IP version

@@ -48,9 +48,9 @@ public record Backend(
     }
 
     /**
-     * Returns a stateful predicate that rejects a backend if it duplicates one tested earlier. Two backends of a
-     * service may have the same name only if they are on different nodes and have different addresses, which happens
-     * when several nodes use the same configuration file.
+     * Returns a stateful predicate that filters out duplicate backends. Two backends of a service may share a name only
+     * if they are on different nodes and have different addresses. Such backends occur when several nodes use the same
+     * configuration file.
      */
     public static Predicate<Backend> distinct() {
         var nodes = new HashSet<List<String>>();
@@ -74,7 +74,10 @@ public record Backend(
         return new Backend(name, addresses, node, weight, State.HEALTHY, 0);
     }
 
-    /** Returns a draining copy, which receives no new flows. Flows that remain at the deadline are reset. */
+    /**
+     * Returns a copy of this backend in the draining state, in which it receives no new flows. Flows that are still
+     * open at the deadline are reset.
+     */
     public Backend draining(long deadlineNanos) {
         return new Backend(name, addresses, node, weight, State.DRAINING, deadlineNanos);
     }

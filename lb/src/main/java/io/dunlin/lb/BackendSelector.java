@@ -77,10 +77,12 @@ sealed interface BackendSelector {
     }
 
     /**
-     * Rendezvous hashing (Thaler and Ravishankar 1998). Each candidate is scored by hashing its name with the client's
-     * address, and the highest score wins; the weighted score is -w / ln(u). Candidates that share a name also hash
-     * their node name. This costs one hash per candidate for each new flow, whereas a Maglev table would cost 100 table
-     * entries per candidate.
+     * Selects a backend by rendezvous hashing (Thaler and Ravishankar 1998). Each backend's name is hashed with the
+     * client's address to give a value u between 0 and 1, and the backend with the highest score wins. For a backend of
+     * weight w, the score is -w / ln(u). If several backends share a name, their node names are included in the hash.
+     *
+     * <p>This costs one hash per backend for each new flow, whereas Maglev hashing would need 100 table entries per
+     * backend.
      */
     final class ClientHash implements BackendSelector {
         private final long[] names;
@@ -124,9 +126,9 @@ sealed interface BackendSelector {
     }
 
     /**
-     * Builds one cycle of the weighted round-robin schedule, in which each backend appears in proportion to its weight,
-     * interleaved as evenly as possible. For a backend of weight w, its k-th occurrence is assigned the position (k +
-     * 1/2) / w, and all occurrences are sorted by position.
+     * Builds one cycle of the weighted round-robin schedule. Each backend appears in proportion to its weight, and the
+     * backends are interleaved as evenly as possible. To achieve this, the k-th occurrence of a backend with weight w
+     * gets the sort key (k + 1/2) / w.
      */
     private static int[] schedule(Member[] candidates) {
         int divisor = 0;

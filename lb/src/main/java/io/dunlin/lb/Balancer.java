@@ -13,15 +13,16 @@ import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The data path stage that translates packets for a VIP to a backend, and translates the replies back:
+ * The load balancing stage of the data path. It redirects packets from a service's virtual IP (VIP) to a backend using
+ * destination NAT, and reverses the translation for replies:
  * <pre>
  *   client:p → VIP:80         becomes   client:p → backend:8080     {@link #outbound}
  *   backend:8080 → client:p   becomes   VIP:80 → client:p           {@link #inbound}
  * </pre>
  * The backend is selected on the first packet of a flow and stored in the {@link FlowTable}. All translation happens on
  * the client's node. If the client and the backend are on the same node, both directions pass through
- * {@link #outbound}. An ICMP error is translated according to the packet that it quotes, and a fragment according to
- * the first fragment of its datagram.
+ * {@link #outbound}. An ICMP error is translated according to the original packet embedded in it. An IP fragment is
+ * translated in the same way as the first fragment of its datagram.
  *
  * <p>Not thread-safe: each worker has its own instance, and shared state is in the flow table and the service table.
  * Allocation-free.
@@ -63,13 +64,13 @@ public final class Balancer {
     }
 
     /**
-     * Creates the balancer of one worker.
+     * Creates the load balancer for one worker thread.
      *
      * @param flows the flow table shared by all workers
      * @param services the current service table, published with release semantics and read with acquire semantics for
      *     each packet
      * @param counters the worker's counters
-     * @param mayAnswer the rate limiter for ICMP errors, which tests whether another may be sent at the given time
+     * @param mayAnswer the ICMP error rate limiter, which returns whether an error may be sent at the given time
      */
     public Balancer(
             FlowTable flows, AtomicReference<ServiceTable> services, Counters counters, LongPredicate mayAnswer) {
@@ -146,9 +147,9 @@ public final class Balancer {
     }
 
     /**
-     * Processes a packet or GRO packet addressed to a local endpoint, including ICMP errors that this node generated.
-     * The packet must have passed {@code IpCheck}. Calling this after segments are coalesced saves one lookup per
-     * segment.
+     * Processes a packet, which may be a GRO packet, that is addressed to a local endpoint. This includes ICMP errors
+     * that this node generated. The packet must have passed {@code IpCheck}. Calling this method after GRO has
+     * coalesced the segments saves one flow lookup per segment.
      *
      * @param vni the network in which the packet arrived
      * @param nowNanos the current monotonic time
@@ -196,7 +197,8 @@ public final class Balancer {
             if (record == NONE) {
                 return false;
             }
-            // Read the service table while holding the shard lock, so that the table is at least as recent as the flow.
+            // Read the service table while holding the shard lock, so that the snapshot cannot predate the flow's
+            // creation.
             ServiceTable table = services.getAcquire();
             if (hasEnded(shard, record, service, mayStartFlow, table, nowNanos)) {
                 FlowTable.remove(shard, record, table);
@@ -308,9 +310,9 @@ public final class Balancer {
     }
 
     /**
-     * Returns whether the packet is a reply in a hairpin flow (from a backend to itself through the VIP), and if so
-     * stores the translated addresses in {@link #to}. The backend sends such a reply to the VIP, because the request's
-     * source address was rewritten to the VIP.
+     * Returns whether the packet is a reply in a hairpin flow, in which a backend connects to itself through the VIP.
+     * If so, stores the translated addresses in {@link #to}. Such a reply is addressed to the VIP, because the
+     * request's source address was rewritten to the VIP.
      */
     private boolean translateHairpinReply(
             PacketBatch batch, int index, VirtualService service, int vni, long nowNanos) {
@@ -346,8 +348,9 @@ public final class Balancer {
     }
 
     /**
-     * Returns whether replies to a SYN that bypasses the VIP will reach the client untranslated. Returns false if a
-     * load-balanced connection between the same client and backend uses the same ports.
+     * Returns whether a direct connection, which bypasses the VIP, is free of conflicts with load-balanced flows.
+     * Returns false if a load-balanced connection between the same client and backend uses the same ports. In that
+     * case, replies to the direct connection would be translated by mistake.
      */
     private boolean hasNoConflictingFlow(int vni, long nowNanos) {
         Addresses from = packet.addresses;
@@ -392,8 +395,8 @@ public final class Balancer {
     }
 
     /**
-     * Lets a packet through untranslated, along with the remaining fragments of its datagram. A backend also sends
-     * traffic that does not belong to a load-balanced flow.
+     * Passes a packet through without address translation, along with any remaining fragments of its datagram. This is
+     * needed because not all traffic from a backend belongs to a load-balanced flow.
      */
     private Verdict pass(PacketBatch batch, int index, int vni, long nowNanos) {
         if (mayBeFromBackend()) {
@@ -412,7 +415,8 @@ public final class Balancer {
             if (record == NONE) {
                 return false;
             }
-            // Read the service table while holding the shard lock, so that the table is at least as recent as the flow.
+            // Read the service table while holding the shard lock, so that the snapshot cannot predate the flow's
+            // creation.
             ServiceTable table = services.getAcquire();
             int at = FlowShard.offset(record);
             VirtualService service = table.virtualService(FlowRecord.service(shard.records(), at));

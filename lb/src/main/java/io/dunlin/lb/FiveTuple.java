@@ -134,8 +134,8 @@ final class FiveTuple {
     }
 
     /**
-     * Sets this tuple to the addresses and ports that a client's packet has after translation to its flow's backend.
-     * The caller must hold the lock of the flow table shard.
+     * Sets this tuple to the result of translating a client's packet to the backend selected for its flow. The caller
+     * must hold the flow table shard's lock.
      */
     void toBackend(FiveTuple fromClient, FlowShard shard, int record) {
         Memory records = shard.records();

@@ -3,24 +3,29 @@ package io.dunlin.lb;
 import io.dunlin.vxlan.wire.Memory;
 
 /**
- * The flow records of one flow table shard, stored in hash buckets (groups) of {@value #SIZE} records and hashed by the
- * client's address and port. Each record has an 8-bit tag taken from the hash. A lookup reads the group's tags, which
- * are compact enough to stay in the CPU cache, and then only the matching record. That costs one cache miss, whereas a
- * separate index would cost two. If a group is full, the new record becomes an <em>overflow record</em>: it is stored
- * in the next group with a free slot, searching from the previous overflow record, and gets a tag that no lookup
- * matches.
+ * The bucketized hash table that stores one flow table shard's records. Each bucket (group) holds {@value #SIZE}
+ * records, and is selected by hashing the client's address and port.
  *
- * <p>Overflowing into the adjacent group, as other bucketized hash tables do, would cause clustering. The hash covers
+ * <p>Each record has an 8-bit tag taken from the hash. A lookup reads the bucket's tags, which are compact enough to
+ * stay in the CPU cache, and then reads only the matching record. That costs one cache miss, whereas a separate index
+ * would cost two.
+ *
+ * <p>If a bucket is full, the new record becomes an <em>overflow record</em>. It is stored in the next bucket with a
+ * free slot, searching from the previous overflow record. It gets a reserved tag that no lookup matches.
+ *
+ * <p>Overflowing into the adjacent bucket, as other bucketized hash tables do, would cause clustering. The hash covers
  * only the client, so that both directions find the same record. A client that contacts a thousand services from one
- * port would therefore fill sixty consecutive groups. Other clients' flows in those groups would overflow too, and each
- * new flow of that client would have to scan all sixty groups.
+ * port would therefore fill sixty consecutive buckets. Other clients' flows in those buckets would overflow too, and
+ * each new flow from that client would have to scan all sixty buckets.
  *
  * <p>Guarded by the shard's lock.
  */
 final class FlowGroups {
     private static final int SIZE = 16;
 
-    /** The lowest tag derived from a hash. Lower values are reserved for free slots and overflow records. */
+    /**
+     * The lowest tag value for a normal flow record. Lower values are reserved to mark free slots and overflow records.
+     */
     private static final int FIRST_TAG = 2;
 
     private static final int FREE = 0;
@@ -53,7 +58,10 @@ final class FlowGroups {
         records = memory.allocate(count * SIZE * FlowRecord.BYTES);
     }
 
-    /** Returns the number of buckets needed to hold the given number of flow records with few bucket overflows. */
+    /**
+     * Returns the number of hash buckets needed to hold the given number of flow records while keeping bucket overflows
+     * rare.
+     */
     static int countFor(int records) {
         return (records + SIZE - 1) / SIZE * 4 / 3 + 1;
     }
@@ -62,7 +70,10 @@ final class FlowGroups {
         return count;
     }
 
-    /** Returns the number of flow records above which bucket overflows become frequent and the table should grow. */
+    /**
+     * Returns the resize threshold, in flow records. Above it, bucket overflows become frequent and the hash table
+     * should grow.
+     */
     int growThreshold() {
         return capacity() / 4 * 3;
     }
@@ -82,16 +93,16 @@ final class FlowGroups {
     }
 
     /**
-     * Returns a bitmask of the bucket's slots whose tag matches the hash, to be decoded with {@link #first}. The result
-     * may contain a few false positives, and does not cover overflow records.
+     * Compares a hash with the tags in a bucket, and returns a bitmask of the matching slots. Use {@link #first} to
+     * decode the bitmask. It may contain a few false positives, and never includes overflow records.
      */
     long candidates(int group, long hash) {
         return tagged(group, tag(hash));
     }
 
     /**
-     * Returns the index of the first flow record whose tag matches the hash, or of an arbitrary record in the same
-     * bucket if no tag matches. Used for prefetching.
+     * Returns the index of the flow record to prefetch for a hash. This is the first record with a matching tag or, if
+     * no tag matches, an arbitrary record in the same bucket.
      */
     int likely(long hash) {
         int group = group(hash);
@@ -108,8 +119,8 @@ final class FlowGroups {
     }
 
     /**
-     * Allocates a slot for a flow record, in the bucket that the hash maps to if possible, and returns the slot's
-     * index. At least one slot in the table must be free.
+     * Allocates a slot for a flow record and returns the slot's index. The slot is in the hash's home bucket unless
+     * that bucket is full. At least one slot in the table must be free.
      */
     int claim(long hash) {
         int group = group(hash);

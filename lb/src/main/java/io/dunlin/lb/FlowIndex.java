@@ -2,8 +2,8 @@ package io.dunlin.lb;
 
 /**
  * A hash index of flow records that uses open addressing with linear probing. The load factor stays at or below 50% as
- * long as memory is available. Each slot stores a record's hash and index, so a record is read only if all 32 hash bits
- * match, and never during resizing or removal. Guarded by the lock of the flow table shard.
+ * long as memory is available. Each slot stores a record's hash and index. A lookup therefore reads a record only if
+ * all 32 hash bits match, and resizing and removal read no records at all. Guarded by the flow table shard's lock.
  */
 final class FlowIndex {
     /** The slot number that means "not found". */
@@ -35,8 +35,8 @@ final class FlowIndex {
     }
 
     /**
-     * Returns the first slot at or after {@code at} that has the hash, or {@link #NONE} if a free slot is reached
-     * first.
+     * Probes the hash table from slot {@code at}, and returns the first slot that contains the given hash. Returns
+     * {@link #NONE} if a free slot is reached first.
      */
     int find(int hash, int at) {
         int mask = slots.length - 1;

@@ -17,9 +17,10 @@ final class FlowMemory {
     private final AllocationFailures indexFailures = new AllocationFailures();
 
     /**
-     * Tracks allocation failures and enforces a backoff. Before the JVM throws {@link OutOfMemoryError}, it runs the
-     * garbage collector, and for direct memory it also waits half a second, all while the caller holds the lock of a
-     * flow table shard. After one failure, all shards therefore suspend allocation for the backoff period.
+     * Tracks allocation failures and enforces a backoff. A failed allocation is expensive: before throwing
+     * {@link OutOfMemoryError}, the JVM runs the garbage collector, and for direct memory it also waits half a second.
+     * Meanwhile, the caller holds a flow table shard's lock. After one failure, all shards therefore suspend allocation
+     * for the backoff period.
      */
     static final class AllocationFailures {
         private final AtomicLong count = new AtomicLong();

@@ -31,7 +31,7 @@ final class FlowPrefetcher {
     private final int[] offsets = new int[MAX_BATCH];
     private int count;
 
-    /** Receives the loaded values, so that the JIT compiler cannot eliminate the loads. */
+    /** A sink for the prefetched values, which prevents the JIT compiler from eliminating the loads as dead code. */
     @SuppressWarnings("unused")
     private int blackhole;
 

@@ -120,7 +120,10 @@ final class FlowRecord {
         memory.hostI64(at + USE, words(member(memory, at), ticks));
     }
 
-    /** Returns the next TCP sequence number toward the client, which a RST to the client must carry (RFC 5961). */
+    /**
+     * Returns the next TCP sequence number that the client expects. A RST sent to the client must use this number (RFC
+     * 5961).
+     */
     static int toClient(Memory memory, int at) {
         return high(memory.hostI64(at + SEQUENCES));
     }
@@ -129,7 +132,9 @@ final class FlowRecord {
         memory.hostI64(at + SEQUENCES, words(sequence, toBackend(memory, at)));
     }
 
-    /** Returns the next TCP sequence number toward the backend, which a RST to the backend must carry. */
+    /**
+     * Returns the next TCP sequence number that the backend expects. A RST sent to the backend must use this number.
+     */
     static int toBackend(Memory memory, int at) {
         return (int) memory.hostI64(at + SEQUENCES);
     }

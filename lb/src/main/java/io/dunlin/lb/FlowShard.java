@@ -5,19 +5,19 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 
 /**
- * One shard of the flow table, which holds the flows of a subset of the clients. Callers must hold the shard's
+ * One shard of the flow table, which holds the flows for a subset of the clients. Callers must hold the shard's
  * {@linkplain #lock lock}.
  *
- * <p>A shard limits the number of <em>established</em> flows, which have seen traffic in both directions, and has a
- * small additional capacity for <em>half-open</em> flows, whose TCP handshake is incomplete or which have received no
- * reply. A new flow takes a free slot or evicts the oldest half-open flow. It never evicts an established flow, so a
- * SYN flood cannot break established connections. If a flow becomes established while the shard is full, the
- * lowest-priority flow in a small sample is evicted.
+ * <p>A flow is <em>established</em> once it has seen traffic in both directions. It is <em>half-open</em> while its TCP
+ * handshake is incomplete or it has received no reply. A shard limits the number of established flows, and has a small
+ * additional capacity for half-open flows. A new flow takes a free slot or evicts the oldest half-open flow. It never
+ * evicts an established flow, so a SYN flood cannot break established connections. If a flow becomes established while
+ * the shard is full, the lowest-priority flow in a small sample is evicted.
  *
  * <p>The shard grows on demand. If it cannot allocate memory, it is limited to its current capacity.
  *
- * <p>A lookup searches the client's {@linkplain FlowGroups hash bucket} first, and then, if any bucket has overflowed,
- * the overflow index for the packet's direction.
+ * <p>A lookup searches the client's {@linkplain FlowGroups hash bucket} first. If any bucket has overflowed, it then
+ * searches the overflow index for the packet's direction.
  */
 final class FlowShard {
     /** The record index that a lookup returns when no flow matches. */
@@ -152,7 +152,9 @@ final class FlowShard {
         return evictedEstablished;
     }
 
-    /** Returns the record index of the flow from the client to the given service and VIP port, or {@link #NONE}. */
+    /**
+     * Looks up a flow by client, service and VIP port. Returns its record index, or {@link #NONE} if there is no match.
+     */
     int findByService(FlowKey key, int service, int vipPort) {
         Memory records = groups.records();
         int group = groups.group(key.hash);
@@ -179,7 +181,8 @@ final class FlowShard {
     }
 
     /**
-     * Returns the record index of the flow between the client and the given backend address and port, or {@link #NONE}.
+     * Looks up a flow by client, backend address and backend port. Returns its record index, or {@link #NONE} if there
+     * is no match.
      */
     int findByBackend(FlowKey key, long backendHigh, long backendLow, int backendPort, boolean hairpin) {
         Memory records = groups.records();
@@ -317,7 +320,8 @@ final class FlowShard {
             moveAll(old, queue);
             maxEstablished = configuredMaxEstablished;
             maxRecords = configuredMaxRecords;
-        } catch (OutOfMemoryError e) { // Continuing with a smaller table is better than losing the worker thread.
+            // Keep running with a smaller flow table instead of letting the error kill the worker thread.
+        } catch (OutOfMemoryError e) {
             groups = old;
             opening = queue;
             overflowByService = byService;

@@ -4,17 +4,17 @@ import io.dunlin.vxlan.wire.IpProtocol;
 import io.dunlin.vxlan.wire.TcpHeader;
 
 /**
- * The connection tracking state of a flow. Of the TCP state machine (RFC 9293 section 3.3.2), it tracks only what
- * determines when the flow expires:
+ * The connection tracking state of a flow. This is a simplified TCP state machine (RFC 9293 section 3.3.2), with only
+ * the states that affect when the flow expires:
  * <pre>
  *             SYN|ACK           ACK                  FIN                          FIN
  *   OPENING ──backend─► ANSWERED ──client─► ESTABLISHED ──client─► CLIENT_FINISHED ──backend─► CLOSED
  *                                                     └──backend─► BACKEND_FINISHED ─client──►
  *   a valid RST from either side ({@link TcpFlow}): CLOSED
  * </pre>
- * A SYN|ACK instead of the second FIN starts a new connection from the same port, and returns the flow to ESTABLISHED.
- * UDP and ICMP echo flows are OPENING until the backend replies, and then ESTABLISHED. A flow therefore leaves OPENING
- * only after traffic in both directions, which a one-sided flood cannot produce.
+ * If a SYN|ACK arrives instead of the second FIN, a new connection is reusing the port, and the flow returns to
+ * ESTABLISHED. UDP and ICMP echo flows are OPENING until the backend replies, and then ESTABLISHED. A flow therefore
+ * leaves OPENING only after traffic in both directions, which a one-way flood cannot produce.
  */
 final class FlowState {
     /** The state of an unused slot in the flow table. */
@@ -29,14 +29,14 @@ final class FlowState {
 
     private FlowState() {}
 
-    /** Returns whether the TCP flags are those of a SYN|ACK, with which a backend accepts a connection. */
+    /** Returns whether the TCP flags indicate a SYN|ACK, which means that the backend has accepted the connection. */
     static boolean isSynAck(int flags) {
         int handshake = TcpHeader.FLAG_SYN | TcpHeader.FLAG_ACK;
         return (flags & handshake) == handshake;
     }
 
     /**
-     * Returns the state after a segment from the client.
+     * Returns the next connection tracking state, given a TCP segment from the client.
      *
      * @param flags the segment's TCP flags, which must not include RST
      */
@@ -54,7 +54,7 @@ final class FlowState {
     }
 
     /**
-     * Returns the state after a segment from the backend.
+     * Returns the next connection tracking state, given a TCP segment from the backend.
      *
      * @param flags the segment's TCP flags, which must not include RST
      */

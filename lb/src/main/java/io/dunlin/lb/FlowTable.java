@@ -6,34 +6,37 @@ import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.random.RandomGenerator;
 
 /**
- * The connection tracking table, which maps each flow between a local workload and a service to its backend. All
- * workers of a node share one table, because the two directions of a flow may be processed by different workers.
+ * The connection tracking table, which records the backend selected for each flow from a local workload to a service.
+ * All worker threads on a node share one table, because the two directions of a flow may be processed by different
+ * workers.
  *
- * <p>The table is bounded. It holds the configured number of established flows, which have seen traffic in both
- * directions, plus 1/16 of that number of half-open flows, whose TCP handshake is incomplete or which have received no
- * reply. It grows on demand to about 110 bytes per flow, mostly in direct memory, and never shrinks. It allocates
+ * <p>The table is bounded. It holds up to the configured number of established flows, which have seen traffic in both
+ * directions. Another 1/16 of that number is reserved for half-open flows, whose TCP handshake is incomplete or which
+ * have received no reply.
+ *
+ * <p>The table grows on demand to about 110 bytes per flow, mostly in direct memory, and never shrinks. It allocates
  * nothing else. If the JVM has no memory for growth, the table behaves as if it were full and retries a minute later.
  * The failed attempt may stall workers for half a second.
  *
- * <p>Thread-safe. The table has {@value #SHARDS} shards, selected by the client's address and port, which appear in the
- * packets of both directions. Each packet locks one shard for the duration of a lookup.
+ * <p>Thread-safe. The table has {@value #SHARDS} shards. The shard is selected by the client's address and port,
+ * because these appear in packets in both directions. Each packet locks one shard for the duration of a lookup.
  */
 public final class FlowTable {
     /** The default limit on established flows. */
     public static final int DEFAULT_MAX_FLOWS = 1 << 20;
 
-    /** The lowest valid limit on established flows. */
+    /** The minimum value that can be configured as the limit on established flows. */
     public static final int LEAST_FLOWS = 1024;
 
-    /** The highest valid limit on established flows. */
+    /** The maximum value that can be configured as the limit on established flows. */
     public static final int MOST_FLOWS = 1 << 24;
 
     private static final int SHARDS = 64;
     /** The number of flow records above which the table no longer fits in a typical L2 cache. */
     private static final int LARGE = 1 << 15;
     /**
-     * The headroom of each shard above the mean load, in standard deviations, because hashing fills the shards
-     * unevenly.
+     * The extra capacity of each shard beyond the mean number of flows per shard, in standard deviations. It is needed
+     * because hashing does not distribute flows perfectly evenly.
      */
     private static final int HEADROOM_DEVIATIONS = 6;
     /** The ratio of the capacity for established flows to the capacity reserved for half-open flows. */
@@ -46,8 +49,8 @@ public final class FlowTable {
     private final FlowShard[] shards = new FlowShard[SHARDS];
     private final FragmentTable fragments = new FragmentTable();
     /**
-     * A Bloom filter of the addresses of all backends that have ever had a flow. IP fragments from any other address
-     * bypass fragment tracking.
+     * A Bloom filter that contains the address of every backend ever selected for a flow. IP fragments from any other
+     * address bypass fragment tracking.
      */
     private final AtomicLongArray backends = new AtomicLongArray(BACKEND_BITS / Long.SIZE);
 
@@ -185,8 +188,8 @@ public final class FlowTable {
     }
 
     /**
-     * Returns whether an address may belong to a backend that has had a flow. There are false positives, but no false
-     * negatives.
+     * Returns whether an address may belong to a backend that has ever been selected for a flow. This is a Bloom filter
+     * test, so false positives are possible, but false negatives are not.
      */
     boolean mayBeBackend(long high, long low) {
         int bit = backendBit(high, low);
@@ -226,9 +229,10 @@ public final class FlowTable {
     }
 
     /**
-     * Returns whether the client's port and the given backend port are available for a new flow, that is, whether no
-     * existing flow connects them. The caller must have locked the shard. As in Linux conntrack, a closed or expired
-     * flow is removed and does not count; otherwise the stale flow would translate the replies of the new connection.
+     * Returns whether a new flow can be created between the given client port and backend port without colliding with
+     * an existing flow. The caller must have locked the shard. As in Linux conntrack, a closed or expired flow is
+     * removed instead of being treated as a collision. Otherwise, replies to the new connection would be translated
+     * using the stale flow.
      */
     static boolean isFree(
             FlowShard shard,

@@ -1,9 +1,9 @@
 package io.dunlin.lb;
 
 /**
- * Stores the translation of the first fragment of a datagram, so that later fragments, which have no ports, get the
- * same addresses. The table is a bounded {@value #WAYS}-way set-associative cache that evicts the oldest entry of a
- * set. Thread-safe; a single lock suffices, because fragments are rare.
+ * Caches the address translation applied to the first fragment of each IP datagram. Later fragments carry no ports, so
+ * they are translated using this cache. The cache is bounded and {@value #WAYS}-way set-associative, and evicts the
+ * oldest entry in a set. Thread-safe; a single lock suffices, because fragments are rare.
  */
 final class FragmentTable {
     private static final int SETS = 256;
@@ -16,8 +16,8 @@ final class FragmentTable {
     private static final int DESTINATION_HIGH = 2;
     private static final int DESTINATION_LOW = 3;
     /**
-     * The offset, within a cache entry, of the word that packs the VNI and the IP identification. The word is 0 in an
-     * unused entry.
+     * The offset of the cache entry field that holds the VNI and the IP identification. The field is 0 in an unused
+     * entry.
      */
     private static final int PACKET = 4;
 
@@ -31,8 +31,8 @@ final class FragmentTable {
     private long[] entries = {}; // Allocated when the first fragment arrives.
 
     /**
-     * Records that the fragments of a datagram with the addresses {@code from} are translated to the addresses
-     * {@code to}.
+     * Caches the address translation for a fragmented datagram, from the original addresses {@code from} to the new
+     * addresses {@code to}.
      */
     synchronized void put(int vni, int identification, Addresses from, Addresses to, long nowNanos) {
         if (entries.length == 0) {

@@ -7,9 +7,9 @@ import io.dunlin.vxlan.packet.DropReason;
 import io.dunlin.vxlan.packet.PacketBatch;
 
 /**
- * Applies the address translation of a datagram's first IP fragment, the only fragment with ports, to the remaining
- * fragments. Fragments that arrive before the first fragment are buffered. Not thread-safe: each worker has its own
- * instance, but all workers share the {@link FragmentTable}.
+ * Translates the addresses of IP fragments. Only the first fragment of a datagram carries the ports, so its translation
+ * is reused for the remaining fragments. Fragments that arrive before the first fragment are buffered. Not thread-safe:
+ * each worker has its own instance, but all workers share the {@link FragmentTable}.
  */
 final class Fragments {
     private final FragmentTable translations;

@@ -7,12 +7,12 @@ import io.dunlin.vxlan.wire.Memory;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * Translates ICMP errors for the {@link Balancer}, so that path MTU discovery works through a VIP. An error is
- * redirected to the original sender of the packet embedded in it, and the translation of the embedded packet is
- * reversed. The embedded packet is untrusted, and is accepted only if it matches an existing flow.
+ * Translates ICMP errors for the {@link Balancer}, so that path MTU discovery works through a VIP. Each ICMP error
+ * embeds the packet that caused it. This class reverses the NAT on the embedded packet, and redirects the error to that
+ * packet's original sender. The embedded packet is untrusted, and is accepted only if it matches an existing flow.
  */
 final class IcmpErrorTranslator {
-    /** The offset returned when an ICMP error contains no embedded packet that could belong to a flow. */
+    /** The sentinel offset which indicates that an ICMP error has no usable embedded packet. */
     private static final int NO_QUOTE = -1;
 
     private final FlowTable flows;
@@ -63,8 +63,9 @@ final class IcmpErrorTranslator {
     }
 
     /**
-     * Returns whether the packet embedded in the ICMP error is a backend's reply whose source was rewritten to the VIP,
-     * and if so prepares the reverse translation.
+     * Returns whether the ICMP error was caused by a backend's reply to a client. The embedded reply has the VIP as its
+     * source address, because it was translated. If this method returns true, it has also prepared the reverse
+     * translation.
      */
     private boolean quotesReplyToClient(FiveTuple packet, VirtualService service, int vni) {
         Addresses embedded = quoted.addresses;
@@ -122,10 +123,10 @@ final class IcmpErrorTranslator {
     }
 
     /**
-     * Translates an error about a packet sent to a backend so that it refers to the VIP, the only address that the
-     * client knows.
+     * Translates an ICMP error that is addressed to a client and was caused by a packet sent to a backend. The
+     * backend's address is replaced with the VIP, because the client knows only the VIP.
      *
-     * @param packet the tuple of the ICMP error
+     * @param packet the five-tuple of the ICMP error
      * @return false if the error matches no flow; the packet is then unchanged
      */
     boolean errorToClient(PacketBatch batch, int index, FiveTuple packet, int vni) {

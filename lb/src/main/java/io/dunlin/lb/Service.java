@@ -92,7 +92,7 @@ public record Service(
         }
     }
 
-    /** Returns a service in VIP mode that forwards all ports and has no VIPs or backends yet. */
+    /** Creates a service in VIP mode with all ports forwarded. It initially has no VIPs or backends. */
     public static Service named(Vni network, String name) {
         return new Service(
                 network,
@@ -174,7 +174,10 @@ public record Service(
         return null;
     }
 
-    /** Returns whether traffic to a VIP is forwarded to the given backend port. */
+    /**
+     * Returns whether the given backend port is a target port of this service, that is, whether VIP traffic is
+     * forwarded to it.
+     */
     public boolean isTarget(int protocol, int port) {
         for (int i = 0; i < ports.size(); i++) {
             if (ports.get(i).target() == port && ports.get(i).protocol() == protocol) {

@@ -15,12 +15,14 @@ import org.pcollections.HashPMap;
 import org.pcollections.HashTreePMap;
 
 /**
- * An immutable snapshot of the services, backends and endpoint names in a node's networks. The data path looks services
- * up by network and VIP, and DNS looks them up by network and name, so the two always agree. A change creates a new
- * table, at a cost proportional to the change and not to the size of the table. Lookups by address are allocation-free.
+ * An immutable snapshot of the services, backends and endpoint names in a node's networks. The data path looks up
+ * services by network and VIP, and DNS looks them up by network and name. Both use this table, so they always agree. An
+ * update creates a new table, at a cost proportional to the size of the update instead of the size of the table.
+ * Lookups by address are allocation-free.
  *
- * <p>A service's flow counts and round-robin position carry over to the next table as long as it keeps its name and
- * network. Tables must therefore form a linear history: derive each from the latest one, on one thread at a time.
+ * <p>A service's flow counts and round-robin position carry over to the next table as long as the service keeps its
+ * name and network. Tables must therefore form a linear history: derive each from the latest one, on one thread at a
+ * time.
  */
 public final class ServiceTable {
     private final String node;
@@ -86,8 +88,8 @@ public final class ServiceTable {
     }
 
     /**
-     * Returns whether this snapshot and an earlier or later snapshot of the same table have the same services and
-     * backends. Endpoint names are not compared.
+     * Returns whether this snapshot has the same services and backends as {@code other}, which must be an earlier or
+     * later snapshot of the same table. Endpoint names are not compared.
      */
     @SuppressWarnings("ReferenceEquality") // The map is replaced if and only if a service changes.
     boolean hasSameServices(ServiceTable other) {

@@ -5,15 +5,15 @@ import io.dunlin.vxlan.wire.Memory;
 import io.dunlin.vxlan.wire.TcpHeader;
 
 /**
- * Updates a flow's state for a TCP segment. The flow tracks the next sequence number in each direction in order to
- * validate RSTs. A host aborts a connection only if a RST has exactly the expected sequence number, and responds to
- * other in-window RSTs with a challenge ACK (RFC 5961 section 3.2).
+ * Updates a flow's connection tracking state for each TCP segment. The flow tracks the next sequence number in each
+ * direction in order to validate RSTs. A host aborts a connection only if a RST has exactly the expected sequence
+ * number, and responds to other in-window RSTs with a challenge ACK (RFC 5961 section 3.2).
  * <ul>
  *   <li>A RST with exactly the sender's next sequence number closes the flow.
- *   <li>A RST within the window may abort the connection if packets were lost. The flow gets the timeout of a closed
- *       flow, and any further packet restores it, as in Linux conntrack ({@code nf_conntrack_tcp_packet} in
- *       net/netfilter/nf_conntrack_proto_tcp.c).
- *   <li>Any other RST belongs to no current connection and is ignored.
+ *   <li>Any other in-window RST might still abort the connection, if packets were lost. The flow's timeout is therefore
+ *       shortened to the closed-connection timeout. Any further packet restores the normal timeout, as in Linux
+ *       conntrack ({@code nf_conntrack_tcp_packet} in net/netfilter/nf_conntrack_proto_tcp.c).
+ *   <li>An out-of-window RST does not belong to the current connection and is ignored.
  * </ul>
  *
  * <p>Callers must hold the lock of the flow's shard.

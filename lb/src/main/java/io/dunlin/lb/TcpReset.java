@@ -16,10 +16,10 @@ final class TcpReset {
     private TcpReset() {}
 
     /**
-     * Replaces a TCP packet that passed {@code IpCheck} with the RST that responds to it, in place.
+     * Overwrites a TCP packet in place with a RST addressed to its sender. The packet must have passed {@code IpCheck}.
      *
-     * @param packet the tuple of the packet
-     * @param answer receives the tuple of the RST
+     * @param packet the packet's five-tuple
+     * @param answer receives the RST's five-tuple
      * @return false if the packet is itself a RST, which is never answered; the packet is then unchanged
      */
     static boolean answer(PacketBatch batch, int index, FiveTuple packet, FiveTuple answer) {

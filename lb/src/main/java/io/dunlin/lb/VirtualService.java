@@ -150,7 +150,10 @@ final class VirtualService {
         FlowRecord.setLastSeen(records, offset, ticks - Math.max(0, timeout - timeouts.closed()));
     }
 
-    /** Returns the backend port for a port of the VIP, or {@link #NO_PORT} if the service does not expose it. */
+    /**
+     * Maps a service port to the target port on the backends. Returns {@link #NO_PORT} if the service does not expose
+     * the port.
+     */
     int target(int protocol, int port) {
         List<ServicePort> ports = service.ports();
         if (ports.isEmpty()) {

@@ -16,7 +16,7 @@ import java.util.Map;
  * @param inbound the inbound associations by SPI
  */
 public record AssociationTable(Map<String, OutboundSa> outbound, Map<Spi, Inbound> inbound) {
-    /** An inbound association and the peer that may use it. */
+    /** An inbound security association and the name of the only peer that is allowed to send on it. */
     public record Inbound(String peer, InboundSa sa) {}
 
     public static final AssociationTable EMPTY = new AssociationTable(Map.of(), Map.of());

@@ -14,12 +14,14 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The security associations that this node has created under its current boot ID: at most one per cluster key,
- * direction and peer boot ID. An association is kept until its cluster key is retired, even if the peer has left,
- * because recreating it would reset its sequence numbers or replay window. A retired key is never added again, so its
- * associations cannot be recreated.
+ * The security associations that this node has created under its current boot ID. There is at most one for each
+ * combination of cluster key, direction and peer boot ID.
  *
- * <p>This node assigns the SPIs of its inbound associations sequentially, so they are unique.
+ * <p>An association is kept until its cluster key is retired, even if the peer has left, because recreating it would
+ * reset its sequence numbers or replay window. A retired key is never added again, so its associations cannot be
+ * recreated.
+ *
+ * <p>This node assigns its inbound SPIs sequentially, so they are unique.
  */
 final class Associations {
     /**
@@ -30,8 +32,8 @@ final class Associations {
     /** The high bit, which is set in every SPI that a node chooses. */
     private static final int SPI_HIGH_BIT = 0x8000_0000;
     /**
-     * The replay window size in packets (RFC 6479). It is large enough to tolerate the reordering caused by two worker
-     * threads that each run one batch ahead of the other (docs/adr/0016).
+     * The replay window size in packets (RFC 6479). It is large enough to tolerate packet reordering between two worker
+     * threads, when one runs a batch ahead of the other (docs/adr/0016).
      */
     private static final int REPLAY_WINDOW = 4032;
 
@@ -66,8 +68,9 @@ final class Associations {
     }
 
     /**
-     * Returns the outbound security association for a cluster key and peer, creating it with the peer's offered SPI if
-     * necessary. Returns null if {@link #MAX_PER_KEY} is reached, or if the existing association has a different SPI.
+     * Returns the outbound security association for a cluster key and peer. If none exists, creates one with the SPI
+     * that the peer advertised. Returns null if {@link #MAX_PER_KEY} is reached, or if the existing association has a
+     * different SPI.
      */
     @Nullable
     OutboundSa outbound(RingKey key, Incarnation peer, Spi spi) {
@@ -135,7 +138,7 @@ final class Associations {
         return new AssociationTable(sending, receiving);
     }
 
-    /** Returns the association for sending to a peer, or null if nothing may be sent. */
+    /** Returns the outbound security association to use for a peer, or null if no traffic may be sent to that peer. */
     @Nullable
     OutboundSa selectOutbound(KeyRing ring, Peer peer) {
         Incarnation incarnation = peer.incarnation();

@@ -5,8 +5,8 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * The file system operations that the key ring file needs. Each is a separate call, so that tests can simulate a power
- * failure between any two.
+ * The file system operations used to store the key ring. Each step is a separate method, so that tests can simulate a
+ * power failure between any two steps.
  */
 interface Disk {
     /** Writes a new file that only its owner can read, replacing any existing file. */

@@ -3,10 +3,12 @@ package io.dunlin.ipsec.rotation;
 import java.time.Duration;
 
 /**
- * Detects that this machine may have been restored from a VM snapshot, after which the node must stop using its ESP
- * keys to avoid reusing sequence numbers. There are two indicators: a change of the hypervisor's generation ID
- * (VMGENID), and a jump of the wall clock relative to the monotonic clock. A clock correction causes a false positive,
- * which is harmless because the node merely generates a new boot ID and derives new keys.
+ * Detects that this machine may have been restored from a VM snapshot. After a restore, the node must stop using its
+ * ESP keys to avoid reusing sequence numbers.
+ *
+ * <p>There are two indicators: a change in the hypervisor's generation ID (VMGENID), and a jump in the wall clock
+ * relative to the monotonic clock. A clock correction causes a false positive, which is harmless because the node
+ * merely generates a new boot ID and derives new keys.
  *
  * <p>Not thread-safe.
  */

@@ -8,12 +8,12 @@ package io.dunlin.ipsec.rotation;
  * @param tag a random tie-breaker
  */
 public record KeyId(long epoch, long tag) implements Comparable<KeyId> {
-    /** An upper bound for received epochs, far beyond what key rotation can reach. */
+    /** The maximum key epoch accepted from a peer. Key rotation never comes close to this value. */
     static final long MAX_EPOCH = 1L << 48;
 
     public KeyId {
         if (epoch < 1 || epoch > MAX_EPOCH) {
-            throw new IllegalArgumentException("key epoch " + epoch + ": expected 1 to " + MAX_EPOCH);
+            throw new IllegalArgumentException("invalid key epoch " + epoch + ": expected 1 to " + MAX_EPOCH);
         }
     }
 

@@ -5,16 +5,16 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node's copy of the cluster keys. The current key is used for sending. During a rotation the ring also holds the
- * next and the previous key, which are used for receiving. When a network partition heals, the other side may
- * contribute further keys.
+ * A node's copy of the cluster keys. The current key is used for sending. During a key rotation, the ring also holds
+ * the next and the previous key, which are used for receiving. When a network partition heals, the ring may also
+ * receive keys from the other side of the partition.
  *
  * <p>Immutable, except that retiring a key wipes it in every ring that holds it.
  */
 public final class KeyRing implements AutoCloseable {
     /**
-     * The maximum number of keys in the key ring. A key rotation needs three; the rest leave space for the keys that
-     * other nodes bring when a network partition heals.
+     * The maximum number of keys in the key ring. A key rotation needs three. The remaining capacity is for keys
+     * received from other nodes when a network partition heals.
      */
     static final int MAX_KEYS = 8;
 
@@ -96,7 +96,7 @@ public final class KeyRing implements AutoCloseable {
 
     /**
      * Returns a copy of this key ring with a newer key added. The new key is used only for receiving until it is
-     * promoted, except that the first key of an empty ring becomes the current key immediately.
+     * promoted to be the current key. If the ring was empty, the new key becomes the current key immediately.
      */
     KeyRing with(RingKey key, long due) {
         if (!isBehind(key.id()) || isFull()) {
@@ -108,8 +108,8 @@ public final class KeyRing implements AutoCloseable {
     }
 
     /**
-     * Returns a copy of this key ring in which the given key is the current sending key. That key must be newer than
-     * the previous current key.
+     * Returns a copy of this key ring with the given key promoted to be the current (sending) key. The promoted key
+     * must be newer than the key it replaces.
      */
     KeyRing promote(KeyId id) {
         if (key(id) == null || current != null && !id.isAfter(current)) {

@@ -63,8 +63,8 @@ final class KeyRingFormat {
      */
     static KeyRing decode(byte[] data) throws KeyRingException {
         if (data.length < HEADER + HASH || data.length > MAX_LENGTH) {
-            throw new KeyRingException(
-                    data.length + " bytes: expected a key ring of " + (HEADER + HASH) + " to " + MAX_LENGTH);
+            throw new KeyRingException("invalid key ring size of " + data.length + " bytes: expected " + (HEADER + HASH)
+                    + " to " + MAX_LENGTH);
         }
         if (!Arrays.equals(data, 0, MAGIC.length, MAGIC, 0, MAGIC.length)) {
             throw new KeyRingException("not a key ring: wrong magic number");

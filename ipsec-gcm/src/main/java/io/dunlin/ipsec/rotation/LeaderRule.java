@@ -4,8 +4,9 @@ import java.util.Collection;
 import java.util.Comparator;
 
 /**
- * Selects the node that generates new keys. Nodes with the same member list must select the same leader. While member
- * lists differ, two nodes may each generate a key, which only costs one extra rotation.
+ * Elects the key rotation leader, which is the node that generates new keys. Nodes with the same member list must elect
+ * the same leader. If their member lists differ, two nodes may each generate a key. This is harmless apart from one
+ * extra rotation.
  */
 @FunctionalInterface
 public interface LeaderRule {

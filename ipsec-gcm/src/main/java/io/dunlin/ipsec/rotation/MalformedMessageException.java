@@ -1,7 +1,8 @@
 package io.dunlin.ipsec.rotation;
 
 /**
- * Thrown when a message cannot be decoded. It has no stack trace, because an attacker controls how often it is thrown.
+ * Thrown when a key rotation message cannot be decoded. The stack trace is omitted to keep the exception cheap, because
+ * an attacker can trigger it at will.
  */
 final class MalformedMessageException extends Exception {
     private static final long serialVersionUID = 1;

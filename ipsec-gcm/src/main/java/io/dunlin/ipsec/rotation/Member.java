@@ -4,7 +4,7 @@ package io.dunlin.ipsec.rotation;
  * A live node, as reported by gossip.
  *
  * @param name the node's name, unique in the cluster
- * @param since the node's start time in milliseconds since the epoch by its own clock, or any other value that orders
- *     members by age consistently on all nodes
+ * @param since the node's start time according to its own clock, in milliseconds since the epoch. Any other value may
+ *     be used, provided that all nodes derive the same age order from it
  */
 public record Member(String name, long since) {}

@@ -1,13 +1,13 @@
 package io.dunlin.ipsec.rotation;
 
 /**
- * Receives the side effects of a {@link Rotation}. Its methods are called on the rotation's thread and must not call
- * back into the rotation.
+ * The callbacks through which the {@link Rotation} state machine sends messages, stores keys and publishes security
+ * associations. They run on the state machine's thread and must not call back into it.
  */
 public interface Outlet {
     /**
-     * Sends a message to a member. The channel must be encrypted, because the message may contain a key. It may lose
-     * and reorder messages.
+     * Sends a key rotation message to a cluster member. The channel must be encrypted, because the message may contain
+     * a key. The channel does not need to be reliable or ordered.
      *
      * @param message the encoded message, whose ownership passes to the callee
      */

@@ -140,8 +140,8 @@ final class Peer {
     // ------------------------------------------------------------------ received status messages
 
     /**
-     * Applies a status message received from the peer. Returns false if the message is outdated or has an unverified
-     * boot ID. An unverified boot ID is recorded in {@link #unverifiedBootId} so that it can be challenged.
+     * Applies a status message received from the peer. Returns false if the message is stale or has an unverified boot
+     * ID. Such a boot ID is saved in {@link #unverifiedBootId}, so that the peer can be asked to confirm it.
      */
     boolean apply(Status status, BootId ownBoot) {
         if (incarnation == null || isVerified(status, ownBoot)) {
@@ -180,8 +180,9 @@ final class Peer {
     }
 
     /**
-     * Returns whether a status message verifies the peer's new boot ID. It does so if it acknowledges a message that
-     * was sent after the boot ID was first seen, which rules out a delayed message from an earlier process.
+     * Returns whether a status message proves that the peer's new boot ID is current. To do so, it must acknowledge a
+     * message that this node sent after first seeing that boot ID. This rules out a delayed message from an earlier run
+     * of the peer.
      */
     private boolean isVerified(Status status, BootId ownBoot) {
         return status.from().equals(unverifiedBootId)
@@ -238,9 +239,9 @@ final class Peer {
     // ------------------------------------------------------------------ sent status messages
 
     /**
-     * Selects the cluster key for sending to the peer: the current key if the peer accepts it, otherwise the newest key
-     * that the peer accepts. The selection never moves back to an older key, because the peer may have retired that
-     * key. Returns null if no key qualifies.
+     * Selects the cluster key for traffic to the peer. The current key is preferred; if the peer does not accept it,
+     * the newest key that the peer accepts is used. The selection never reverts to an older key, because the peer may
+     * have retired that key. Returns null if no key qualifies.
      */
     @Nullable
     KeyId selectKey(KeyRing ring) {
@@ -291,7 +292,7 @@ final class Peer {
         return isNew;
     }
 
-    /** Sets the advertised state and returns whether it changed. */
+    /** Sets the key rotation state to advertise to this peer, and returns whether that state changed. */
     boolean setAdvertisement(Advertisement next) {
         if (next.equals(advertisement)) {
             return false;

@@ -12,13 +12,15 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The key rotation state of all known peers, live or not, with queries across all of them. */
+/**
+ * Tracks the key rotation state of all known peers, including failed ones, and provides aggregate queries over them.
+ */
 final class Peers implements Iterable<Peer> {
     private final NavigableMap<String, Peer> byName = new TreeMap<>(); // sorted, so that iteration is deterministic
 
     /**
-     * The highest status message sequence number sent to any removed peer. Newly added peers continue from this number,
-     * because a peer that rejoins still remembers the old sequence numbers and would ignore lower ones.
+     * The highest sequence number used in a status message to any peer that has since been removed. New peers start
+     * from this number, because a rejoining peer still remembers the old sequence numbers and would ignore lower ones.
      */
     private long highestRemovedSequence;
 
@@ -67,8 +69,8 @@ final class Peers implements Iterable<Peer> {
     }
 
     /**
-     * Returns whether the state of every participating peer is confirmed to be up to date, and no such peer has a key
-     * newer than those in the given key ring.
+     * Returns whether the given key ring is known to be up to date. This requires that every peer participating in key
+     * rotation has confirmed its state, and that none of those peers has a newer key.
      */
     boolean areInSyncWith(KeyRing ring) {
         return participating().stream().allMatch(peer -> peer.isConfirmed() && !ring.isBehind(peer.newest()));
@@ -107,8 +109,8 @@ final class Peers implements Iterable<Peer> {
     }
 
     /**
-     * Returns the names of the peers that the current key rotation is waiting for. These are the peers that do not
-     * accept the newest key yet or, once all peers accept it, those that still encrypt with an older key.
+     * Returns the names of the peers that are blocking the current key rotation. At first, these are the peers that do
+     * not accept the newest key yet. Once all peers accept it, they are the peers that still encrypt with an older key.
      */
     List<String> lagging(KeyRing ring) {
         KeyId newest = ring.newest();

@@ -33,7 +33,8 @@ final class RealDisk implements Disk {
             while (rest.hasRemaining()) {
                 channel.write(rest);
             }
-        } catch (IOException e) { // Add the path, which messages such as "No space left on device" omit.
+            // Add the file path, because OS error messages such as "No space left on device" do not include it.
+        } catch (IOException e) {
             throw new IOException("cannot write " + file + ": " + e.getMessage(), e);
         }
     }
@@ -71,7 +72,7 @@ final class RealDisk implements Disk {
         if (!PRIVATE.containsAll(attributes.permissions())) {
             throw new KeyRingException(
                     "mode " + PosixFilePermissions.toString(attributes.permissions())
-                            + ", expected rw-------: other users may have read the keys. Delete the file, and the cluster generates new keys");
+                            + ", expected rw-------: other users may have read the keys. Delete the file so that the cluster generates new keys");
         }
         try (var in = Files.newInputStream(file, READ, NOFOLLOW_LINKS)) {
             byte[] content = in.readNBytes(maxBytes + 1);

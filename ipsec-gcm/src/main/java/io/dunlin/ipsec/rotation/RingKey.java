@@ -10,8 +10,8 @@ import java.util.Arrays;
 import java.util.random.RandomGenerator;
 
 /**
- * A cluster key in the {@link KeyRing}. It never encrypts packets directly; the keys of security associations are
- * derived from it. The key is stored off-heap and wiped on close.
+ * A cluster key in the {@link KeyRing}. It is never used to encrypt packets directly, but to derive the key for each
+ * security association. The key is stored off-heap and wiped on close.
  */
 public final class RingKey implements AutoCloseable {
     static final int AES_128_LENGTH = 16;

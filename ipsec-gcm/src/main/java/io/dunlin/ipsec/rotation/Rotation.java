@@ -14,26 +14,28 @@ import java.util.Set;
 import java.util.random.RandomGenerator;
 
 /**
- * One node's state machine for rotating the cluster key. A rotation has four steps:
+ * The per-node state machine for rotating the cluster key. A key rotation has four steps:
  * <ol>
- *   <li>When a rotation is due, the leader generates a key and announces that it has a newer one. Nodes that lack the
- *       key fetch it from any node that has announced it.
- *   <li>A node that has the key creates an inbound association with it for each peer, and <em>offers</em> that
- *       association's SPI to the peer. The offer serves as the acknowledgement: a node never sends with an association
- *       that the receiver has not offered.
- *   <li>When all live peers offer the new key, the node makes it the current key, sends with it, and announces that.
- *   <li>When no live peer sends with the old key and the grace period has passed, the old key is retired and wiped.
+ *   <li>When a rotation is due, the leader generates a new key and announces it. Nodes that lack the key fetch it from
+ *       any node that has announced it.
+ *   <li>Each node that has the key derives an inbound security association for each peer, and advertises its SPI to
+ *       that peer. This advertisement is called an <em>offer</em>, and also serves as an acknowledgement: a node never
+ *       sends on an association that the receiver has not offered.
+ *   <li>When all live peers have offered the new key, the node makes it the current key, starts encrypting with it, and
+ *       announces the switch.
+ *   <li>When no live peer encrypts with the old key and the grace period has passed, the old key is retired and wiped.
  * </ol>
  *
  * <p>Each node performs these steps independently, based on each peer's latest status; the leader only generates the
  * key. Any node, including the leader, may therefore fail at any time. A rotation does not wait for dead nodes. A node
- * that returns fetches the newest key, and cannot send until it receives offers.
+ * that recovers fetches the newest key, and cannot send until it receives offers.
  *
  * <p>Not thread-safe. Time is passed as arguments: {@code nowNanos} from a monotonic clock, and {@code wallMillis} in
  * milliseconds since the epoch.
  */
 public final class Rotation implements AutoCloseable {
-    // a security association stops sending at this multiple of the packet count that triggers a key rotation
+    // The hard packet limit of a security association, as a multiple of the soft limit. The soft limit triggers a key
+    // rotation; the hard limit stops sending.
     private static final int HARD_LIMIT = 2;
 
     /**
@@ -131,8 +133,8 @@ public final class Rotation implements AutoCloseable {
     }
 
     /**
-     * Removes a member that has left the cluster permanently. A member that has only been declared failed is kept,
-     * because it may still be reachable on the data path.
+     * Removes a member that has left the cluster permanently. Members that have merely been declared failed are
+     * retained, because they may still be reachable on the data path.
      */
     public void forget(String peer) {
         peers.remove(peer);
@@ -186,7 +188,7 @@ public final class Rotation implements AutoCloseable {
         }
     }
 
-    /** Acts on the messages received since the last call, and sends replies. */
+    /** Processes the state changes from key rotation messages received since the last call, and sends replies. */
     public void settle(long nowNanos) {
         if (pendingPeers.isEmpty()) {
             return;
@@ -239,16 +241,17 @@ public final class Rotation implements AutoCloseable {
     }
 
     /**
-     * Returns the names of the peers that the current key rotation is waiting for. These are the peers that do not
-     * accept the newest key yet or, once all peers accept it, those that still encrypt with an older key.
+     * Returns the names of the peers that are blocking the current key rotation. At first, these are the peers that do
+     * not accept the newest key yet. Once all peers accept it, they are the peers that still encrypt with an older key.
      */
     public List<String> waitingFor() {
         return peers.lagging(ring);
     }
 
     /**
-     * Returns whether this machine was evidently restored from a snapshot, because a peer acknowledged a status message
-     * that this node has not sent yet. The caller must then call {@link #beginAnew} immediately.
+     * Returns whether this machine is known to have been restored from a snapshot. A restore is detected when a peer
+     * acknowledges a status message that this node has not sent yet. The caller must then call {@link #beginAnew}
+     * immediately.
      */
     public boolean isSetBack() {
         return isSetBack;
@@ -259,7 +262,9 @@ public final class Rotation implements AutoCloseable {
         return malformed;
     }
 
-    /** Wipes all keys. Workers must not create ciphers for the associations afterwards. */
+    /**
+     * Wipes all keys. After this call, worker threads must not create ciphers for this node's security associations.
+     */
     @Override
     public void close() {
         table = AssociationTable.EMPTY;
@@ -368,8 +373,8 @@ public final class Rotation implements AutoCloseable {
     }
 
     /**
-     * Limits the time of the next key rotation to one interval from now, so that a time set by a faulty clock cannot
-     * postpone rotation for years.
+     * Caps the next key rotation time at one rotation interval from now. Otherwise, a deadline computed from a faulty
+     * clock could postpone rotation for years.
      */
     private void capDueTime(long wallMillis) {
         long latest = wallMillis + config.interval().toMillis();
@@ -378,7 +383,10 @@ public final class Rotation implements AutoCloseable {
         }
     }
 
-    /** Periodically polls a random peer, whose reply reveals whether this node was restored from a snapshot. */
+    /**
+     * Periodically requests a status message from a random peer. The reply reveals whether this node was restored from
+     * a snapshot.
+     */
     private void pollRandomPeer(long nowNanos) {
         if (nowNanos - lastPollNanos >= config.grace().toNanos()) {
             lastPollNanos = nowNanos;

@@ -96,7 +96,8 @@ final class RotationCodec {
 
     static RotationMessage decode(byte[] data) throws MalformedMessageException {
         if (data.length > MAX_LENGTH) {
-            throw new MalformedMessageException(data.length + " bytes, at most " + MAX_LENGTH + " allowed");
+            throw new MalformedMessageException(
+                    "message of " + data.length + " bytes is too long: the maximum is " + MAX_LENGTH);
         }
         var in = ByteBuffer.wrap(data);
         try {
@@ -127,7 +128,7 @@ final class RotationCodec {
         long number = in.getLong();
         long seen = in.getLong();
         if (number < 0 || seen < 0) {
-            throw new MalformedMessageException("negative number");
+            throw new MalformedMessageException("negative sequence or acknowledgement number");
         }
         KeyId newest = (flags & HAS_NEWEST) != 0 ? readKeyId(in) : null;
         KeyId sendsBy = (flags & HAS_SENDS_BY) != 0 ? readKeyId(in) : null;
@@ -148,7 +149,8 @@ final class RotationCodec {
     private static List<Offer> readOffers(ByteBuffer in) throws MalformedMessageException {
         int count = in.get();
         if (count < 0 || count > KeyRing.MAX_KEYS) {
-            throw new MalformedMessageException(count + " offers, at most " + KeyRing.MAX_KEYS + " allowed");
+            throw new MalformedMessageException(
+                    "invalid SPI offer count " + count + ": expected 0 to " + KeyRing.MAX_KEYS);
         }
         var offers = new ArrayList<Offer>();
         for (int i = 0; i < count; i++) {
@@ -157,7 +159,7 @@ final class RotationCodec {
                 throw new MalformedMessageException("SPI " + offer.spi() + " is below 0x80000000");
             }
             if (i > 0 && !offer.key().isAfter(offers.getLast().key())) {
-                throw new MalformedMessageException("offers out of order");
+                throw new MalformedMessageException("SPI offers are not sorted by key ID");
             }
             offers.add(offer);
         }
@@ -170,7 +172,7 @@ final class RotationCodec {
         int length = in.get();
         if (!RingKey.isValidLength(length) || in.remaining() != length) {
             throw new MalformedMessageException(
-                    "invalid key length " + length + " with remaining message length " + in.remaining());
+                    "invalid key length " + length + " (" + in.remaining() + " bytes remain in the message)");
         }
         var key = new byte[length];
         in.get(key);

@@ -5,19 +5,19 @@ import java.time.Duration;
 /**
  * The key rotation settings, which should be the same on all nodes. Immutable.
  *
- * @param keyLength the length in bytes of ring keys and derived keys: 16 (AES-128) or 32 (AES-256)
+ * @param keyLength the length in bytes of cluster keys and derived keys: 16 (AES-128) or 32 (AES-256)
  * @param interval the time between rotations. A longer interval exposes more traffic if a key is compromised
- * @param packets the number of packets per association that triggers an early rotation. The association stops sending
- *     at twice this number
- * @param bytes the number of bytes per association that triggers an early rotation. It is converted to packets of
- *     {@code mtu} bytes, because counting exact bytes would slow down the data path for little benefit
+ * @param packets the number of packets per security association that triggers an early rotation. The association stops
+ *     sending at twice this number
+ * @param bytes the number of bytes per security association that triggers an early rotation. It is converted to packets
+ *     of {@code mtu} bytes, because counting exact bytes would slow down the data path for little benefit
  * @param mtu the maximum packet size, in bytes
- * @param grace how long a key is still accepted after the last peer stops sending with it. It must exceed the time that
- *     a packet can spend in the network and that a worker needs to pick up a new table. A starting node also waits this
- *     long before acting as leader
+ * @param grace how long a key is still accepted after the last peer stops using it. It must exceed both the maximum
+ *     packet transit time and the time that a worker thread needs to pick up new security associations. After startup,
+ *     a node also waits this long before acting as leader
  * @param retry the retransmission interval for unacknowledged messages
- * @param pause the gap between two ticks beyond which this node assumes that it was suspended, and reconfirms with its
- *     peers before sending again. It must be less than {@code grace}
+ * @param pause the threshold for detecting that the process was suspended. If two ticks are further apart than this,
+ *     the node reconfirms its state with its peers before sending again. It must be less than {@code grace}
  */
 public record RotationConfig(
         int keyLength,
@@ -44,13 +44,13 @@ public record RotationConfig(
     public RotationConfig {
         RingKey.checkLength(keyLength);
         if (packets < 1 || packets > MAX_PACKETS || mtu < 1 || bytes < mtu) {
-            throw new IllegalArgumentException(
-                    packets + " packets, " + bytes + " bytes, MTU " + mtu + ": expected 1 to " + MAX_PACKETS
-                            + " packets, a positive MTU, and at least as many bytes as the MTU");
+            throw new IllegalArgumentException("invalid key rotation limits (" + packets + " packets, " + bytes
+                    + " bytes, MTU " + mtu + "): expected 1 to " + MAX_PACKETS
+                    + " packets, a positive MTU, and at least as many bytes as the MTU");
         }
         if (retry.compareTo(Duration.ZERO) <= 0 || pause.compareTo(retry) < 0 || grace.compareTo(pause) <= 0) {
-            throw new IllegalArgumentException("retry " + retry + ", pause " + pause + ", grace " + grace
-                    + ": each must be longer than the one before");
+            throw new IllegalArgumentException("invalid key rotation timeouts (retry " + retry + ", pause " + pause
+                    + ", grace " + grace + "): expected 0 < retry <= pause < grace");
         }
         if (interval.compareTo(grace) <= 0) {
             throw new IllegalArgumentException(
@@ -71,7 +71,9 @@ public record RotationConfig(
         return new RotationConfig(keyLength, interval, packets, bytes, mtu, otherGrace, otherRetry, otherPause);
     }
 
-    /** Returns the number of packets after which an association triggers a rotation. */
+    /**
+     * Returns the soft packet limit: a security association that has sent this many packets triggers a key rotation.
+     */
     long packetLimit() {
         return Math.min(packets, bytes / mtu);
     }

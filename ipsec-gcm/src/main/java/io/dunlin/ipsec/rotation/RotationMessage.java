@@ -10,19 +10,19 @@ import org.jspecify.annotations.Nullable;
  */
 sealed interface RotationMessage {
     /**
-     * The sender's complete state with respect to the receiver. A newer status replaces all earlier ones.
+     * The sender's complete key rotation state for one receiver. A newer status message replaces all earlier ones.
      *
      * @param from the sender's boot ID
-     * @param to the receiver's boot ID as known to the sender, or null if unknown. If it does not match the receiver's,
-     *     the per-incarnation fields ({@code seen}, {@code sendsBy}, {@code offers}) are ignored
-     * @param number the sequence number of this status among those sent to the receiver
-     * @param seen the last sequence number received from the receiver
+     * @param to the receiver's boot ID as known to the sender, or null if unknown. If it is not the receiver's current
+     *     boot ID, the receiver ignores {@code seen}, {@code sendsBy} and {@code offers}
+     * @param number this message's sequence number, counted separately for each receiver
+     * @param seen the acknowledgement: the last sequence number that the sender got from the receiver
      * @param answer whether the receiver must reply even if its state has not changed
-     * @param wantsRotation whether the sender requests an early rotation, either manually or because an association is
-     *     nearly exhausted
+     * @param wantsRotation whether the sender requests an early rotation, either manually or because a security
+     *     association is close to its packet limit
      * @param newest the sender's newest key, or null if it has none
-     * @param sendsBy the key with which the sender encrypts packets for the receiver, or null if it sends none
-     * @param offers the inbound associations that the sender has for the receiver
+     * @param sendsBy the key that the sender uses to encrypt packets for the receiver, or null if it is not sending
+     * @param offers the sender's inbound security associations for traffic from the receiver
      */
     record Status(
             BootId from,
@@ -40,7 +40,7 @@ sealed interface RotationMessage {
         }
     }
 
-    /** Announces that the sender accepts packets encrypted with this key and marked with this SPI. */
+    /** Advertises an inbound security association: the sender accepts ESP packets that use this key and SPI. */
     record Offer(KeyId key, Spi spi) {}
 
     /** Requests the receiver's newest key. */

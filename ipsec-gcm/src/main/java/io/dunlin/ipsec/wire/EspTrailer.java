@@ -37,16 +37,16 @@ public final class EspTrailer {
     }
 
     /**
-     * Returns the payload's protocol from the plaintext of {@code length} bytes at {@code at}. The length must be at
-     * least {@value #MIN_LENGTH}.
+     * Returns the trailer's Next Header field, which identifies the payload protocol. The decrypted data starts at
+     * offset {@code at} and is {@code length} bytes long, which must be at least {@value #MIN_LENGTH}.
      */
     public static int nextHeader(Memory memory, int at, int length) {
         return memory.u8(at + length - 1);
     }
 
     /**
-     * Returns the payload length of the plaintext of {@code length} bytes at {@code at}. The length must be at least
-     * {@value #MIN_LENGTH}.
+     * Returns the payload length, excluding the ESP trailer. The decrypted data starts at offset {@code at} and is
+     * {@code length} bytes long, which must be at least {@value #MIN_LENGTH}.
      *
      * @return the payload length, or -1 if the padding is longer than the plaintext or has invalid contents
      */

@@ -94,7 +94,7 @@ class KeyRingFileTest {
                 .isInstanceOf(KeyRingException.class)
                 .hasMessage(
                         "key ring " + path
-                                + ": mode rw-r-----, expected rw-------: other users may have read the keys. Delete the file, and the cluster generates new keys");
+                                + ": mode rw-r-----, expected rw-------: other users may have read the keys. Delete the file so that the cluster generates new keys");
     }
 
     @Test
@@ -120,7 +120,7 @@ class KeyRingFileTest {
             assertThatThrownBy(() -> KeyRingFormat.decode(corrupt)).isInstanceOf(KeyRingException.class);
         }
         assertThatThrownBy(() -> KeyRingFormat.decode(new byte[3]))
-                .hasMessage("3 bytes: expected a key ring of 51 to 443");
+                .hasMessage("invalid key ring size of 3 bytes: expected 51 to 443");
         assertThatThrownBy(() -> KeyRingFormat.decode(new byte[100])).hasMessage("not a key ring: wrong magic number");
         byte[] later = whole.clone();
         later[8] = 2;

@@ -3,10 +3,10 @@ package io.dunlin.lb.dns;
 import io.dunlin.vxlan.wire.Memory;
 
 /**
- * Builds a DNS response in place over its query. The header is modified, the question is preserved including its letter
- * case, and records are appended after it. Reusable, allocation-free and not thread-safe.
+ * Builds a DNS response in place, reusing the query's buffer. The header is modified, the question is preserved
+ * including its letter case, and records are appended after it. Reusable, allocation-free and not thread-safe.
  *
- * <p>The owner name of the records is a compression pointer to the question (RFC 1035).
+ * <p>Each record's owner name is a compression pointer to the question (RFC 1035).
  */
 final class DnsAnswer {
     /**
@@ -19,7 +19,7 @@ final class DnsAnswer {
     private static final int A_LENGTH = 16;
     /** The length of an AAAA record, in bytes. */
     private static final int AAAA_LENGTH = 28;
-    /** The number of bytes that precede a record's data. */
+    /** The length of a resource record's header, in bytes. The record's data follows the header. */
     private static final int RECORD_HEADER = 12;
 
     private static final int OPT_LENGTH = 11;
@@ -96,8 +96,8 @@ final class DnsAnswer {
     }
 
     /**
-     * Returns how many records fit, and sets the TC flag if some do not. Some resolvers then use the partial answer,
-     * and the others retry over TCP.
+     * Returns how many DNS records fit in the response, and sets the TC (truncated) flag if some do not. On seeing that
+     * flag, some resolvers use the partial answer and others retry over TCP.
      */
     private int fit(int count, int length) {
         int fit = Math.min(count, (limit - end) / length);
@@ -108,7 +108,7 @@ final class DnsAnswer {
         return fit;
     }
 
-    /** Adds a PTR record with the name of the queried address. */
+    /** Adds a PTR record that maps the queried address to the given domain name. */
     void addPointer(byte[] name) {
         writeRecordHeader(RecordType.PTR, name.length);
         memory.put(end + RECORD_HEADER, name);

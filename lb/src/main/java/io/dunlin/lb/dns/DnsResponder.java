@@ -4,12 +4,12 @@ import io.dunlin.vxlan.wire.Memory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers DNS queries for the names of a network, in place:
+ * Answers DNS queries for names in an overlay network. The response overwrites the query in its buffer. The steps are:
  * <ol>
  *   <li>Parse and validate the query ({@link DnsQuery}).
  *   <li>Look up the name, or the address for a reverse query ({@link Zone}).
- *   <li>If the name belongs to the network, overwrite the query with the response ({@link DnsAnswer}). Otherwise leave
- *       it to an upstream server, or respond with NXDOMAIN in an internal network.
+ *   <li>If the name belongs to the network, overwrite the query with the response ({@link DnsAnswer}). Otherwise, leave
+ *       the query to be forwarded upstream, or respond with NXDOMAIN if the network is internal.
  * </ol>
  *
  * <p>Not thread-safe: each worker has its own instance. Allocation-free.
@@ -18,8 +18,8 @@ public final class DnsResponder {
     /** The return value for a message that is not a DNS query, and to which no response must be sent. */
     public static final int NO_ANSWER = -1;
     /**
-     * The return value for a query for an external name. The query is left unchanged and should be forwarded to an
-     * upstream server.
+     * The return value which indicates that the queried name is external. The query is left unchanged and should be
+     * forwarded to an upstream DNS server.
      */
     public static final int ASK_UPSTREAM = -2;
 
@@ -56,8 +56,8 @@ public final class DnsResponder {
     }
 
     /**
-     * Overwrites a query with a SERVFAIL response, for when no upstream server answered. The buffer must have space for
-     * 512 bytes. Returns the length of the response, or {@link #NO_ANSWER}.
+     * Overwrites a DNS query with a SERVFAIL response. Use this when no upstream server has responded. The buffer must
+     * have space for 512 bytes. Returns the length of the response, or {@link #NO_ANSWER}.
      */
     public int fail(Memory memory, int at, int length) {
         int rcode = query.read(memory, at, length);

@@ -8,9 +8,10 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Edits the {@code hosts} line of nsswitch.conf(5), which lists where glibc looks up host names. Some NSS services
- * query a host daemon over a Unix socket, which network namespaces do not isolate. The daemon then answers for the
- * host's networks, and the namespace's resolv.conf is never read.
+ * Rewrites the {@code hosts} line of nsswitch.conf(5) for use in a network namespace. That line lists the NSS services
+ * that glibc uses to resolve host names. Some of them query a daemon on the host over a Unix socket, and network
+ * namespaces do not isolate such sockets. The daemon would resolve names using the host's networks, and the namespace's
+ * resolv.conf would never be read.
  */
 final class HostsLookup {
     /**

@@ -12,9 +12,9 @@ import java.util.Arrays;
  * Overwrites a small text file without replacing its inode. {@code ip netns exec} bind-mounts the files in
  * {@code /etc/netns} once, so running programs would never see a replacement file.
  *
- * <p>A reader sees either the old or the new contents, at worst followed by blank lines. The file is extended or
- * truncated only by blank lines, and the contents are written with a single system call. The file stays valid if the
- * process is killed between these steps.
+ * <p>A reader sees either the old or the new contents, at worst followed by blank lines. To achieve this, the file is
+ * first padded with blank lines if it must grow. The new contents are then written with a single system call, and any
+ * trailing padding is truncated. The file stays valid if the process is killed between these steps.
  */
 final class InPlaceWriter {
     private InPlaceWriter() {}

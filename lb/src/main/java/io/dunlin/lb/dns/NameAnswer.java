@@ -10,8 +10,8 @@ import io.dunlin.vxlan.wire.Memory;
 import io.dunlin.vxlan.wire.UdpHeader;
 
 /**
- * Replaces a DNS query packet, sent over UDP to port 53 of the gateway address, with its response in place. Packets
- * must have passed {@code IpCheck}. Allocation-free.
+ * Answers DNS queries that are sent over UDP to port 53 of the gateway address. The query packet is overwritten in
+ * place with the response. Packets must have passed {@code IpCheck}. Allocation-free.
  */
 public final class NameAnswer {
     /** The DNS port. */
@@ -23,7 +23,10 @@ public final class NameAnswer {
     public enum Outcome {
         /** The packet was replaced by the response; return it to the sender. */
         ANSWERED,
-        /** The packet is an unchanged query for an external name; forward it with {@link UpstreamQuery#of}. */
+        /**
+         * The packet is a DNS query for an external name, and was left unchanged. Use {@link UpstreamQuery#of} to
+         * forward it upstream.
+         */
         ASK_UPSTREAM,
         /** The packet is unchanged, because it is not a query, is fragmented or has a bad checksum. */
         NO_QUERY

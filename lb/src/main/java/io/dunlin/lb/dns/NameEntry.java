@@ -22,8 +22,9 @@ record NameEntry(
     private static final @Nullable Addresses[] UNDEFINED = new Addresses[Kind.values().length];
 
     /**
-     * What a DNS name refers to: a service, its tasks or an endpoint, each with or without the network name as a
-     * suffix. Listed in order of precedence.
+     * The type of object that a DNS name refers to: a service, a service's tasks, or an endpoint. Each type has a
+     * second constant for names that are qualified with the network name. The constants are listed in order of
+     * precedence.
      */
     enum Kind {
         SERVICE(0),

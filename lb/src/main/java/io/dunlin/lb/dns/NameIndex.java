@@ -5,9 +5,9 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An immutable hash table that maps DNS names to their addresses. An {@link Edit} copies only the
- * {@linkplain PagedArray pages} of the bucket array that it modifies, and shares all unchanged hash chains. A lookup
- * touches two cache lines plus one that is usually cached, fewer than a persistent tree would.
+ * An immutable hash table that maps DNS names to their addresses. An {@link Edit} copies only the modified
+ * {@linkplain PagedArray pages} of the bucket array, and shares all unchanged hash chains. A lookup touches three cache
+ * lines, one of which is usually already cached. A persistent tree would touch more.
  */
 final class NameIndex {
     static final NameIndex EMPTY = new NameIndex(PagedArray.blank(PagedArray.PAGE_SIZE), 0);
@@ -62,8 +62,8 @@ final class NameIndex {
         }
 
         /**
-         * Returns the addresses registered for a lower-case DNS name as the given kind (service, tasks or endpoint), or
-         * null if there are none.
+         * Returns the addresses registered for a lower-case DNS name, or null if there are none. {@code kind} selects
+         * whether to look up the name as a service, a service's tasks or an endpoint.
          */
         @Nullable
         Addresses get(byte[] name, Kind kind) {
@@ -72,7 +72,8 @@ final class NameIndex {
         }
 
         /**
-         * Sets the addresses registered for a DNS name as the given kind (service, tasks or endpoint).
+         * Sets the addresses for a DNS name. {@code kind} specifies whether the name refers to a service, a service's
+         * tasks or an endpoint.
          *
          * @param name the name in lower case
          * @param addresses the new addresses, or null to remove them

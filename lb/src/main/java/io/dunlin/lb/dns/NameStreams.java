@@ -52,8 +52,8 @@ public final class NameStreams {
         /** The packet was consumed and needs no reply. */
         TAKEN,
         /**
-         * The packet was consumed and completed a query that must be forwarded upstream. Retrieve the query with
-         * {@link NameStreams#takeQuery}.
+         * The packet was consumed, and contained the end of a DNS query that must be forwarded upstream. Retrieve the
+         * query with {@link NameStreams#takeQuery}.
          */
         ASK_UPSTREAM,
         /** The packet is not DNS over TCP and is unchanged. */
@@ -227,7 +227,8 @@ public final class NameStreams {
     }
 
     /**
-     * Returns and clears the query to forward upstream, after {@link #answer} returned {@link Outcome#ASK_UPSTREAM}.
+     * Removes and returns the pending DNS query that must be forwarded upstream. Call this after {@link #answer} has
+     * returned {@link Outcome#ASK_UPSTREAM}.
      */
     public Query takeQuery() {
         Query pending = query;
@@ -239,7 +240,7 @@ public final class NameStreams {
     }
 
     /**
-     * Appends the first packet of the response to a forwarded query.
+     * Starts sending the response to a forwarded DNS query, by appending its first TCP packet to the batch.
      *
      * @param batch the batch to append to, which must not be full
      * @param answered the upstream response, or null to respond with SERVFAIL
@@ -261,8 +262,9 @@ public final class NameStreams {
     }
 
     /**
-     * Replaces a TCP segment sent to a port of the gateway address other than 53 with a RST, in place (RFC 9293 section
-     * 3.5.2). The packet must have passed {@code IpCheck}. Allocates only the address objects.
+     * Rejects a TCP segment that was sent to the gateway address on any port other than 53. The segment is overwritten
+     * in place with a RST (RFC 9293 section 3.5.2). The packet must have passed {@code IpCheck}. Allocates only the
+     * address objects.
      *
      * @return false if the segment must not be answered with a RST; the packet is then unchanged
      */

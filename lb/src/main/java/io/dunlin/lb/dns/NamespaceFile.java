@@ -17,14 +17,14 @@ import java.util.Map;
 import java.util.UUID;
 
 /**
- * Manages one per-namespace configuration file, such as {@code /etc/netns/NAME/resolv.conf}, for all network namespaces
- * of a node. The file starts with three comment lines that mark its ownership: the node's name, whether the node
- * created the parent directory, and the {@linkplain WritingProcess process} that wrote the file. Files that were
- * written or modified externally are left untouched.
+ * Manages one per-namespace configuration file, such as {@code /etc/netns/NAME/resolv.conf}, for all of a node's
+ * network namespaces. The file starts with a three-line ownership header. The header records the node's name, whether
+ * the node created the parent directory, and the {@linkplain WritingProcess process} that wrote the file. Files that
+ * were written or modified externally are left untouched.
  *
- * <p>Running programs keep seeing the same inode, so updates are made {@linkplain InPlaceWriter in place}. A file left
- * behind by a killed node is {@linkplain #hide renamed} to a hidden name, and is reused when the namespace next
- * needs the file.
+ * <p>Running programs have the file bind-mounted, so updates are made {@linkplain InPlaceWriter in place} to preserve
+ * its inode. A file left behind by a killed node is {@linkplain #hide renamed} to a hidden name, and is reused when the
+ * namespace next needs the file.
  */
 final class NamespaceFile {
     static final String NODE_MARKER_PREFIX = "# dunlin node ";
@@ -47,7 +47,7 @@ final class NamespaceFile {
     private final Map<String, byte[]> written = new HashMap<>();
 
     /**
-     * Creates the manager for one file name.
+     * Creates a manager for one configuration file, such as resolv.conf, across all network namespaces.
      *
      * @param root the directory that contains one subdirectory per namespace
      * @param file the name of the file within each subdirectory
@@ -69,16 +69,16 @@ final class NamespaceFile {
     }
 
     /**
-     * Returns whether the namespace's file was written by this node and is marked as being in a directory that the node
-     * created.
+     * Returns whether this node created both the namespace's configuration file and its parent directory, according to
+     * the file's ownership header.
      */
     boolean hasOwnDirectory(String namespace) throws IOException {
         return beginsWith(target(namespace), marker + IN_OWN_DIRECTORY);
     }
 
     /**
-     * Writes the namespace's file, unless a file that this node did not write already exists. The parent directory must
-     * exist.
+     * Writes the namespace's configuration file. An existing file is left unchanged unless this node wrote it. The
+     * parent directory must exist.
      */
     Outcome write(String namespace, boolean isOwnDirectory, String text) throws IOException {
         byte[] content = content(isOwnDirectory, text);
@@ -105,8 +105,8 @@ final class NamespaceFile {
     }
 
     /**
-     * Installs the file with a hard link, which fails if the target exists, so a concurrently written file is never
-     * overwritten.
+     * Installs the temporary file by hard-linking it to the target path. Linking fails if the target exists, so a file
+     * that another process creates concurrently is never overwritten.
      */
     private Outcome put(Path staged, Path target, byte[] content) throws IOException {
         try {
@@ -206,8 +206,8 @@ final class NamespaceFile {
     }
 
     /**
-     * Returns the hidden path for a namespace's file. The path has a fixed-length name and is a sibling of the
-     * per-namespace directories.
+     * Returns the hidden path used for temporary and stale copies of a namespace's configuration file. The path is in
+     * the same directory as the per-namespace subdirectories, and its file name has a fixed length.
      */
     private static Path hidden(Path target) throws NoSuchFileException {
         Path directory = target.getParent();

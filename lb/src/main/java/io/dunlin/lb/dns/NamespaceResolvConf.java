@@ -15,10 +15,12 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * Manages {@code /etc/netns/NAME/resolv.conf}, which {@code ip netns exec} presents to the programs that it starts. The
- * file is written only if none exists, updated in place, and removed afterwards. A file that someone else wrote or
- * modified is never touched. If the host's nsswitch.conf resolves names through a host daemon, the namespace also gets
- * its own nsswitch.conf, which uses the servers in resolv.conf.
+ * Manages {@code /etc/netns/NAME/resolv.conf}, which {@code ip netns exec} bind-mounts over {@code /etc/resolv.conf}
+ * for the programs that it starts. The file is created only if none exists. It is updated in place, and removed when it
+ * is no longer needed. A file that was written or modified externally is never touched.
+ *
+ * <p>If the host's nsswitch.conf resolves names through a host daemon, the namespace also gets its own nsswitch.conf,
+ * which uses the servers in resolv.conf.
  *
  * <p>Not thread-safe. A file is checked for modifications immediately before its removal, but the two steps are not
  * atomic.
@@ -54,10 +56,10 @@ public final class NamespaceResolvConf {
     private final Set<String> ownDirectories = new HashSet<>();
 
     /**
-     * Creates the manager for one node.
+     * Creates a manager for one node's per-namespace resolv.conf files.
      *
      * @param root {@link #ROOT}, except in tests
-     * @param node the node's name, which marks the files as its own
+     * @param node the node's name, which is written to each file as an ownership marker
      */
     public NamespaceResolvConf(Path root, String node) {
         this(root, node, new WritingProcess(Path.of("/proc")), HOSTS_LOOKUP);
@@ -215,8 +217,8 @@ public final class NamespaceResolvConf {
     }
 
     /**
-     * Applies the action to the file if a killed node left the file behind. Returns true if the action was applied and
-     * that node had created the parent directory, which should then be removed too.
+     * Applies the action to a file if it was left behind by a killed node. Returns true if the parent directory should
+     * be removed too, which is the case if the action was applied and the killed node had created that directory.
      */
     private boolean applyIfAbandoned(Path file, FileAction action) throws IOException {
         if (!NamespaceFile.isAbandoned(file, process)) {
@@ -238,8 +240,8 @@ public final class NamespaceResolvConf {
         if (!search.isEmpty()) {
             format.append("search ").append(String.join(" ", search)).append('\n');
         }
-        // With ndots:0, a single-label name is queried before the search domains are appended, because it may be a
-        // service name.
+        // With ndots:0, the resolver tries a single-label name as is before appending the search domains. Such a name
+        // may be a service name.
         return format.append("options ndots:0\n").toString();
     }
 }

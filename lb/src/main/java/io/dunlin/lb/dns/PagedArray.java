@@ -81,7 +81,10 @@ final class PagedArray<T> {
             pages[page][index & PAGE_SIZE - 1] = element;
         }
 
-        /** Finishes the edit and transfers its pages to the returned array, after which they are never written. */
+        /**
+         * Finishes the edit and returns the new immutable array. The array takes ownership of the edit's pages, which
+         * are never modified again.
+         */
         PagedArray<T> commit() {
             var array = new PagedArray<T>(pages);
             pages = new Object[0][];

@@ -11,7 +11,10 @@ public final class Question {
 
     private Question() {}
 
-    /** Returns whether a message is a response with the query's ID and question, ignoring case. */
+    /**
+     * Returns whether a received DNS message is a response to the given query. Its ID and question must match the
+     * query's; names are compared case-insensitively.
+     */
     public static boolean isAnswered(byte[] query, byte[] received) {
         Memory sent = Memory.of(query);
         Memory answer = Memory.of(received);

@@ -4,8 +4,8 @@ import io.dunlin.vxlan.wire.Memory;
 import java.io.ByteArrayOutputStream;
 
 /**
- * A cursor over the resource records of an untrusted message with one question (RFC 1035 section 4.1.3). Not
- * thread-safe.
+ * A cursor over the resource records in a DNS message (RFC 1035 section 4.1.3). The message may be untrusted, and must
+ * have exactly one question. Not thread-safe.
  * <pre>{@code
  * for (var records = new Records(message); records.next(); ) …
  * }</pre>
@@ -84,7 +84,10 @@ public final class Records {
         return start;
     }
 
-    /** Returns the end offset of the current record, or of the question before the first call of {@link #next}. */
+    /**
+     * Returns the end offset of the current record. Before the first call to {@link #next}, returns the end offset of
+     * the question section.
+     */
     public int end() {
         return end;
     }

@@ -19,8 +19,8 @@ public final class ServiceDirectory {
     private final ServiceTable table;
     private final Map<Integer, Zone> zones;
     /**
-     * The VNIs in ascending order, parallel to {@code zoneAt}, so that a DNS zone can be found by binary search without
-     * boxing the VNI.
+     * The VNIs in ascending order; {@code zoneAt} holds each VNI's DNS zone at the same index. This allows a zone to be
+     * found by binary search, without boxing the VNI.
      */
     private final int[] vnis;
 

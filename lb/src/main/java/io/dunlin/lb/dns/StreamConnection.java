@@ -5,8 +5,8 @@ import io.dunlin.vxlan.wire.Memory;
 import java.util.Arrays;
 
 /**
- * The state of one TCP connection of {@link NameStreams}: the received bytes that have not been processed, and the
- * response bytes that have not been acknowledged. Sequence numbers are compared modulo 2^32 (RFC 9293 section 3.4).
+ * The state of one DNS-over-TCP connection served by {@link NameStreams}. It buffers unprocessed query bytes and
+ * unacknowledged response bytes. Sequence numbers are compared modulo 2^32 (RFC 9293 section 3.4).
  */
 final class StreamConnection {
     /** The maximum length of a query in bytes, including its length prefix. */
@@ -17,7 +17,7 @@ final class StreamConnection {
 
     private static final byte[] NOTHING = new byte[0];
 
-    /** The workload whose connection limit this connection counts against. */
+    /** The workload that opened this connection, used to enforce the per-workload connection limit. */
     final Object owner;
 
     final IpAddress peer;
@@ -118,8 +118,8 @@ final class StreamConnection {
     }
 
     /**
-     * Schedules all unacknowledged data for retransmission. A peer that retransmits its query has not received the
-     * response.
+     * Schedules all unacknowledged data for retransmission. A retransmitted query from the peer indicates that the
+     * response was lost.
      */
     void retransmit() {
         if (answer.length > 0) {

@@ -10,8 +10,9 @@ import io.dunlin.vxlan.wire.Memory;
 import io.dunlin.vxlan.wire.TcpHeader;
 
 /**
- * Builds the TCP segments of {@link NameStreams}, in place of the packets that they reply to. A long reply is a GSO
- * packet, which is segmented if the device does not support offloading.
+ * Builds the TCP segments sent by the DNS-over-TCP server, {@link NameStreams}. Each reply overwrites the received
+ * packet in place. A long reply is built as a GSO packet, which is segmented in software if the device does not support
+ * offloading.
  */
 final class StreamReply {
     private static final int RST = 0x04;
@@ -121,8 +122,8 @@ final class StreamReply {
     }
 
     /**
-     * Replaces a segment that belongs to no connection with a RST, and returns whether it did (RFC 9293 section
-     * 3.10.7.1). A pure ACK gets no RST, because it may be the final ACK of a closed connection.
+     * Overwrites a TCP segment that matches no connection with a RST (RFC 9293 section 3.10.7.1). Returns whether a RST
+     * was generated. A pure ACK gets no RST, because it may be the final ACK of a closed connection.
      */
     static boolean reset(PacketBatch batch, int index) {
         Memory memory = batch.memory();

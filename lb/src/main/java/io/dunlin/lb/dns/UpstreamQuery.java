@@ -9,11 +9,12 @@ import io.dunlin.vxlan.wire.UdpHeader;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A query that has left the data path to be forwarded upstream, with everything needed to build the response packet.
+ * A DNS query that has been copied out of the data path for forwarding to an upstream server. It includes everything
+ * needed to build the response packet.
  *
  * @param asker the address of the client workload
  * @param port the port of the client workload
- * @param gateway the address that the query was sent to, which is the source of the response
+ * @param gateway the query's destination address, which becomes the response's source address
  * @param message the DNS query
  * @param mtu the maximum length of the response including its headers, in bytes
  */
@@ -38,8 +39,8 @@ public record UpstreamQuery(IpAddress asker, int port, IpAddress gateway, byte[]
     }
 
     /**
-     * Appends the response as a packet to the workload. A response that exceeds the MTU is truncated and gets the TC
-     * flag.
+     * Builds a DNS response packet for the client workload, and appends it to the batch. A response that exceeds the
+     * MTU is truncated, and its TC flag is set.
      *
      * @param batch a batch owned by the calling thread, which must not be full
      * @param answer the upstream response, or null to respond with SERVFAIL

@@ -7,9 +7,10 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records the writing process in a comment line of a file, so that other processes can detect that the writer has
- * exited and the file is stale. A PID alone is not enough, because it denotes a different process after a reboot or in
- * another PID namespace (pid_namespaces(7)). If its status cannot be determined, the writer is assumed to be running.
+ * Identifies the process that wrote a file, using a comment line in that file. Other processes use the line to detect
+ * that the writer has exited and the file is stale. A PID alone is not enough, because it refers to a different process
+ * after a reboot or in another PID namespace (pid_namespaces(7)). If the writer's status cannot be determined, it is
+ * assumed to be running.
  *
  * @param proc {@code /proc}, except in tests
  */

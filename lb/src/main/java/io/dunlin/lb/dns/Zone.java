@@ -12,9 +12,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The DNS names of one network: its services, their backends ({@code tasks.SERVICE}) and its endpoints, each with and
- * without the network's name as a suffix, and the reverse names of their addresses. A zone is an immutable snapshot
- * that is passed to the responder, so workers can keep reading it while it is being replaced.
+ * The DNS zone for one network. It contains names for the network's services, their backends ({@code tasks.SERVICE})
+ * and its endpoints. Each name resolves both with and without the network name as a suffix. The zone also contains PTR
+ * records for reverse lookups.
+ *
+ * <p>A zone is an immutable snapshot that is passed to the DNS responder, so worker threads can keep reading it while
+ * it is being replaced.
  *
  * <p>If a service and an endpoint have the same name, the service takes precedence. Names that are invalid in DNS, for
  * example because of consecutive dots, are not served.
@@ -35,8 +38,8 @@ public final class Zone {
     private final List<Mask> subnets;
 
     /**
-     * The DNS zones of the other networks that the client is attached to. Name lookups search these zones, but not
-     * recursively.
+     * The DNS zones for the client's other networks. Name lookups search these zones too, but do not follow their links
+     * to further zones.
      */
     private final List<Zone> others;
 
