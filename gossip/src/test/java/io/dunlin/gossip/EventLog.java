@@ -21,7 +21,7 @@ final class EventLog {
         notifyAll();
     }
 
-    /** Returns the first matching event, waiting up to {@code patience} if there is none yet. */
+    /** Returns the first matching event, waiting up to {@code timeout} if there is none yet. */
     synchronized String await(String what, Duration timeout, Predicate<String> filter) throws InterruptedException {
         long deadline = System.nanoTime() + timeout.toNanos();
         int seen = 0;

@@ -4,7 +4,7 @@ package io.dunlin.node;
 public final class LongTests {
     private LongTests() {}
 
-    /** Returns {@code asked} if long tests are enabled, and {@code usual} otherwise. */
+    /** Returns {@code extended} if long tests are enabled, and {@code normal} otherwise. */
     public static int either(int normal, int extended) {
         return Boolean.getBoolean("dunlin.long") ? extended : normal;
     }

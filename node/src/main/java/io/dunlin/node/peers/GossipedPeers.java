@@ -26,7 +26,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The nodes and endpoints announced by other nodes, and the routes derived from them. {@link #apply} processes changes
+ * The nodes and endpoints announced by other nodes, and the routes derived from them. {@link #put} and {@link #remove} process changes
  * to the gossip tables, and {@link #writeRoutes} updates the affected routes. Guarded by the node's lock.
  * <ul>
  *   <li>A route requires two announcements from the same node: the node record, which has the VTEP, and the endpoint
