@@ -81,8 +81,8 @@ public record GossipConfig(
         }
         seeds = List.copyOf(seeds);
         if (seeds.size() > MAX_SEEDS) {
-            throw new IllegalArgumentException("member \"" + name + "\": " + seeds.size()
-                    + " seeds are too many: the maximum is " + MAX_SEEDS + "; a few stable members are enough");
+            throw new IllegalArgumentException("member \"" + name + "\": too many seeds (" + seeds.size()
+                    + "): the maximum is " + MAX_SEEDS + "; a few stable members are enough");
         }
         int labelLength = label.getBytes(UTF_8).length;
         if (labelLength > MAX_LABEL) {

@@ -18,7 +18,10 @@ import java.time.Instant;
 final class Incarnations {
     /** The largest incarnation that the wire format can carry. */
     static final long MAX = 0xFFFF_FFFFL;
-    /** The maximum lead of an incarnation number over the value derived from the wall clock, in seconds (34 years). */
+    /**
+     * The maximum amount by which an incarnation number may be ahead of the value derived from the wall clock, in
+     * seconds (34 years).
+     */
     static final long MAX_CLOCK_LEAD = 1L << 30;
     /**
      * The largest incarnation increase that is always accepted in an alive message, regardless of the wall clock. Each

@@ -53,7 +53,7 @@ final class MemberTable {
 
     private int cursor;
     private int live;
-    /** The time at which each departed member died or left, in nanoseconds, oldest first. */
+    /** The time at which each departed member failed or left, in nanoseconds, oldest first. */
     private final Map<String, Long> departedSince = new LinkedHashMap<>();
 
     private volatile @Nullable Snapshot snapshot;

@@ -42,7 +42,7 @@ final class OwnerRows {
     private long hash;
     private long bytes;
 
-    /** The rows of one table, which share a single copy of the table name. */
+    /** The rows that belong to one table. They share a single copy of the table name. */
     private static final class TableRows {
         final String table;
         final Map<String, Row> rows = new HashMap<>(4);
@@ -149,7 +149,7 @@ final class OwnerRows {
         if (range.from() < range.horizon()) {
             horizon = Math.max(horizon, Math.min(range.horizon(), range.to()));
         }
-        // A replica at version 0 is empty, so missed removals cannot have left stale rows in it.
+        // A replica at version 0 is empty, so it cannot contain stale rows even if it missed some removals.
         removalsKnown = Math.min(version == 0 ? Long.MAX_VALUE : removalsKnown(), range.asOf());
         version = range.to();
         asOf = Math.max(asOf, range.asOf());

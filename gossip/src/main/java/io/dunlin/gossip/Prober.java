@@ -180,7 +180,8 @@ final class Prober {
         /**
          * Updates the local health score after a failed probe, based on the number of missing nacks. This runs after a
          * delay, so that late nacks are counted. A memberlist agent waits a full probe timeout before it sends a nack
-         * ({@code handleIndirectPing} in net.go), so with default timing its nack is sent just as the probe ends.
+         * ({@code handleIndirectPing} in net.go). With default timing, its nack is therefore sent just as the probe
+         * ends.
          */
         private void updateHealth() {
             acks.unregister(sequence);

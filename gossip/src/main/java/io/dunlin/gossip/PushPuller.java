@@ -55,8 +55,9 @@ final class PushPuller {
     /** The number of consecutive idle exchanges after which back-to-back push/pull exchanges stop. */
     private static final int IDLE_EXCHANGES = 2;
     /**
-     * The maximum number of back-to-back push/pull exchanges after a burst of updates, twice what a cluster of 10,000
-     * members needs. Without a limit, updates that peers reject would keep the exchanges going forever.
+     * The maximum number of back-to-back push/pull exchanges after a burst of updates. This is twice as many as a
+     * cluster of 10,000 members needs. Without a limit, the exchanges would never stop if peers kept rejecting some
+     * updates.
      */
     private static final int MAX_EXCHANGES = 32;
 
@@ -254,8 +255,8 @@ final class PushPuller {
     }
 
     /**
-     * Returns the members that may have sent a push/pull request. These are the alive members in the received list that
-     * have the request's source IP address.
+     * Returns the members that may have sent a push/pull request. The candidates are the alive members in the received
+     * member list whose IP address matches the request's source address.
      */
     private static List<NodeState> possibleSenders(PushPull state, Sender from) {
         InetAddress host = from.address().getAddress();

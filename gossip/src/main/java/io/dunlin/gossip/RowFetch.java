@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Fetches missing table rows from a member that announced them, or from the member that wrote them (their owner). Only
- * a few requests are outstanding at a time, and at most one for each owner's rows. If a member does not respond or does
- * not have the rows, another member is tried.
+ * a few requests are in flight at a time, and each owner's rows are covered by at most one request. If a member does
+ * not respond or does not have the rows, another member is tried.
  */
 final class RowFetch {
     /** The maximum number of outstanding requests. */
@@ -51,9 +51,7 @@ final class RowFetch {
 
     private static final Duration BUSY_BACKOFF = Duration.ofMillis(200);
 
-    /**
-     * The backoff before a member's rows are fetched again, after they were rejected for exceeding the table limits.
-     */
+    /** The backoff period before retrying a fetch whose rows were rejected for exceeding the table limits. */
     private static final Duration REJECTION_BACKOFF = Duration.ofSeconds(30);
 
     private final TablePeers peers;

@@ -10,8 +10,8 @@ import io.dunlin.gossip.table.TableMessage.Want;
 import java.util.ArrayList;
 
 /**
- * Handles fetch requests for table rows. Each request gets one response that starts at the version given in the
- * request, so no per-requester state is kept.
+ * Handles fetch requests for table rows. The server is stateless with respect to requesters: each request specifies a
+ * start version and gets a single response.
  */
 final class RowServer {
     /**

@@ -31,8 +31,8 @@ final class TableStore {
     private final Map<String, TableView> views = new ConcurrentHashMap<>();
     private final Map<String, OwnerState> owners = new HashMap<>();
     /**
-     * The time at which each absent member became absent, in nanoseconds, oldest first. An absent member is not live,
-     * so its rows are stored but hidden.
+     * The time at which each absent member was marked absent, in nanoseconds, oldest first. A member is absent if it
+     * has failed or has not joined yet; its rows are stored but hidden.
      */
     private final LinkedHashMap<String, Long> absent = new LinkedHashMap<>();
 
@@ -46,8 +46,8 @@ final class TableStore {
         Replica replica;
         boolean present;
         /**
-         * The hash of this member's row digest. The hash of an anti-entropy bucket is the sum of these values over the
-         * bucket's members.
+         * The hash of this member's row digest. Each anti-entropy bucket hash is the sum of the digest hashes of the
+         * members in that bucket.
          */
         long digestHash;
 

@@ -32,12 +32,12 @@ final class TableSync {
     private static final Duration GRACE = Duration.ofMillis(400);
 
     /**
-     * The short delay before fetching a row update that gossip will not deliver. Its only purpose is to keep members
-     * from all fetching at the same moment.
+     * The short delay before fetching a row update that gossip will not deliver. The delay only prevents all members
+     * from fetching at the same time.
      */
     private static final Duration IMMEDIATE_DELAY = Duration.ofMillis(20);
 
-    /** The maximum replica lag, in versions, that gossip alone is expected to make up. */
+    /** The maximum replica lag, in versions, at which a replica is still expected to catch up through gossip alone. */
     private static final long MAX_GOSSIP_LAG = 16;
 
     private final TablePeers peers;

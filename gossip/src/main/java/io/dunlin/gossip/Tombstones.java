@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The tombstones for one member's removed rows. They let a briefly disconnected peer receive the removals
- * incrementally. Tombstones are limited in number and age. A peer that has missed discarded tombstones fetches all rows
- * again, and treats the missing ones as removed.
+ * incrementally. Tombstones are limited in number and age. If a peer needs tombstones that have already been discarded,
+ * it fetches all rows again, and treats any row that it does not receive as removed.
  */
 final class Tombstones {
     private final int maxCount;

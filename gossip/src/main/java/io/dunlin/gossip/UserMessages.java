@@ -24,7 +24,10 @@ final class UserMessages implements Layer {
      */
     static final int MAX_BROADCASTS = 64;
 
-    /** The number of packets per batch, small enough for the operating system to accept at once. */
+    /**
+     * The number of broadcast packets sent per batch. A batch is small enough for the operating system to accept all of
+     * its packets at once.
+     */
     private static final int BATCH = 128;
 
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(5);

@@ -17,7 +17,7 @@ public record AddressPlan(
         Subnet subnet, @Nullable Address gateway, @Nullable Subnet range) {
     /**
      * The number of reserved anycast addresses at the end of an IPv6 subnet (RFC 2526). They are excluded from
-     * allocation only in a /64, where losing them makes no practical difference.
+     * allocation only in /64 subnets, which are so large that the loss is negligible.
      */
     private static final long ANYCAST = 128;
 

@@ -12,7 +12,7 @@ final class CellLeaf extends CellNode {
     private static final int MAX_PACKED = 16;
     /**
      * The threshold for converting the directly indexed array back to a packed array, in bitmap words. It is lower than
-     * {@link #MAX_PACKED} to provide hysteresis. Otherwise, repeatedly allocating and releasing one number could
+     * {@link #MAX_PACKED} to provide hysteresis. Otherwise, repeatedly allocating and releasing the same number could
      * trigger a conversion each time.
      */
     private static final int MIN_EXPANDED = 8;

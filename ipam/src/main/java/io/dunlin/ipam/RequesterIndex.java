@@ -35,7 +35,7 @@ final class RequesterIndex {
      */
     static final int MAX_CHAIN_LENGTH = 16;
 
-    /** The initial number of buckets, which is small because most pools have few named requesters or none. */
+    /** The initial number of hash buckets. It is small because most pools have few or no named requesters. */
     private static final int MIN_BUCKETS = 2;
     /**
      * A read-only bucket array shared by all empty indexes. An index allocates its own array when its first entry is

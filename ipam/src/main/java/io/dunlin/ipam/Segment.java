@@ -14,9 +14,9 @@ final class Segment {
 
     private final long first;
     private final long last;
-    /** The capacity of this range: how many of its values can be allocated, excluding reserved values. */
+    /** The capacity of this range, that is, the number of values in it that are not reserved. */
     private long size;
-    /** How many values in this range are allocated or quarantined. */
+    /** The number of allocated or quarantined values in this range. */
     private long used;
     /**
      * The search cursor for {@link Policy#NEXT_FIT}: the position where the next search starts. After the search has

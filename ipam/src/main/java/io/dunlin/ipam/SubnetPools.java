@@ -32,8 +32,8 @@ final class SubnetPools implements ValuePool.Mapping<Subnet> {
     }
 
     /**
-     * An inclusive range of subnet indexes. It identifies the subnets in an address pool that overlap some other
-     * subnet.
+     * An inclusive range of subnet indexes within one address pool. The range identifies the pool subnets that overlap
+     * a given subnet.
      */
     private record Overlap(long first, long last) {}
 

@@ -21,7 +21,7 @@ public final class OutboundSa {
     private final Spi spi;
     private final SaKey key;
     private final boolean isExtended;
-    private final long before; // the first sequence number minus one
+    private final long before; // the first valid sequence number minus one
     private final long last;
     private final long ivMask;
 

@@ -48,7 +48,10 @@ final class ReplayWindow {
         return highest;
     }
 
-    /** Returns whether the sequence number has not been received yet and is not older than the replay window. */
+    /**
+     * Returns whether a sequence number passes the replay check: it has not been received before, and is not below the
+     * replay window.
+     */
     boolean isNew(long sequence) {
         if (sequence == 0) {
             return false;

@@ -6,8 +6,8 @@ import io.netty.util.concurrent.Ticker;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Reports unexpected exceptions thrown while handling received data. Every one is counted, but only one per minute is
- * logged with its stack trace, because an attacker might be able to trigger them at any rate. Confined to the event
+ * Reports unexpected exceptions thrown while handling received data. Every exception is counted, but at most one per
+ * minute is logged with its stack trace, because an attacker might be able to flood the log. Confined to the event
  * loop.
  */
 final class Faults {

@@ -109,7 +109,7 @@ final class OutboundCall extends ChannelInboundHandlerAdapter {
             case WHOLE -> finish(new CallResult.Reply(Bytes.wrap(reply.message())));
             case MALFORMED -> fail("the response is malformed");
             case TOO_LONG -> fail("the response exceeds the maximum length");
-            case NO_MEMORY -> fail("the memory limit for streams is reached");
+            case NO_MEMORY -> fail("stream memory limit reached");
         }
     }
 

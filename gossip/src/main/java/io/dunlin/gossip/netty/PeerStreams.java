@@ -127,7 +127,7 @@ final class PeerStreams {
         return true;
     }
 
-    /** Returns the oldest stream of a peer if that stream is overdue, or otherwise null. */
+    /** Returns the peer's oldest inbound stream if that stream has exceeded the grace period, or null otherwise. */
     private @Nullable Stream oldest(InetAddress peer, long now) {
         for (Stream stream : streams) {
             if (stream.peer().equals(peer)) {

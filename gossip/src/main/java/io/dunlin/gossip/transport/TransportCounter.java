@@ -1,6 +1,6 @@
 package io.dunlin.gossip.transport;
 
-/** The counters of a transport. New constants must be appended. */
+/** The counters of a gossip transport. New constants must be added at the end. */
 public enum TransportCounter {
     PACKETS_RECEIVED("packets received"),
     PACKET_BYTES_RECEIVED("bytes received in packets"),

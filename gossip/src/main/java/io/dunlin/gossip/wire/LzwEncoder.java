@@ -56,7 +56,7 @@ final class LzwEncoder {
         bits = 0;
         bitCount = 0;
         int pairs = Math.min(in.length, 1 << MAX_WIDTH);
-        // size the hash table to at least twice the number of possible entries, up to its full capacity
+        // size the hash table for a load factor of at most 0.5, without exceeding the allocated array
         entries = Integer.highestOneBit(pairs | 64) << 2;
         clear();
         write(CLEAR);

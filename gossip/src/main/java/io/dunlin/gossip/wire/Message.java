@@ -40,10 +40,7 @@ public sealed interface Message {
     /** Reports that the target of an {@link IndirectPing} did not respond in time. */
     record Nack(long sequence) implements Message {}
 
-    /**
-     * A gossip message in which the member named {@code from} reports a suspected failure of the member named
-     * {@code node}.
-     */
+    /** A gossip message reporting that the member {@code from} suspects the member {@code node} of having failed. */
     record Suspect(long incarnation, String node, String from) implements Message {}
 
     /** Announces that a member is alive, with its address, metadata and protocol versions. */

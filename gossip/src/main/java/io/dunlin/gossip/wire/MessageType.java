@@ -1,8 +1,8 @@
 package io.dunlin.gossip.wire;
 
 /**
- * The first byte of a message, which identifies the message or envelope type. The values are memberlist's; new ones are
- * only appended.
+ * The first byte of a message, which identifies the message or envelope type. The values match memberlist's. New types
+ * must be added at the end.
  */
 final class MessageType {
     static final int PING = 0;

@@ -51,7 +51,7 @@ final class MsgPackWriter {
         return append(field.encoded());
     }
 
-    /** Writes an integer as Go's MessagePack encoder writes unsigned types of up to 32 bits. */
+    /** Writes an unsigned integer of up to 32 bits, in the same format as Go's MessagePack encoder. */
     MsgPackWriter unsigned(long value) {
         if (value < 0x80) {
             return type((int) value);
@@ -62,7 +62,7 @@ final class MsgPackWriter {
         return value <= 0xffff ? number(0xcd, value, 2) : number(0xce, value, 4);
     }
 
-    /** Writes a non-negative integer as Go's MessagePack encoder writes signed types. */
+    /** Writes a non-negative integer in the format that Go's MessagePack encoder uses for signed types. */
     MsgPackWriter signed(int value) {
         if (value < 0x80) {
             return type(value);

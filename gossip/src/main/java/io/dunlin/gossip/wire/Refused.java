@@ -1,6 +1,9 @@
 package io.dunlin.gossip.wire;
 
-/** The reason why received bytes could not be decoded. Each reason has a counter, so new constants must be appended. */
+/**
+ * The reason why received bytes could not be decoded. Each reason has a counter, so new constants must be added at the
+ * end.
+ */
 public enum Refused {
     /** The message exceeds a size limit. */
     TOO_LONG,

@@ -27,8 +27,9 @@ public final class AeadEngines {
     private record Candidate(String name, Supplier<Probe> probe) {}
 
     /**
-     * The AES-GCM implementations, fastest first for packet-sized messages (docs/adr/0016). The JDK implementation is
-     * always available, so Bouncy Castle, which comes last, is used only if requested by name.
+     * The AES-GCM implementations, ordered from fastest to slowest for packet-sized messages (docs/adr/0016). Bouncy
+     * Castle comes after the JDK implementation, which is always available. Bouncy Castle is therefore used only if
+     * requested by name.
      */
     private static final List<Candidate> CANDIDATES = List.of(
             new Candidate("ipsec-mb", IpsecMb::probe),

@@ -12,7 +12,7 @@ import java.lang.invoke.MethodHandle;
 import java.lang.ref.Reference;
 import java.util.Objects;
 
-/** OpenSSL's libcrypto version 3, which is installed on almost every Linux system. */
+/** An AES-GCM engine backed by OpenSSL's libcrypto version 3, which is installed on almost every Linux system. */
 final class Openssl implements AeadEngine {
     private static final String FILE = "libcrypto.so.3";
     private static final int MAJOR = 3;

@@ -14,8 +14,9 @@ import java.util.function.LongSupplier;
  */
 final class SelfTest {
     /**
-     * The message length for the speed measurement, in bytes. It is large so that encryption time dominates the call
-     * overhead, which is high before JIT compilation. With short messages, OpenSSL wrongly appeared faster.
+     * The message length for the speed measurement, in bytes. The message is long so that encryption time outweighs the
+     * call overhead, which is high before JIT compilation. Short messages would make OpenSSL appear faster than it is
+     * relative to the other engines.
      */
     private static final int TEXT_LENGTH = 64 << 10;
 
