@@ -395,8 +395,9 @@ public final class Balancer {
     }
 
     /**
-     * Passes a packet through without address translation, along with any remaining fragments of its datagram. This is
-     * needed because not all traffic from a backend belongs to a load-balanced flow.
+     * Passes a packet through without address translation. If the packet is a first fragment, the datagram's remaining
+     * fragments are passed through too. This is needed because not all traffic from a backend belongs to a
+     * load-balanced flow.
      */
     private Verdict pass(PacketBatch batch, int index, int vni, long nowNanos) {
         if (mayBeFromBackend()) {

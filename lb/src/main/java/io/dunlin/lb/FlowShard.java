@@ -247,8 +247,8 @@ final class FlowShard {
     }
 
     /**
-     * Returns the flow to evict before another flow becomes established, or {@link #NONE} if the limit on established
-     * flows has not been reached.
+     * Selects a flow to evict in order to make room for a newly established flow. Returns {@link #NONE} if the limit on
+     * established flows has not been reached.
      */
     int victimBeforeEstablish(int ticks) {
         if (established < maxEstablished) {

@@ -39,7 +39,10 @@ public final class FlowTable {
      * because hashing does not distribute flows perfectly evenly.
      */
     private static final int HEADROOM_DEVIATIONS = 6;
-    /** The ratio of the capacity for established flows to the capacity reserved for half-open flows. */
+    /**
+     * The divisor that sizes the half-open flow reserve: one half-open slot is reserved per this many established
+     * flows.
+     */
     private static final int OPENING_SHARE = 16;
 
     private static final int BACKEND_BITS = 1 << 14;
@@ -214,7 +217,8 @@ public final class FlowTable {
             int ticks,
             ServiceTable services) {
         if (!isUsed) {
-            isUsed = true; // Set before the first packet is sent, and therefore before any reply arrives.
+            // The flag is set before the flow's first packet is sent, so it is visible by the time a reply arrives.
+            isUsed = true;
         }
         recordBackend(member.address(key.isIpv4()));
         int victim = shard.victimBeforeInsert();

@@ -22,7 +22,8 @@ public record FlowTimeouts(
         Duration established, Duration opening, Duration halfClosed, Duration closed, Duration udp, Duration echo) {
     // The bounds must be initialized before DEFAULT, which is validated against them.
     private static final Duration MIN_TIMEOUT = Duration.ofSeconds(1);
-    private static final Duration MAX_TIMEOUT = Duration.ofDays(7); // The flow clock wraps after seven weeks.
+    // Timeouts must stay well below seven weeks, which is when the 32-bit flow timestamps wrap around.
+    private static final Duration MAX_TIMEOUT = Duration.ofDays(7);
 
     /**
      * The default TCP keepalive time of two hours, plus five minutes for the probes to be answered. RFC 5382 (REQ-5)

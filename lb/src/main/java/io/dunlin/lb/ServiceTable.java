@@ -317,8 +317,8 @@ public final class ServiceTable {
         }
 
         /**
-         * Discards removed backends and services that have no flows left. Those that still have flows remain accessible
-         * by ID, because the RST that terminates a client's flow must be sent from the service's VIP.
+         * Discards removed backends and services that have no flows left. If they still have flows, they remain
+         * accessible by ID, because the service's VIP is needed as the source address of the RSTs sent to clients.
          */
         private void discardUnreferenced() {
             newRemovedBackends.removeIf(member -> {

@@ -52,7 +52,7 @@ final class TcpFlow {
             return;
         }
         int end = TcpReset.endOf(batch, index, tcp);
-        // If the client reuses the port, its SYN updates the tracked sequence number only once the backend replies with
+        // When a client reuses a source port, ignore the sequence number of its new SYN until the backend replies with
         // SYN|ACK.
         if (state == FlowState.OPENING || (flags & TcpHeader.FLAG_SYN) == 0 && end - expectedSequence > 0) {
             FlowRecord.setToBackend(records, at, end);

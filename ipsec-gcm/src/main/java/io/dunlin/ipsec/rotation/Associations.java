@@ -32,8 +32,8 @@ final class Associations {
     /** The high bit, which is set in every SPI that a node chooses. */
     private static final int SPI_HIGH_BIT = 0x8000_0000;
     /**
-     * The replay window size in packets (RFC 6479). It is large enough to tolerate packet reordering between two worker
-     * threads, when one runs a batch ahead of the other (docs/adr/0016).
+     * The replay window size in packets (RFC 6479). It is large enough to tolerate the reordering that occurs when one
+     * worker thread is a batch ahead of another (docs/adr/0016).
      */
     private static final int REPLAY_WINDOW = 4032;
 

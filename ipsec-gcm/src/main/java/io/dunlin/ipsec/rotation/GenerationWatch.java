@@ -37,7 +37,8 @@ public final class GenerationWatch {
      * @return whether a restore may have happened since the last call, in which case the node needs a new boot ID
      */
     public boolean isSetBack(long nowNanos, long wallMillis, long generation) {
-        long clockOffset = wallMillis * 1_000_000 - nowNanos; // may overflow; only differences matter
+        // Overflow is harmless, because only the difference between two clock offsets is used.
+        long clockOffset = wallMillis * 1_000_000 - nowNanos;
         long drift = clockOffset - clockOffsetNanos;
         boolean jumped = drift > toleranceNanos || drift < -toleranceNanos || generation != lastGeneration;
         boolean isSetBack = isStarted && jumped;

@@ -26,7 +26,7 @@ public final class KeyRingFile {
 
     KeyRingFile(Path file, Disk disk) {
         this.file = file.toAbsolutePath();
-        // the parent directory, even if the file is in the root directory
+        // Resolving "." yields the parent directory, even for a file in the root directory.
         this.directory = this.file.resolveSibling(".");
         this.temporary = this.file.resolveSibling(this.file.getFileName() + ".new");
         this.disk = disk;

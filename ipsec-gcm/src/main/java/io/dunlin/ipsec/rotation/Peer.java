@@ -125,8 +125,8 @@ final class Peer {
     }
 
     /**
-     * Suspends encrypted traffic to the peer until it acknowledges a new status message, which confirms that the SPIs
-     * it advertised are still valid. Called after either node was unreachable or paused.
+     * Suspends encrypted traffic to the peer until the peer acknowledges a new status message. The acknowledgement
+     * confirms that the peer's advertised SPIs are still valid. Called after either node was unreachable or paused.
      */
     void requireConfirmation() {
         confirmedFrom = ++sequence;

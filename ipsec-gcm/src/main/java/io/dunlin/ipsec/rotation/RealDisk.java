@@ -26,7 +26,7 @@ final class RealDisk implements Disk {
 
     @Override
     public void create(Path file, byte[] content) throws IOException {
-        Files.deleteIfExists(file); // left over from an interrupted write
+        Files.deleteIfExists(file); // Delete any file left over from an interrupted write.
         try (var channel =
                 FileChannel.open(file, Set.of(CREATE_NEW, WRITE), PosixFilePermissions.asFileAttribute(PRIVATE))) {
             var rest = ByteBuffer.wrap(content);

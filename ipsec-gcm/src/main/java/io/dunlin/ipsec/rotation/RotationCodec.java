@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 final class RotationCodec {
     private static final int VERSION = 1;
 
-    // Message types. Only append new ones.
+    // The message type codes. New types must be added at the end.
     private static final int STATUS = 1;
     private static final int FETCH = 2;
     private static final int GRANT = 3;

@@ -62,7 +62,7 @@ final class DnsQuery {
         if ((flags & DnsHeader.OPCODE) != 0) {
             return Rcode.NOTIMP;
         }
-        // Multiple questions cannot be answered, because they would share one response code (RFC 9619).
+        // Reject queries with multiple questions, because a response has only one response code (RFC 9619).
         if (DnsHeader.questions(memory, at) != 1 || (flags & DnsHeader.TRUNCATED) != 0) {
             return Rcode.FORMERR;
         }

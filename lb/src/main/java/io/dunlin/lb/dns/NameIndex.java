@@ -39,7 +39,7 @@ final class NameIndex {
 
     private static int bucket(int hash, int buckets) {
         return hash * 0x9E37_79B9
-                // Use the upper bits, which depend on all bits of the hash.
+                // Select the bucket from the upper bits of the product, because they depend on all bits of the hash.
                 >>> Integer.numberOfLeadingZeros(buckets - 1);
     }
 

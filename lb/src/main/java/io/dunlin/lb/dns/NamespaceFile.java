@@ -206,8 +206,8 @@ final class NamespaceFile {
     }
 
     /**
-     * Returns the hidden path used for temporary and stale copies of a namespace's configuration file. The path is in
-     * the same directory as the per-namespace subdirectories, and its file name has a fixed length.
+     * Returns the hidden path for temporary and stale copies of a namespace's configuration file. The hidden file is a
+     * sibling of the per-namespace directories, and has a fixed-length name.
      */
     private static Path hidden(Path target) throws NoSuchFileException {
         Path directory = target.getParent();

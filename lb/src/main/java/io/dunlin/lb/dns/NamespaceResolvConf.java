@@ -116,7 +116,9 @@ public final class NamespaceResolvConf {
         try {
             hostFile = Files.readString(hostsLookup, StandardCharsets.ISO_8859_1);
         } catch (NoSuchFileException e) {
-            return; // Hosts with musl have no such file. Without it, glibc uses the servers in resolv.conf.
+            // musl-based hosts have no nsswitch.conf. If the file is missing, glibc also defaults to the servers in
+            // resolv.conf.
+            return;
         }
         String changed = HostsLookup.withoutDaemons(hostFile);
         if (changed != null) {
@@ -217,8 +219,8 @@ public final class NamespaceResolvConf {
     }
 
     /**
-     * Applies the action to a file if it was left behind by a killed node. Returns true if the parent directory should
-     * be removed too, which is the case if the action was applied and the killed node had created that directory.
+     * Applies the action to a file if it was left behind by a killed node. Returns true if the action was applied and
+     * that node had created the parent directory. The caller should then remove the directory too.
      */
     private boolean applyIfAbandoned(Path file, FileAction action) throws IOException {
         if (!NamespaceFile.isAbandoned(file, process)) {

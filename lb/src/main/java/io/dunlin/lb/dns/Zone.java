@@ -37,10 +37,7 @@ public final class Zone {
 
     private final List<Mask> subnets;
 
-    /**
-     * The DNS zones for the client's other networks. Name lookups search these zones too, but do not follow their links
-     * to further zones.
-     */
+    /** The DNS zones for the client's other networks. Name lookups also search these zones, but not recursively. */
     private final List<Zone> others;
 
     private Zone(ZoneSpec spec, NameIndex names, AddressMap<byte[]> owners) {

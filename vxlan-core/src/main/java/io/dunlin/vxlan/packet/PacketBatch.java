@@ -44,8 +44,8 @@ public final class PacketBatch implements AutoCloseable {
     public static final int TAILROOM = 64;
 
     /**
-     * The maximum number of datagrams per receive buffer, and of segments per GSO packet. It equals Linux's
-     * UDP_MAX_SEGMENTS.
+     * The maximum number of datagrams in a receive buffer, which is also the maximum number of segments in a GSO
+     * packet. The value matches Linux's UDP_MAX_SEGMENTS.
      */
     public static final int MAX_SEGMENTS = 128;
 
@@ -65,7 +65,7 @@ public final class PacketBatch implements AutoCloseable {
     /** The value of {@link #next} for the last segment of a coalesced packet. */
     public static final int NO_PACKET = -1;
 
-    /** The default number of received bytes at which a batch is full. */
+    /** The default byte limit: a batch is full once it has received this many bytes. */
     private static final int DEFAULT_BYTE_LIMIT = 64 << 10;
 
     private static final int MAX_BYTE_LIMIT = 64 << 20;
@@ -122,8 +122,8 @@ public final class PacketBatch implements AutoCloseable {
     private final int[] body;
     private final int[] segmentedPayloadLength;
     /**
-     * For each encrypted GSO packet, the offset of its first datagram in the encryption output area; otherwise
-     * {@link #NONE}.
+     * The offset of each encrypted GSO packet's first datagram in the encryption output area. The value is
+     * {@link #NONE} for all other packets.
      */
     private final int[] contiguousStart;
 
@@ -161,7 +161,7 @@ public final class PacketBatch implements AutoCloseable {
     public PacketBatch(int slots, int room, int capacity, int enoughBytes) {
         if (enoughBytes < 1 || enoughBytes > MAX_BYTE_LIMIT) {
             throw new IllegalArgumentException(
-                    "batch limit of " + enoughBytes + " bytes: expected 1 to " + MAX_BYTE_LIMIT);
+                    "invalid batch size limit of " + enoughBytes + " bytes: expected 1 to " + MAX_BYTE_LIMIT);
         }
         if (slots < 1 || slots > 1024) {
             throw new IllegalArgumentException("batch of " + slots + " slots: expected 1 to 1024");

@@ -96,14 +96,14 @@ public final class InternetChecksum {
         return (word & LOW_HALF) + (word >>> 32);
     }
 
-    /** Returns the partial sum of a 16-bit field given by its numeric value. */
+    /** Converts a 16-bit field value to a partial checksum, so that it can be added to other partial checksums. */
     public static long word(int value) {
         return LITTLE_ENDIAN ? Short.reverseBytes((short) value) & 0xffff : value & 0xffff;
     }
 
     /**
-     * Returns the one's complement negation of a 16-bit field. Adding the result to a partial sum removes the field
-     * from that sum. The sum must also cover other data.
+     * Returns the one's complement negation of a 16-bit field. Adding the result to a partial checksum subtracts the
+     * field from it. The checksum must cover more than just this field.
      */
     public static long without(int value) {
         return word(~value);

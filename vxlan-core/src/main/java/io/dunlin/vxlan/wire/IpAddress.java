@@ -20,7 +20,7 @@ public record IpAddress(long high, long low) implements Comparable<IpAddress> {
     private static final Pattern IPV4 = Pattern.compile("(0|[1-9]\\d{0,2})(\\.(0|[1-9]\\d{0,2})){3}");
     private static final Pattern IPV6 = Pattern.compile("(?=.*:)[0-9a-fA-F:.]+");
 
-    /** The prefix that an IPv4-mapped address has in its low 64 bits. */
+    /** The IPv4-mapped prefix ({@code ::ffff:0:0/96}), as it appears in the low 64 bits of an address. */
     public static final long IPV4_PREFIX = 0x0000_ffff_0000_0000L;
 
     public static IpAddress ofIpv4(int bits) {

@@ -123,8 +123,8 @@ public final class Ipv4Header {
     }
 
     /**
-     * Returns the partial sum of the fields that all segments of a GSO packet share: everything except length,
-     * identification and checksum.
+     * Returns the partial checksum of the header fields that are identical in all segments of a GSO packet. This
+     * excludes the length, identification and checksum fields.
      *
      * @param headerLength the header length in bytes, including options
      */

@@ -98,8 +98,8 @@ public final class SctpPacket {
     }
 
     /**
-     * Returns whether an SCTP endpoint may send this chunk type without having an association, in reply to an unknown
-     * peer. Such a chunk does not prove that an association exists.
+     * Returns whether an SCTP endpoint may send this chunk type in reply to an unknown peer. Receiving such a chunk
+     * therefore does not prove that an SCTP association exists.
      */
     public static boolean isOfNone(int chunkType) {
         return chunkType == INIT_ACK || chunkType == ABORT || chunkType == ERROR || chunkType == SHUTDOWN_COMPLETE;

@@ -89,8 +89,8 @@ public final class TcpHeader {
     }
 
     /**
-     * Returns the partial sum of the fields that all segments of a GSO packet share: everything except sequence number,
-     * flags and checksum.
+     * Returns the partial checksum of the header fields that are identical in all segments of a GSO packet. This
+     * excludes the sequence number, flags and checksum fields.
      *
      * @param headerLength the header length in bytes, including options
      */

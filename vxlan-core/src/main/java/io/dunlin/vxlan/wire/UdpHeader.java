@@ -75,8 +75,8 @@ public final class UdpHeader {
     }
 
     /**
-     * Writes a UDP header with a zero checksum. This is intended for datagrams that are tunneled or are authenticated
-     * by other means (see RFC 6935 for IPv6).
+     * Writes a UDP header with a zero checksum. This is intended for tunneled datagrams, and for datagrams that are
+     * authenticated by other means (see RFC 6935 for IPv6).
      */
     public static void writeUnsummed(Memory memory, int at, int sourcePort, int destinationPort, int length) {
         memory.u16(at + SOURCE_PORT, sourcePort);

@@ -274,7 +274,10 @@ final class DatagramSender {
         }
     }
 
-    /** Sends each datagram in a contiguous iovec with a separate system call. */
+    /**
+     * Sends the datagrams of one iovec individually, with one system call each. The iovec holds the datagrams back to
+     * back.
+     */
     private void sendIovecIndividually(PacketBatch batch, int message, int iovec) {
         long at = messages.iovecs.base(iovec);
         long end = at + messages.iovecs.length(iovec);

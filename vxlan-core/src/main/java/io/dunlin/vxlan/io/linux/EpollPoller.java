@@ -63,7 +63,8 @@ public final class EpollPoller implements Poller {
     }
 
     private final CallState state = new CallState();
-    private final Arena arena = Arena.ofShared(); // created by one thread and used by the worker
+    // The arena is shared, because the poller is created on one thread and used on the worker thread.
+    private final Arena arena = Arena.ofShared();
     private final MemorySegment events = arena.allocate((long) MAX_EVENTS * EpollCalls.EVENT_SIZE, 8);
     /** The buffer into which the worker reads the eventfd(2) counter to reset it. */
     private final MemorySegment drained = arena.allocate(JAVA_LONG);
@@ -155,7 +156,8 @@ public final class EpollPoller implements Poller {
             throw new IllegalArgumentException(source + " is not registered with the poller");
         }
         sources[slot] = null;
-        duties[slot] = REMOVED; // in case a caller is still iterating over the last poll's ready sources
+        // Install a no-op handler, because a caller may still be iterating over the ready sources from the last poll.
+        duties[slot] = REMOVED;
         int descriptor = source.descriptor();
         if (descriptor != Pollable.NO_DESCRIPTOR) {
             int result = EpollCalls.control(state, epoll, EpollCalls.EPOLL_CTL_DEL, descriptor, events.address());
@@ -183,8 +185,8 @@ public final class EpollPoller implements Poller {
         boolean waiting = milliseconds != 0 && PHASE.compareAndSet(this, RUNNING, WAITING);
         int count = EpollCalls.await(state, epoll, events.address(), MAX_EVENTS, waiting ? milliseconds : 0);
         if (milliseconds != 0 && consumeWakeup()) {
-            // no source is reported twice: the poll blocks only if the earlier check of the in-memory sources found
-            // none ready
+            // This cannot report an in-memory source twice, because the poll blocks only if none was ready in the first
+            // check.
             pollMemorySources();
         }
         if (count < 0) {

@@ -46,8 +46,9 @@ final class Link {
     private static final int TC_H_ROOT = -1;
 
     /**
-     * The maximum number of polls in {@link #awaitLocal}, one millisecond apart. The wait is normally tens of
-     * microseconds, or one time slice on a busy machine.
+     * The maximum number of times that {@link #awaitLocal} checks whether an address is usable, at one-millisecond
+     * intervals. An address normally becomes usable within tens of microseconds, or one scheduler time slice on a busy
+     * machine.
      */
     private static final int MAX_POLLS = 1000;
 

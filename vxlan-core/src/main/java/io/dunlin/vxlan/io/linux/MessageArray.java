@@ -46,8 +46,8 @@ final class MessageArray {
     private final int port;
 
     /**
-     * The number of mmsghdr structures, counted from the start of the array, that are already set up for recvmmsg. The
-     * next two fields record the address and size of the receive buffers that they point to.
+     * The number of leading mmsghdr structures that are already initialized for recvmmsg. The next two fields hold the
+     * address and size of their receive buffers.
      */
     private int ready;
 
@@ -128,10 +128,9 @@ final class MessageArray {
     }
 
     /**
-     * Points the first {@code messages} mmsghdr structures at consecutive receive buffers of {@code batch}, starting
-     * with the buffer at index {@code slot}. Structures are usually already initialized, and are then skipped.
-     * Reinitializing them on every call would be redundant, and would add one second of JIT compilation during a node's
-     * first five seconds.
+     * Assigns consecutive receive buffers from {@code batch} to the first {@code messages} mmsghdr structures, starting
+     * with buffer {@code slot}. Structures that are already initialized are skipped, which is the usual case.
+     * Reinitializing them on every call would add one second of JIT compilation during a node's first five seconds.
      */
     void setReceiving(PacketBatch batch, int slot, int messages) {
         long address = batch.memory().address() + batch.slotStart(slot);

@@ -29,7 +29,10 @@ final class NetlinkSocket implements AutoCloseable {
     private static final int REQUEST_LIMIT = 1024;
     /** The size of the response buffer. A link description is 1 to 3 KB, and the kernel limits a message to 32 KB. */
     private static final int RESPONSE_LIMIT = 32 << 10;
-    /** The maximum number of datagrams to search for the acknowledgement, which is normally in the first or second. */
+    /**
+     * The maximum number of netlink datagrams to read while waiting for an acknowledgement. The acknowledgement is
+     * normally in the first or second datagram.
+     */
     private static final int MAX_RESPONSES = 8;
 
     private final Arena arena = Arena.ofConfined();

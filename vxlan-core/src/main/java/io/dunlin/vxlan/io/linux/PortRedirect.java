@@ -145,7 +145,7 @@ public final class PortRedirect implements AutoCloseable {
                     NLM_F_CREATE,
                     request -> request.attribute(NFTA_TABLE_NAME, table).bigEndian(NFTA_TABLE_FLAGS, tableFlags));
             batch.add(NFT_MSG_NEWCHAIN, NLM_F_CREATE, this::chain);
-            batch.add(NFT_MSG_DELRULE, 0, this::inChain); // Flushes the rules that an earlier process left.
+            batch.add(NFT_MSG_DELRULE, 0, this::inChain); // Flush any stale rules left behind by an earlier process.
             batch.add(NFT_MSG_NEWRULE, NLM_F_CREATE, request -> rule(request, IpProtocol.UDP, from, to));
             batch.add(NFT_MSG_NEWRULE, NLM_F_CREATE, request -> rule(request, IpProtocol.TCP, from, to));
             batch.commit(socket, "add nftables table", table);

@@ -133,8 +133,8 @@ final class PortSpread {
         }
 
         /**
-         * Takes a bit set of the sending sockets in use without source port sharing, and returns the smaller set that
-         * the same flows would use with sharing.
+         * Computes which sending sockets a batch would use if flows shared source ports. The argument is the set of
+         * sockets that the batch uses without sharing. Both sets are bitmasks.
          */
         private long shared(long sockets) {
             long folded = sockets;

@@ -28,8 +28,8 @@ public final class TunBuilder {
     /** The length of an IPv4 header (20) plus a TCP header with timestamps (32). */
     private static final int TYPICAL_HEADERS = 52;
     /**
-     * The bytes that the kernel subtracts from gso_max_size for headers: MAX_TCP_HEADER + 1 (sk_dst_gso_max_size in
-     * net/core/sock.c).
+     * The number of bytes that the kernel subtracts from gso_max_size to leave room for headers: MAX_TCP_HEADER + 1
+     * (sk_dst_gso_max_size in net/core/sock.c).
      */
     private static final int KERNEL_HEADROOM = 321;
 
@@ -188,7 +188,8 @@ public final class TunBuilder {
         if (namespace.equals(NetworkNamespace.current())) {
             return configured(TunDevice.create(name, name, namespace, offloads, queues), this::configure);
         }
-        namespace.call(() -> true); // reports an unusable namespace before anything is created
+        // Fail early, before creating the device, if the network namespace cannot be entered.
+        namespace.call(() -> true);
         return configured(TunDevice.create(TEMPORARY_NAME, name, namespace, offloads, queues), device -> {
             try (var netlink = NetlinkSocket.open()) {
                 Link.named(netlink, device.createdAs()).moveTo(namespace, name);

@@ -25,7 +25,10 @@ final class TunWriter {
     private final BigTcp bigTcp = new BigTcp();
     private final IovecArray iovecs = new IovecArray(BigTcp.MAX_IOVECS);
 
-    /** An all-zero virtio-net header, for segments that have no headroom for their own. */
+    /**
+     * A shared, all-zero virtio-net header. It is used for GSO segments, which have no headroom for a header of their
+     * own.
+     */
     private final Memory plainHeader = Memory.allocate(VirtioNetHeader.LENGTH);
 
     private int descriptor;

@@ -70,7 +70,8 @@ final class UdpDescriptors {
             } else {
                 setsockopt(state, socket, IPPROTO_IPV6, IPV6_RECVERR, 1);
             }
-            setsockopt(state, socket, SOL_SOCKET, SO_RCVBUF, 0); // the kernel raises it to its minimum, a packet or two
+            // The kernel rounds this size up to its minimum receive buffer size, which holds one or two packets.
+            setsockopt(state, socket, SOL_SOCKET, SO_RCVBUF, 0);
             return socket;
         } catch (Throwable t) {
             FileCalls.close(socket);

@@ -18,8 +18,8 @@ final class UnsegmentedFrame {
     private UnsegmentedFrame() {}
 
     /**
-     * Returns whether the {@code bytes} received bytes are a single VXLAN frame, according to the inner IP length
-     * field.
+     * Returns whether the received data is a single VXLAN frame. This is the case if the inner IP length field accounts
+     * for all {@code bytes} bytes.
      */
     static boolean is(Memory memory, int at, int bytes) {
         int ip = at + IP_OFFSET;
