@@ -101,14 +101,14 @@ public class EspBenchmark {
         on.sealing.seal(on.memory, EspHeader.LENGTH, payload.bytes, 0, on.sealing.take(1), UDP);
         int opened = on.opening.open(on.memory, 0, EspSeal.sealedLength(payload.bytes), UDP);
         if (opened != payload.bytes) {
-            throw new IllegalStateException("opened " + opened + " of " + payload.bytes + " bytes");
+            throw new IllegalStateException("decrypted " + opened + " of " + payload.bytes + " bytes");
         }
         return opened;
     }
 
     /**
-     * Encrypts a batch of packets that are contiguous in memory. The batch has as many packets as a full-size GSO
-     * packet has segments.
+     * Encrypts a batch of packets that are contiguous in memory. The batch size equals the number of segments in a
+     * full-size GSO packet.
      */
     @Benchmark
     @OperationsPerInvocation(BATCH)

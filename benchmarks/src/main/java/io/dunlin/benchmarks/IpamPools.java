@@ -36,9 +36,9 @@ public class IpamPools {
     private static final AddressPool IPV6 = new AddressPool(Subnet.parse("fd00::/8"), 64);
 
     /**
-     * The kind of pool to allocate from. {@code SUBNETS} is the 65,536 subnets of 10.0.0.0/8, and {@code ADDRESSES} is
-     * the 16,777,213 addresses of one subnet. {@code NAMED_ADDRESSES} is a /12 in which each address has a named
-     * requester. {@code IPV6_SUBNETS} is the subnets of fd00::/8.
+     * The kind of pool to allocate from. {@code SUBNETS} allocates the 65,536 subnets of 10.0.0.0/8, and
+     * {@code IPV6_SUBNETS} allocates subnets of fd00::/8. {@code ADDRESSES} allocates the 16,777,213 addresses of one
+     * subnet. {@code NAMED_ADDRESSES} allocates the addresses of a /12, each to a named requester.
      */
     public enum What {
         SUBNETS,

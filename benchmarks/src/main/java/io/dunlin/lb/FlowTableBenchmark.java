@@ -104,7 +104,7 @@ public class FlowTableBenchmark {
         }
         fetch = new FlowPrefetcher(flows, new AtomicReference<>(services));
         if (flows.settled() != count) {
-            throw new IllegalStateException(flows.settled() + " flows of " + count);
+            throw new IllegalStateException(flows.settled() + " flows are established, expected " + count);
         }
     }
 

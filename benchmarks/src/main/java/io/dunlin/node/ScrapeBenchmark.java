@@ -60,7 +60,7 @@ public class ScrapeBenchmark {
         });
         int known = network.peers().count();
         if (known != NODES * ENDPOINTS) {
-            throw new IllegalStateException(known + " endpoints are known");
+            throw new IllegalStateException("expected " + NODES * ENDPOINTS + " remote endpoints, found " + known);
         }
         exposition = new Exposition(node);
     }

@@ -5,8 +5,8 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * Generates the bash completion script. picocli's own generator is not used because it treats any word on the line as a
- * command: after {@code network ls --node node} it offers the options of {@code node ls}.
+ * Generates the bash completion script. picocli's own generator is not used because it can mistake an option value for
+ * a subcommand. For example, after {@code network ls --node node} it suggests the options of {@code node ls}.
  */
 final class BashCompletion {
     private static final String COMPLETE = """

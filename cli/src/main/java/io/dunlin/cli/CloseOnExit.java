@@ -49,7 +49,7 @@ final class CloseOnExit<T extends Closeable> {
         try {
             started.complete(factory.call());
         } catch (Exception e) {
-            // A failure during JVM shutdown is not propagated, so that the exiting command prints no error.
+            // Suppress startup failures during JVM shutdown, so that the command exits without printing an error.
             if (!isShuttingDown) {
                 started.completeExceptionally(e);
             }

@@ -47,7 +47,8 @@ final class CompletionTable {
                 return;
             }
             lines.add(line(word, NOTHING, subcommand.usageMessage().description()));
-            // "help" has no entry in the table, so the scripts skip it and complete the command that follows.
+            // The "help" command has no entry in the completion table, so the completion scripts skip that word and
+            // complete the command after it.
             if (!(subcommand.userObject() instanceof HelpCommand)) {
                 add(table, name.isEmpty() ? word : name + " " + word, subcommand);
             }

@@ -217,7 +217,8 @@ final class NetworkCommand extends CommandGroup {
                 created.networks().forEach(each -> underlay.check(each).forEach(this::printNotice));
                 // The network has already been created, so a failed check only prints a warning.
             } catch (IOException | BadInput | IllegalArgumentException e) {
-                printNotice("warning: cannot compare the network with the underlay: " + OneLine.of(e));
+                printNotice("warning: cannot check the network for subnet or MTU conflicts with the underlay: "
+                        + OneLine.of(e));
             }
         }
     }

@@ -46,8 +46,8 @@ final class OverlayNodeCommand extends RootCommand {
         for (Class<?> command :
                 OverlayNodeCommand.class.getAnnotation(Command.class).subcommands()) {
             if (command.getAnnotation(Command.class).name().equals(first) && !NEED_ALL.contains(command)) {
-                // Pass a CommandLine rather than the class, because addSubcommand does not run the model transformer of
-                // a class.
+                // Pass a CommandLine instance, because picocli's addSubcommand skips the command's model transformer
+                // when it is given a class.
                 return new CommandLine(new RootCommand()).addSubcommand(new CommandLine(command));
             }
         }

@@ -10,7 +10,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "proxy",
         description = {
-            "Run a SOCKS5 proxy into a network.",
+            "Run a SOCKS5 proxy for an overlay network.",
             "Lets local programs, such as browsers, reach workloads and services by name. Runs until Ctrl-C."
         },
         footer = {

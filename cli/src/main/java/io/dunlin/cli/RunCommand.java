@@ -85,9 +85,9 @@ final class RunCommand implements Callable<Integer> {
     private static final IpAddress PLACEHOLDER_ADDRESS = IpAddress.parse("192.0.2.1");
 
     /**
-     * The maximum time to wait before reporting readiness to the service manager. An endpoint may wait indefinitely for
-     * an address, but the service manager delays dependent units until the node is ready, and kills a service that
-     * starts too slowly.
+     * The maximum time to wait for the node before reporting readiness to the service manager anyway. The limit is
+     * needed because an endpoint may wait indefinitely for an IP address. Meanwhile, the service manager would delay
+     * dependent units, and eventually kill the node for starting too slowly.
      */
     private static final Duration READY_TIMEOUT = Duration.ofSeconds(30);
 
@@ -214,7 +214,7 @@ final class RunCommand implements Callable<Integer> {
             Optional<NodeSupervisor> node = host.start(plan);
             if (!SighupHandler.install(() -> notifier.reload(() -> host.reload("SIGHUP")))) {
                 out.println(
-                        "cannot install a SIGHUP handler, so that signal will stop the node: use \"overlay-node reload\" to reload the configuration");
+                        "cannot install a SIGHUP handler, so SIGHUP will stop the node: use \"overlay-node reload\" to reload the configuration");
             }
             if (changes != null) {
                 changes.start(() -> host.reload(config + " has changed"));

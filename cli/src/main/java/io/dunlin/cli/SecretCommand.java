@@ -77,7 +77,7 @@ final class SecretCommand extends CommandGroup {
             }
             if (content.length == 0 || content.length > SwarmSecret.MOST_BYTES) {
                 throw new BadInput(source + (content.length == 0 ? " is empty" : " is too long")
-                        + ": a secret must have 1 to " + SwarmSecret.MOST_BYTES + " bytes");
+                        + ": the secret size must be 1 to " + SwarmSecret.MOST_BYTES + " bytes");
             }
         }
 

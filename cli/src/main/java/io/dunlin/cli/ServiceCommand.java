@@ -157,7 +157,7 @@ final class ServiceCommand extends CommandGroup {
                 paramLabel = "PORT",
                 description =
                         "Publish a service port on the hosts, as 8080:80, 192.0.2.1:8080:80 or published=8080,target=80,protocol=tcp,mode=ingress."
-                                + " A swarm publishes it on every node (ingress routing mesh); otherwise only this node does. Repeatable.")
+                                + " In a swarm, the port is published on every node (ingress routing mesh); otherwise, only on this node. Repeatable.")
         private List<String> published = new ArrayList<>();
 
         @Option(

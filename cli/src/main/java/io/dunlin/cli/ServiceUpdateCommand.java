@@ -26,7 +26,7 @@ import picocli.CommandLine.ParameterException;
         description = {
             "Update a service.",
             "Changes what the service runs and which ports it publishes. Tasks are replaced in a rolling update, and each task's connections are"
-                    + " drained before it stops. Omitted options keep their current values, not the defaults below."
+                    + " drained before it stops. Omitted options keep their current values; the defaults below do not apply."
         },
         footer = {
             "  overlay-node service update --image nginx:1.27 --update-parallelism 2 --update-delay 10s web",

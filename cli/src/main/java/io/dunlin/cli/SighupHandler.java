@@ -9,9 +9,9 @@ import java.nio.file.Path;
  * Handles SIGHUP. By convention, this signal makes a daemon reload its configuration, and terminates a program whose
  * terminal has been closed.
  *
- * <p>The JDK has no supported API for signal handlers. {@code sun.misc.Signal} remains in module jdk.unsupported until
- * there is one (JEP 260). That class is called by reflection, because direct use causes a compiler warning that cannot
- * be suppressed.
+ * <p>The JDK has no supported API for signal handlers, and keeps {@code sun.misc.Signal} in module jdk.unsupported
+ * until a replacement exists (JEP 260). That class is called by reflection, because direct use causes a compiler
+ * warning that cannot be suppressed.
  */
 final class SighupHandler {
     private static final Path TERMINAL = Path.of("/dev/tty");

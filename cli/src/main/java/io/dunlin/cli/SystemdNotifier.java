@@ -58,7 +58,7 @@ record SystemdNotifier(Optional<String> socket, Consumer<String> onError) {
             try {
                 UnixDatagram.offer(address, ("STATUS=" + PrintableText.of(line) + "\n").getBytes(UTF_8));
             } catch (IOException | IllegalArgumentException e) {
-                // Safe to ignore: ready() reports an unusable notification socket once.
+                // Safe to ignore: if the notification socket is unusable, ready() reports the error once.
             }
         });
     }

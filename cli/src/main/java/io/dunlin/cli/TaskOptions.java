@@ -103,8 +103,8 @@ final class TaskOptions {
     }
 
     /**
-     * Returns the placement settings. The options that differ between {@code service create} and {@code service update}
-     * are passed as arguments.
+     * Returns the task placement settings. The caller supplies the values of the options that {@code service create}
+     * and {@code service update} do not share.
      */
     TaskPlacement placement(
             boolean isGlobal, List<String> constraints, List<String> withoutConstraints, List<String> preferences) {

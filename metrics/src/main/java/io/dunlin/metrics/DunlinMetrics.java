@@ -32,8 +32,8 @@ import java.util.function.LongSupplier;
  */
 public final class DunlinMetrics implements MeterBinder, AutoCloseable {
     /**
-     * How long metric values are cached. A scrape reads all meters within this time, so the node is queried only once
-     * per scrape.
+     * How long metric values are cached. A scrape is expected to read all meters within this time, so it queries the
+     * node only once.
      */
     private static final long CACHE_NANOS = TimeUnit.SECONDS.toNanos(1);
 

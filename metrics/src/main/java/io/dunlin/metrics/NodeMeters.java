@@ -212,7 +212,7 @@ final class NodeMeters {
                 Meter.gauge(
                         "dunlin_network_addresses",
                         "",
-                        "IP addresses in this node's allocation subnets, by state.",
+                        "IP addresses in the subnets that this node allocates from, by state.",
                         List.of("network", "subnet", "state"),
                         (snapshot, series) ->
                                 snapshot.pools().networks().forEach(network -> addresses(network, series))));

@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A snapshot of the node state from which metrics are computed, taken once per scrape. Per-endpoint data is aggregated
- * here, so that the endpoints, which may number in the thousands, are iterated only once.
+ * A snapshot of the node's state, taken once per scrape to compute the metrics. A node may know thousands of endpoints,
+ * so per-endpoint data is aggregated here in a single pass.
  *
  * @param nowMillis the time of the snapshot, in milliseconds since the epoch
  */

@@ -81,8 +81,8 @@ final class ConnectAttempt {
     }
 
     /**
-     * Schedules a delayed reachability check. If the connection attempt is still pending by then and no endpoint has
-     * the destination address, the attempt fails. The check may block, so it runs outside the event loop.
+     * Schedules a delayed reachability check. The check fails the connection attempt if it is still pending and the
+     * destination address is not assigned to any endpoint. The check may block, so it runs outside the event loop.
      */
     void watchNeighbor(SocketHost host, InetSocketAddress address, Consumer<Throwable> onFailure) {
         Promise<Boolean> assigned = channel.eventLoop().newPromise();

@@ -162,7 +162,7 @@ final class LockedConnection implements WritableByteChannel {
     // ------------------------------------------------------------------ data
 
     /**
-     * Reads as many received bytes as fit into a heap buffer.
+     * Reads received data into a heap buffer, up to the buffer's writable capacity.
      *
      * @return the number of bytes read, 0 if none are available, or -1 at end of stream
      */

@@ -68,7 +68,7 @@ final class OptionsOnlySocket extends SocketImpl {
 
     @Override
     public Object getOption(int option) {
-        return Objects.requireNonNull(values.get(option), "no such option");
+        return Objects.requireNonNull(values.get(option), "unsupported socket option");
     }
 
     // ------------------------------------------------------------------ unused socket operations

@@ -40,8 +40,8 @@ public final class OverlayIoHandler implements IoHandler {
     private final Queue<Registration> changed = new ConcurrentLinkedQueue<>();
 
     /**
-     * The event loop's thread. The loop writes this field before reading {@code changed}, and other threads read this
-     * field after adding to {@code changed}. This ordering prevents lost wakeups.
+     * The event loop's thread. The loop writes this field before polling the {@code changed} queue, and other threads
+     * read this field after adding to that queue. This ordering prevents lost wakeups.
      */
     private volatile @Nullable Thread thread;
 

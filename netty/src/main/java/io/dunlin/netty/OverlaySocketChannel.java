@@ -391,8 +391,8 @@ public final class OverlaySocketChannel extends AbstractChannel implements Socke
         }
 
         /**
-         * Returns an executor that closes the channel outside the event loop if closing would block (positive
-         * SO_LINGER), or null otherwise.
+         * Returns an executor for closing the channel outside the event loop, or null if none is needed. An executor is
+         * needed when SO_LINGER is positive, because closing then blocks.
          */
         @Override
         protected @Nullable Executor prepareToClose() {

@@ -77,7 +77,8 @@ final class GossipExperiment {
         int agents = swarm.agents();
         long joined = swarm.await("join", (long) agents * agents, TIMEOUT_MILLIS);
         if (joined < (long) agents * agents) {
-            throw new IllegalStateException("only " + joined + " of " + agents * agents + " joins were seen");
+            throw new IllegalStateException(
+                    "only " + joined + " of " + agents * agents + " join events arrived before the timeout");
         }
         Thread.sleep(SETTLE_MILLIS);
         long cpu = swarm.cpuMillis();

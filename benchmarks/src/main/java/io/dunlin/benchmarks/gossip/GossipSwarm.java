@@ -14,9 +14,9 @@ import java.io.InputStreamReader;
 import java.util.ArrayList;
 
 /**
- * Runs many gossip members in one JVM. It prints the same events and accepts the same command as the Go memberlist
- * program used for comparison (gossip/src/test/go/agent.go). The command {@code stop N} stops member N without a leave
- * announcement.
+ * Runs many gossip members in one JVM. Its event output and its stop command match those of the Go memberlist agent
+ * that it is compared with (gossip/src/test/go/agent.go). The command {@code stop N} stops member N without
+ * broadcasting a leave message.
  */
 final class GossipSwarm {
     private static final int THREADS = 2;

@@ -158,9 +158,9 @@ public final class IpamExperiment {
     }
 
     /**
-     * Returns the minimum heap usage over several garbage collections. A single reading is unreliable: only one
-     * collection in four removes all garbage, and after any collection a thread may be given a 2 MB thread-local
-     * allocation buffer.
+     * Returns the minimum heap usage over several garbage collections. A single reading is unreliable, because only one
+     * collection in four removes all garbage. In addition, a thread may acquire a 2 MB thread-local allocation buffer
+     * (TLAB) after any collection.
      */
     private static long used() {
         long min = Long.MAX_VALUE;
@@ -182,7 +182,7 @@ public final class IpamExperiment {
      */
     private static void keep(IpamState state) {
         if (state.usage().isEmpty()) {
-            throw new IllegalStateException("no pools");
+            throw new IllegalStateException("the allocator has no address pools");
         }
     }
 }

@@ -12,8 +12,8 @@ import java.net.InetSocketAddress;
  */
 final class ReplaySocket implements UdpBatchSocket {
     /**
-     * The number of leading bytes that are restored on each receive, because coalescing modifies the first datagram's
-     * headers.
+     * The number of leading bytes to restore on each receive call. They must be restored because GRO coalescing
+     * modifies the first datagram's headers in place.
      */
     private static final int HEADERS = 128;
 

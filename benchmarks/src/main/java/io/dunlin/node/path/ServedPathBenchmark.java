@@ -124,7 +124,8 @@ public class ServedPathBenchmark {
         if (flows.settled() != count
                 || counters.get(Counter.UNDERLAY_SENT_PACKETS) != count
                 || counters.get(Counter.DEVICE_SENT_PACKETS) != count) {
-            throw new IllegalStateException(flows.settled() + " flows of " + count + ": " + counters.drops());
+            throw new IllegalStateException(
+                    flows.settled() + " flows are established, expected " + count + ": " + counters.drops());
         }
     }
 

@@ -16,8 +16,8 @@ final class CacheKey {
     private static final int AUTHENTIC_DATA = 0x0020;
     private static final int FLAGS = DnsHeader.RECURSION_DESIRED | AUTHENTIC_DATA | DnsHeader.CHECKING_DISABLED;
     /**
-     * The bit in which the cache key stores the EDNS DO flag. It reuses the position of the QR flag, which is never set
-     * in a query.
+     * The bit that stores the EDNS DO flag in the cache key. The QR flag's position is reused for this, because QR is
+     * never set in a query.
      */
     private static final int DNSSEC_OK = DnsHeader.RESPONSE;
 

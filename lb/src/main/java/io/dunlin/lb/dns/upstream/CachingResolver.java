@@ -117,8 +117,8 @@ final class CachingResolver {
             if (answer != null) {
                 return answer.answer(query, isStream, nanoClock.getAsLong());
             }
-            // The identical query that this thread waited for left nothing in the cache. If it received a response,
-            // query the servers again; otherwise fail too.
+            // This thread waited for an identical in-flight query, but no response was cached. If that query was
+            // answered, send a separate upstream query. If it failed, this query fails too.
             return isAnswered ? search.resolve(query, isStream, Long.MAX_VALUE) : null;
         }
         byte[] answer = null;

@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  * Sends one DNS query to several servers with overlapping attempts, so that a slow server does not delay failover to
  * the next server. Not thread-safe.
  *
- * <p>A server without EDNS support may respond with an error that consists of only a header (RFC 6891 section 7). The
- * query is then retried immediately without EDNS.
+ * <p>A server without EDNS support may return a header-only error response (RFC 6891 section 7). The query is then
+ * retried immediately without EDNS.
  */
 final class QueryRace implements AutoCloseable {
     /**

@@ -22,8 +22,8 @@ public record ResolvConf(List<IpAddress> nameservers, List<String> search) {
 
     private static final int MAX_SEARCH = 32;
     /**
-     * The maximum number of characters parsed, which is more than any realistic resolv.conf contains. The rest of the
-     * file is ignored.
+     * The maximum number of characters to parse from resolv.conf. Any realistic file is shorter, and text beyond this
+     * limit is ignored.
      */
     private static final int MAX_CHARACTERS = 65_536;
 
