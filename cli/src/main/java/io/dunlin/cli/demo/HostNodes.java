@@ -24,7 +24,7 @@ final class HostNodes {
         this.topology = topology;
     }
 
-    /** Returns the control socket path of the node on the given host. */
+    /** Returns the control socket path for the given host's node. */
     Path control(String host) {
         return lab.state().resolve("dunlin").resolve(host + ".sock");
     }

@@ -110,9 +110,9 @@ final class PingCheck {
     }
 
     /**
-     * Returns whether the kernel answers IPv4 pings, by sending 20 echo requests to loopback from each CPU. After hours
-     * of network tests, a kernel has been seen to stop answering pings on some or all CPUs (docs/adr/0009). In that
-     * case, a failed ping does not indicate a problem in the overlay.
+     * Returns whether the kernel answers IPv4 pings. The check sends 20 echo requests to the loopback address from each
+     * CPU. After hours of network tests, a kernel has been seen to stop answering pings on some or all CPUs
+     * (docs/adr/0009). In that case, a failed ping does not indicate a problem in the overlay.
      */
     private boolean kernelAnswersIpv4(Topology.Workload workload, DemoReport report) throws IOException {
         if (!ping) {

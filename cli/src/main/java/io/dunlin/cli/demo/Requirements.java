@@ -37,8 +37,8 @@ final class Requirements {
             namespaces(programs, missing, root);
         }
         if (ModuleFinder.ofSystem().find("jdk.httpserver").isEmpty()) {
-            missing.add("this Java (" + System.getProperty("java.home")
-                    + ") has no module jdk.httpserver: set JAVA_HOME to a full JDK");
+            missing.add("the Java runtime (" + System.getProperty("java.home")
+                    + ") is missing the module jdk.httpserver: set JAVA_HOME to a full JDK");
         }
         return missing;
     }

@@ -154,7 +154,7 @@ final class ServiceCheck {
         }
     }
 
-    /** Checks that the backend of a restarted node returns to the round-robin rotation. */
+    /** Checks that a restarted node's backend rejoins the round-robin rotation. */
     void checkRecovery(Topology.Workload returned, List<Topology.Workload> backends, DemoReport report)
             throws IOException {
         long began = System.nanoTime();

@@ -38,7 +38,7 @@ final class SwarmSetup {
     }
 
     /**
-     * Joins the given hosts to the swarm in parallel, and prints the join command for the first host. The join token is
+     * Joins the given hosts to the swarm in parallel, and prints the first host's join command. The join token is
      * passed in a file to keep it out of the process list.
      */
     private List<Task<String>> join(String role, List<Workload> joiners) throws IOException {

@@ -11,8 +11,8 @@ import java.util.logging.Logger;
 /** Sends the library's log to standard error through {@code java.util.logging}. The settings apply to the whole JVM. */
 public final class ProgramLog {
     /**
-     * The root logger. Loggers are held by strong references, because the JDK garbage-collects unreferenced loggers and
-     * their levels would be lost.
+     * The root logger. This class keeps strong references to its loggers, because the JDK would otherwise
+     * garbage-collect them and lose their configured levels.
      */
     private static final Logger ROOT = Logger.getLogger("");
 

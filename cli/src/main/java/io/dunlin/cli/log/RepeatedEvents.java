@@ -23,7 +23,7 @@ final class RepeatedEvents {
     private static final int MAX_TRACKED = 512;
 
     /**
-     * The key by which log events are deduplicated.
+     * The deduplication key for a log event.
      *
      * @param failure the exception as a string; the same message with a different exception is a different event
      */

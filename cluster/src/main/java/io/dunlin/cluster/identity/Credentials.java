@@ -127,7 +127,7 @@ public final class Credentials {
     }
 
     /**
-     * Returns whether the certificate is due for renewal, that is, whether more than half of its validity period has
+     * Returns whether the certificate is due for renewal. Renewal is due once more than half of the validity period has
      * elapsed.
      */
     public boolean isRenewalDue(Instant now) {

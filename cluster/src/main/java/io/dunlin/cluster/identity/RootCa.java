@@ -263,8 +263,8 @@ public final class RootCa {
     }
 
     /**
-     * Derives the interim join token, which is valid during a CA rotation while the managers still present the
-     * certificate of the old root CA.
+     * Derives the interim join token. This token is valid during a CA rotation, while the managers still present the
+     * old root CA certificate.
      */
     public JoinToken interimToken(RootCa replaced, Role role, int rotations) throws GeneralSecurityException {
         return token(replaced.certificate, "interim join token " + Subject.organizationalUnit(role) + " " + rotations);

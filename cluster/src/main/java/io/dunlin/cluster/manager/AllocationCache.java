@@ -58,9 +58,9 @@ final class AllocationCache {
     private record Cached(long epoch, Source source, NetworkAllocations allocations) {}
 
     /**
-     * Returns the address allocations for each network that is visible to a node. Returns empty while any manager runs
-     * a version that does not publish allocations. A node polling such a manager would miss allocation updates and
-     * reject valid endpoints.
+     * Returns the address allocations for each network that is visible to a node. Returns empty if any manager runs a
+     * version that does not publish allocations. Otherwise, a node polling that manager would miss allocation updates
+     * and reject valid endpoints.
      */
     Optional<List<NetworkAllocations>> of(ClusterState state, NodeView view) {
         advanceTo(state);

@@ -62,8 +62,8 @@ public final class Assignments {
     }
 
     /**
-     * Returns the address allocations of each network in the node's view, or empty while the swarm has a manager of
-     * version 0.2.0.
+     * Returns the address allocations for each network in the node's view, or empty if any manager still runs version
+     * 0.2.0.
      */
     public Optional<List<NetworkAllocations>> allocations() {
         return allocations;

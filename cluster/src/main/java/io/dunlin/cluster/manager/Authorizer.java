@@ -78,8 +78,8 @@ final class Authorizer {
             verified = now;
             return now;
         } catch (RejectedException e) {
-            if (before != null) { // The caller reconnects with its current certificate.
-                throw new IOException("the certificate of this connection is no longer trusted", e);
+            if (before != null) { // Closing the connection makes the caller reconnect with its current certificate.
+                throw new IOException("this connection's certificate is no longer trusted", e);
             }
             throw e;
         }
@@ -88,7 +88,7 @@ final class Authorizer {
     private Verified verify(Optional<X509Certificate> presented, boolean mayBeExpired) throws IOException {
         if (presented.isEmpty()) {
             throw new RejectedException(
-                    "this request requires a certificate of this swarm, and the caller presented none");
+                    "this request requires a certificate issued by this swarm, but the caller presented none");
         }
         List<X509Certificate> trusted = identity.roots();
         try {
@@ -115,7 +115,8 @@ final class Authorizer {
             return;
         }
         if (!roots.nodeKeys().isEnforced()) {
-            throw new IOException("this manager is behind, and does not know the key of node " + node + " yet");
+            throw new IOException(
+                    "this manager's replica is lagging and does not have the public key for node " + node + " yet");
         }
         if (!store.read(state -> state.node(node)
                 .filter(entry -> state.nodeKeys().accepts(entry, caller.key()))
@@ -135,8 +136,8 @@ final class Authorizer {
 
     /**
      * Returns whether the caller's public key can be accepted without reading the cluster state. Key checks are
-     * enforced from the first CA rotation on. After a restart, the Raft log may not have been replayed yet, so the
-     * stored root CA is also checked for a rotation in progress.
+     * enforced once the first CA rotation has started. After a restart, the Raft log may not have been replayed yet, so
+     * the root CA file is also checked for a rotation in progress.
      */
     private boolean hasOwnKey(Verified caller) {
         NodeKeys keys = roots.nodeKeys();

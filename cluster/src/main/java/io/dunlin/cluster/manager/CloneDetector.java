@@ -17,7 +17,7 @@ final class CloneDetector {
 
     private final Map<String, Pair> byNode = new HashMap<>();
 
-    /** The incarnation numbers of the two processes that most recently polled under one node ID. */
+    /** The incarnation numbers of the last two processes that polled with the same node ID. */
     private static final class Pair {
         private final long first;
         private final long second;

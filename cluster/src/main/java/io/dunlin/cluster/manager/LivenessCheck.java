@@ -32,8 +32,8 @@ record LivenessCheck(
     private static final Duration RPC_TIMEOUT = Duration.ofSeconds(1);
 
     /**
-     * How long a probe's poll count remains usable as the baseline for the next probe, in nanoseconds. Using the
-     * earlier baseline counts polls that arrive between two probes, as they may from a node with a slow disk.
+     * How long a probe's poll count remains valid as the baseline for the next probe, in nanoseconds. Reusing the
+     * baseline ensures that polls arriving between two probes are counted. A node with a slow disk may poll that late.
      */
     private static final long RECENT_NANOS = Duration.ofSeconds(1).toNanos();
 

@@ -277,8 +277,8 @@ public final class Manager implements ClusterStore, Closeable {
 
     @Override
     public Collection<String> unreachableManagers() {
-        // In Raft only the leader tracks unreachable members, so a follower relies on its own discovery RPCs to the
-        // other managers.
+        // In Raft, only the leader tracks unreachable members. A follower detects them through its own discovery RPCs
+        // instead.
         return Stream.concat(quorum().unreachable().stream().map(Peer::node), discovery.unreachable().stream())
                 .distinct()
                 .toList();
@@ -305,7 +305,7 @@ public final class Manager implements ClusterStore, Closeable {
     }
 
     /**
-     * Returns the reason that this manager is stopped, or else its most recent internal error. Returns an empty string
+     * Returns why this manager is stopped or, if it is running, its most recent internal error. Returns an empty string
      * if the manager is healthy. Does not block.
      */
     public String problem() {

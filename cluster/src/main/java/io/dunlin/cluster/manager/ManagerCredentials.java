@@ -135,8 +135,9 @@ final class ManagerCredentials {
     }
 
     /**
-     * During a CA rotation, returns a certificate for this manager's public key signed by the next root CA. It proves
-     * to other managers that this manager has the next root CA's private key.
+     * Returns this manager's endorsement during a CA rotation. The endorsement is a certificate that the next root CA
+     * has issued for this manager's public key. It proves to other managers that this manager has the next root CA's
+     * private key.
      */
     synchronized Optional<byte[]> endorsement() {
         Optional<RootCa> next = roots.active().successor();

@@ -145,8 +145,8 @@ public final class Membership implements ClusterMember, Closeable {
     }
 
     /**
-     * Returns the reason that the local manager is stopped or cannot start, or else its most recent internal error.
-     * Returns an empty string if the manager is healthy. Does not block.
+     * Returns why the local manager is stopped or cannot start. If it is running, returns its most recent internal
+     * error, or an empty string if it is healthy. Does not block.
      */
     public String managerProblem() {
         return Stream.of(manager().map(Manager::problem).orElse(""), roles.problem(), problem)

@@ -32,8 +32,8 @@ public final class MemoryManagers {
     private static final int KEY_BYTES = 32;
 
     /**
-     * The number of gossip keys in use: the newest key, and the previous key for nodes that have not received the
-     * newest yet.
+     * The number of gossip keys in use. The previous key is kept alongside the newest one, because some nodes may not
+     * have received the newest key yet.
      */
     private static final int GOSSIP_KEYS = 2;
 

@@ -33,8 +33,8 @@ final class Proposals {
             if (verdict.rejection().isEmpty() && verdict.admitted().equals(request)) {
                 return consensus.propose(request);
             }
-            // A newly elected leader may not yet have applied the log entries that created the network or task in the
-            // request. Commit a no-op to catch up, and validate again before rejecting or trimming the request.
+            // The request may refer to a network or task that a newly elected leader has not applied yet. Commit a
+            // no-op to catch up, and validate again before rejecting or trimming the request.
             var noOp =
                     new Request(self, Long.MIN_VALUE, Long.MIN_VALUE, Long.MIN_VALUE, new Command.Detach("", self, ""));
             return consensus

@@ -177,8 +177,8 @@ final class RoleReconciler implements Closeable {
 
     /**
      * Returns whether the running manager must be stopped because its Raft ID is obsolete. A Raft ID newer than the one
-     * in {@code view} is not obsolete, because the worker's view may lag. A demoted manager also keeps running while
-     * the other managers need its vote.
+     * in {@code view} is not obsolete, because the worker's view may be stale. A demoted manager keeps running as long
+     * as the other managers need its vote.
      */
     private boolean isOutdated(Manager local, NodeView view) throws IOException {
         return local.raftId() < view.raftId() || view.raftId() == 0 && !worker.isNeeded(local.raftId());

@@ -139,8 +139,8 @@ final class RootCaStore {
     }
 
     /**
-     * Returns whether the root CA file records a CA rotation that is not in the cluster state, for example because the
-     * Raft log has not been replayed that far.
+     * Returns whether the root CA file records a CA rotation that is missing from the cluster state. This can happen
+     * while the Raft log is still being replayed.
      */
     synchronized boolean isAheadOfState() {
         return active.successor().isPresent() && successor(nextRoot).isEmpty();

@@ -233,9 +233,8 @@ final class RpcHandler implements RpcServer.Handler {
     }
 
     /**
-     * Returns whether the Raft group still needs the given peer. The order of the reads matters: first the cluster
-     * state, then the Raft membership. If the state shows that the peer was demoted, the membership is then at least as
-     * recent as that demotion.
+     * Returns whether the Raft group still needs the given peer. The cluster state must be read before the Raft
+     * membership. This order ensures that the membership is at least as recent as any demotion seen in the state.
      */
     private boolean isNeeded(Peer peer) throws IOException {
         boolean hasRaftId = components.store.read(state -> state.node(peer.node())

@@ -124,9 +124,9 @@ final class Session implements Closeable {
     }
 
     /**
-     * Returns the manager addresses in the order in which to try them. Each priority tier is shuffled to balance
-     * workers across managers. Managers whose last RPC failed come last in their tier, because an unreachable address
-     * costs a connect timeout.
+     * Returns the manager addresses in failover order. Each priority tier is shuffled to balance workers across
+     * managers. Managers whose last RPC failed come last in their tier, because trying an unreachable address incurs a
+     * connect timeout.
      */
     List<InetSocketAddress> candidates() {
         Set<InetSocketAddress> last = Set.copyOf(failing);
@@ -141,7 +141,7 @@ final class Session implements Closeable {
         return all;
     }
 
-    /** Sends the reply to a query to each manager in turn, until the manager that issued the query accepts it. */
+    /** Sends a query reply to each manager in turn, until the manager that issued the query accepts it. */
     void sendReply(byte[] payload) throws IOException {
         for (InetSocketAddress manager : candidates()) {
             try {

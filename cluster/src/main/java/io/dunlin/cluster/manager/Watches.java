@@ -124,8 +124,8 @@ final class Watches {
     }
 
     /**
-     * Completes the pending long-poll requests of the nodes whose assignments have changed. The predicate selects the
-     * nodes whose view of the cluster state may be affected.
+     * Completes the pending long-poll requests for nodes whose assignments have changed. The predicate matches the
+     * nodes that the state change may affect.
      */
     void changed(ClusterState state, Predicate<String> affected) {
         unchangedViews.keySet().removeIf(affected);

@@ -51,9 +51,9 @@ final class WorkerCredentials {
     }
 
     /**
-     * Returns the recovery instructions for a corrupt credentials file. On a manager, they say to restore the file from
-     * the manager's second copy. They never say to delete a manager's files, which may be the only copy of the swarm's
-     * state.
+     * Returns the recovery instructions for a corrupt credentials file. On a manager node, the advice is to restore the
+     * file from the copy in the manager's data directory. Deleting a manager's files is never advised, because they may
+     * be the only copy of the swarm's state.
      */
     private static String remedy(Path file) {
         Path managerCredentials =
@@ -103,7 +103,7 @@ final class WorkerCredentials {
             if (own.roots().size() > 1 && !next.roots().contains(own.roots().getLast())) {
                 // This manager's list of root CAs is stale. Adopting it would drop the new root CA, and the rotation
                 // would wait for this node forever.
-                last = new IOException("the manager at " + manager + " does not know of the CA rotation yet");
+                last = new IOException("the manager at " + manager + " is not aware of the CA rotation yet");
                 continue;
             }
             if (own.isFromOldRoot() || !next.roots().equals(own.roots())) {

@@ -33,8 +33,8 @@ import java.util.function.Predicate;
  */
 public final class Consensus {
     /**
-     * The time without a message after which a peer is considered unreachable. The leader sends a heartbeat every
-     * second, and without a leader the managers request votes at the same rate.
+     * The inactivity timeout after which a Raft peer is considered unreachable. The leader sends a heartbeat every
+     * second. If there is no leader, the managers request votes at the same rate.
      */
     private static final Duration PEER_TIMEOUT = Duration.ofSeconds(5);
 
@@ -89,9 +89,10 @@ public final class Consensus {
     }
 
     /**
-     * Checks that a manager's Raft log contains an entry that is known to be committed. The check applies only to a
-     * sole voter, which must have every committed entry; one of several voters may simply lag behind. It detects data
-     * loss even if there is no watermark file, or if the data directory was replaced by an older copy.
+     * Checks that a manager's Raft log contains a known committed entry. This detects data loss even if there is no
+     * watermark file, or if the data directory was replaced by an older copy. The check runs only if this manager is
+     * the sole voter, which must have every committed entry. With several voters, a missing entry may just be
+     * replication lag.
      *
      * @param committed the index of an entry that is known to be committed
      * @throws CorruptLogException if the files have lost data

@@ -6,8 +6,8 @@ import java.io.IOException;
 /** Turns one manager into a single-member Raft cluster, to recover after the quorum has been lost permanently. */
 public final class ForceNewCluster {
     /**
-     * The number of Raft log indexes to skip. Workers may have seen a higher index than this manager has stored, and
-     * they ignore a manager whose index is lower than theirs.
+     * The number of Raft log indexes to skip. The gap is needed because workers ignore a manager whose log index is
+     * lower than the last one they saw. That index may be higher than any that this manager has stored.
      */
     private static final long INDEX_GAP = 1_000_000;
 

@@ -15,8 +15,8 @@ public record Quorum(List<Peer> voting, List<Peer> unreachable) {
     }
 
     /**
-     * Returns the number of votes needed to elect a leader, which is a majority. With an even number of voters, an
-     * existing leader keeps committing with half of them.
+     * Returns the number of votes needed to elect a leader, which is a majority. If the number of voters is even, an
+     * existing leader needs only half of them to commit.
      */
     public int needed() {
         return voting.size() / 2 + 1;

@@ -99,8 +99,8 @@ final class RaftMember implements RaftNodeExecutor {
     }
 
     /**
-     * Trims the in-memory Raft log after a snapshot. This happens in time, because MicroRaft reports the snapshot
-     * before it next accesses the log.
+     * Trims the in-memory Raft log after a snapshot. MicroRaft reports the snapshot before it accesses the log again,
+     * so it never sees the untrimmed log.
      */
     private void trimAfterSnapshot(RaftNodeReport report) {
         if (report.getReason() == RaftNodeReportReason.TAKE_SNAPSHOT) {
@@ -238,8 +238,8 @@ final class RaftMember implements RaftNodeExecutor {
     }
 
     private void snapshotIfLarge() {
-        // Require an entry applied after the latest snapshot, because MicroRaft cannot take a second snapshot at the
-        // index that it was restored from.
+        // Take a snapshot only if an entry has been applied since the last one. MicroRaft cannot take a second snapshot
+        // at the index that it was restored from.
         long latest = store.snapshotIndex();
         if (!isSnapshotQueued && machine.bytesSinceSnapshot() > limits.snapshotBytes() && machine.applied() > latest) {
             isSnapshotQueued = true;

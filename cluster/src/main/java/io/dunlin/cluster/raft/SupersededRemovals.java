@@ -7,9 +7,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Lets a manager restart after it was removed from the Raft group and added again, as happens to unresponsive learners.
- * Without this workaround, MicroRaft 0.9 terminates a member when it replays its own removal, even if a later entry
- * adds it again.
+ * Works around a MicroRaft 0.9 restart problem. An unresponsive learner is removed from the Raft group and later added
+ * again. When that member restarts, MicroRaft terminates it on replaying the removal, even though a later log entry
+ * adds it back.
  */
 final class SupersededRemovals {
     private SupersededRemovals() {}

@@ -34,10 +34,7 @@ final class Quotas {
     /** The number of connections guaranteed to each worker: one for its long poll and one for its other requests. */
     private static final int RESERVED_CONNECTIONS = 2;
 
-    /**
-     * The connection budget shared by all workers, which is in addition to each worker's reserved
-     * connections.
-     */
+    /** The connection budget shared by all workers. Each worker's reserved connections do not count against it. */
     static final int MAX_SHARED_CONNECTIONS = 512;
 
     static final int BYTES_PER_WORKER = 2 * MAX_WORKER_FRAME;

@@ -21,8 +21,8 @@ final class NodeSelector {
     private final Collection<Candidate> candidates;
 
     /**
-     * The groups that each node belongs to when tasks are spread, such as its zone and then its rack. There is one
-     * group per {@linkplain ServiceTasks#spread placement preference}, in order of precedence.
+     * Each node's topology groups for spreading tasks, such as its zone and then its rack. There is one group per
+     * {@linkplain ServiceTasks#spread placement preference}, in order of precedence.
      */
     private final Map<Candidate, List<String>> groups = new HashMap<>();
 

@@ -74,7 +74,7 @@ final class ServicePlan {
         return candidate == null || candidate.isLost();
     }
 
-    /** Returns whether the task's node has failed to acknowledge the task's assignment or stop request in time. */
+    /** Returns whether the task's assignment or stop request has timed out without an acknowledgment from its node. */
     private boolean isUnacknowledged(TaskEntry task) {
         return observed.unresponsive().contains(task.node())
                 && (task.phase() == TaskPhase.ASSIGNED || !task.isWanted() && task.phase() != TaskPhase.ENDING);
@@ -87,7 +87,9 @@ final class ServicePlan {
                 || candidate != null && candidate.canKeep(desired) && !isUnacknowledged(task);
     }
 
-    /** Returns the task in a replica slot that is up to date and can stay on its node, if there is one. */
+    /**
+     * Returns the replica slot's current task, if any. A task is current if it is up to date and can stay on its node.
+     */
     private Optional<TaskEntry> current(Slot taskSlot) {
         return taskSlot.tasks.stream()
                 .filter(this::isCurrent)

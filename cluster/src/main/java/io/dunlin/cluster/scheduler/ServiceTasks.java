@@ -48,8 +48,8 @@ public record ServiceTasks(
     public static final Duration MAX_UPDATE_DELAY = Duration.ofDays(365);
 
     /**
-     * The limit on the task specification's length multiplied by the replica count, in characters. Managers store a
-     * copy of the specification with each task.
+     * The maximum total length of the task specifications across all replicas, in characters. Managers store a copy of
+     * the specification with each task.
      */
     private static final int MAX_TOTAL_SPEC_LENGTH = 16 << 20;
 

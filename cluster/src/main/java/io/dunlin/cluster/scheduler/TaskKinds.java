@@ -1,6 +1,6 @@
 package io.dunlin.cluster.scheduler;
 
-/** Provides the hints in error messages that explain how to enable a kind of task on a node. */
+/** Provides hints for error messages. Each hint explains how to enable a task kind on a node. */
 public final class TaskKinds {
     private TaskKinds() {}
 

@@ -97,8 +97,8 @@ public final class TaskPlanner {
         var started = new ArrayList<TaskEntry>();
         var stopped = new ArrayList<String>();
         Duration nextStepIn = Step.NEVER;
-        // Plan services with a rolling update in progress first, so that they reuse the capacity that they freed before
-        // a pending service can take it.
+        // Plan services that are in a rolling update first. They can then reuse the capacity that they freed before a
+        // pending service takes it.
         List<Map.Entry<String, ServicePlan>> order = plans.entrySet().stream()
                 .sorted(Comparator.comparing(each -> !each.getValue().isUpdating()))
                 .toList();

@@ -199,7 +199,10 @@ public final class ClusterState {
                 .isPresent();
     }
 
-    /** Returns whether a request from the given node with this sequence number or a higher one has been applied. */
+    /**
+     * Returns whether any request from the given node has been applied with a sequence number of at least
+     * {@code number}.
+     */
     public boolean hasApplied(String node, long number) {
         return data.outcomes.hasApplied(node, number);
     }
@@ -284,8 +287,8 @@ public final class ClusterState {
     }
 
     /**
-     * Returns whether an attach request is for a task's endpoint. The task must be assigned to the node and the network
-     * that the request names.
+     * Returns whether an attach request is for a task's endpoint. The task's node and network must match those in the
+     * request.
      */
     boolean isTaskEndpoint(Attach attach) {
         return data.isTaskEndpoint(attach);

@@ -20,12 +20,15 @@ import java.util.stream.Collectors;
 
 /** The current nodes in the cluster state, and the IDs of removed nodes. Not thread-safe. */
 final class Nodes {
-    /** The length of the node ID prefix that is appended to a duplicate node name to make it unique. */
+    /**
+     * The length of the suffix that makes a duplicate node name unique. The suffix is taken from the start of the node
+     * ID.
+     */
     private static final int SUFFIX_LENGTH = 6;
 
     /**
      * The maximum number of recent node removals that are announced to the remaining nodes. Older removals need no
-     * announcement, because the keys that those nodes knew are no longer in use.
+     * announcement, because the keys known to those removed nodes are no longer in use.
      */
     private static final int MAX_ANNOUNCED_REMOVALS = 32;
 

@@ -50,7 +50,10 @@ final class OutcomeCache {
         clients.computeIfAbsent(request.sender(), _ -> new Client()).open.put(request.number(), outcome);
     }
 
-    /** Returns whether a request from the given node with this sequence number or a higher one has been applied. */
+    /**
+     * Returns whether any request from the given node has been applied with a sequence number of at least
+     * {@code number}.
+     */
     boolean hasApplied(String node, long number) {
         Client client = clients.get(node);
         return client != null && !client.open.tailMap(number).isEmpty();

@@ -47,9 +47,9 @@ final class StateData {
     }
 
     /**
-     * Returns whether an attach request is for a task's endpoint. The task must be assigned to the node and the network
-     * that the request names. For a program task, the endpoint name must also end with the short task ID; container
-     * endpoint names cannot be verified.
+     * Returns whether an attach request is for a task's endpoint. The task's node and network must match those in the
+     * request. For a program task, the endpoint name must also end with the short task ID; container endpoint names
+     * cannot be verified.
      */
     boolean isTaskEndpoint(Attach attach) {
         return tasks.on(attach.node()).stream()

@@ -100,8 +100,8 @@ public final class Views {
     }
 
     /**
-     * Returns a predicate for the nodes whose view a command may change. Must be called before the command is applied,
-     * while the objects that it removes still exist.
+     * Returns a predicate that matches the nodes whose views may be affected by a command. Must be called before the
+     * command is applied, because the command may remove objects that this method needs.
      */
     public static Predicate<String> affected(ClusterState state, Command command) {
         return switch (command) {
