@@ -51,9 +51,9 @@ public final class EndpointOptions {
     }
 
     /**
-     * Delegates device configuration to a container engine. The node creates the device in its own network namespace
-     * and leaves it down, with no addresses or routes. The engine then moves the device to the namespace given in the
-     * endpoint's specification, renames it and configures it.
+     * Delegates device configuration to a container engine. The node creates the device in the node's own network
+     * namespace and leaves it down, with no addresses or routes. The engine then moves the device to the namespace
+     * given in the endpoint's specification, renames it and configures it.
      *
      * @param name the initial name of the device, 1 to 15 characters
      */

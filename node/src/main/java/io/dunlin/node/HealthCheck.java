@@ -22,8 +22,8 @@ import java.util.regex.Pattern;
  */
 public record HealthCheck(Kind kind, int port, Duration interval, Duration timeout, int retries) {
     /**
-     * The default probe interval. It is shorter than Docker's default, because a probe only sends a packet, whereas
-     * Docker starts a process.
+     * The default probe interval. It is shorter than Docker's default because probes are cheaper: a probe only sends a
+     * packet, whereas a Docker health check starts a process.
      */
     public static final Duration DEFAULT_INTERVAL = Duration.ofSeconds(5);
 

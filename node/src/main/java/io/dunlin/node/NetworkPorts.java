@@ -86,7 +86,7 @@ public final class NetworkPorts {
             return candidate.isLoopbackAddress()
                     || node.dataPaths().callInNamespace(() -> NetworkInterface.getByInetAddress(candidate) != null);
         } catch (IOException e) {
-            return false; // treat the address as not local; the lookup is retried later
+            return false; // treat the address as non-local; the lookup is retried later
         }
     }
 

@@ -76,8 +76,8 @@ public final class NetworkServices {
     }
 
     /**
-     * Joins an existing service with the given name, so that this node announces it too. Returns null if no node in the
-     * cluster announces such a service.
+     * Joins an existing service with the given name, so that this node also announces the service through gossip.
+     * Returns null if no node in the cluster announces that service.
      */
     private @Nullable OverlayService joinIfExists(ServiceSpec requested, NameInNetwork name) {
         return node.<@Nullable OverlayService, RuntimeException>change(() -> {

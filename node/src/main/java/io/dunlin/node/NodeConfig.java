@@ -237,7 +237,7 @@ public record NodeConfig(
         return builder.config();
     }
 
-    /** A mutable builder for the record, so that each setter does not have to list all components in order. */
+    /** A mutable builder for the record. It lets each setter change one component without listing all the others. */
     private static final class Builder {
         private final String name;
         private @Nullable IpAddress dataPath;

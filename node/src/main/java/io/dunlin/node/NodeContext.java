@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
 final class NodeContext {
     /**
      * The polling interval while waiting for a condition, in milliseconds. Polling is needed because a gossip member's
-     * state can change without a notification on the node's lock.
+     * state can change without waking the threads that wait on the node's lock.
      */
     private static final long POLL_INTERVAL_MILLIS = 100;
 

@@ -20,7 +20,7 @@ public final class NodeOptions {
     private final GatewayRules gateway;
     private final Duration drainTimeout;
 
-    /** The limit of TCP buffer memory in bytes; 0 selects the default. */
+    /** The TCP buffer memory limit in bytes; 0 selects the default. */
     private final long bufferLimit;
 
     private NodeOptions(@Nullable IpAddress advertise, GatewayRules gateway, Duration drainTimeout, long bufferLimit) {

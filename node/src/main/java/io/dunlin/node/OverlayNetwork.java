@@ -278,8 +278,8 @@ public final class OverlayNetwork implements AutoCloseable {
     }
 
     /**
-     * Assigns addresses to a local or static endpoint. This takes precedence over any endpoint that another node
-     * announces with the same address.
+     * Assigns addresses to a local or statically configured endpoint. If another node announces an endpoint with the
+     * same address, the assignment made here takes precedence.
      */
     private void assign(String owner, List<IpAddress> addresses, Function<IpAddress, Route> route) {
         for (IpAddress address : addresses) {
@@ -395,7 +395,7 @@ public final class OverlayNetwork implements AutoCloseable {
             node.names().detached(vni, endpoint.spec());
             node.services().detached(node.name(), name, endpoint.record());
             node.services()
-                    // publish the backend's removal before removing its routes, so that no new flow selects an
+                    // publish the backend's removal before removing its routes, so that no new flow is sent to an
                     // unreachable backend
                     .publishPending();
             release(endpoint.spec().addresses());

@@ -42,8 +42,8 @@ public final class OverlayNode implements AutoCloseable {
     private static final int MAX_PACKET_SIZE = 65_535;
 
     /**
-     * The JIT warm-up stops once the node has received this many packets, because real traffic triggers compilation
-     * anyway. The threshold is high enough to ignore background traffic such as neighbor discovery.
+     * The number of received packets at which the JIT warm-up stops, because real traffic triggers compilation anyway.
+     * The threshold is high enough to ignore background traffic such as neighbor discovery.
      */
     private static final int BUSY_PACKETS = 1000;
 

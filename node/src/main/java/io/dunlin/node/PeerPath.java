@@ -21,9 +21,9 @@ public record PeerPath(
          * never respond to probes.
          */
         UNKNOWN,
-        /** Packets get through in both directions. */
+        /** The peer is reachable over the data path in both directions. */
         OPEN,
-        /** Gossip gets through, but workload traffic is blocked in at least one direction. */
+        /** The peer is reachable through gossip, but workload traffic is blocked in at least one direction. */
         BLOCKED
     }
 }

@@ -164,7 +164,9 @@ final class ServedPort implements OpenPort {
         return addresses.stream().map(address -> new Target(address, port)).toList();
     }
 
-    /** Returns the backend port to which the service maps the target port. */
+    /**
+     * Returns the backend port for this published port, by looking up its target port in the service's port mappings.
+     */
     private int backendPort(ServiceSpec service) {
         return service.ports().stream()
                 .filter(each -> each.protocol() == port.protocol() && each.port() == port.target())

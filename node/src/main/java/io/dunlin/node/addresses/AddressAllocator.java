@@ -241,8 +241,8 @@ final class AddressAllocator {
 
     /**
      * Records the addresses announced through gossip as allocated, so that they are not allocated again. If an endpoint
-     * announces an address that is allocated to another endpoint or service, its node is sent a rejection, which makes
-     * that node request the address again.
+     * announces an address that is allocated to another endpoint or service, a rejection is sent to the announcing
+     * node. That node then requests the address again.
      */
     private void recordAnnounced(String network, NetworkRecord own, Map<Holder, List<IpAddress>> announced) {
         virtualIps.refresh(network, own);

@@ -61,7 +61,10 @@ final class AddressLedger {
     private final LongSupplier nanoClock;
     private final long startedNanos;
 
-    /** The logical time of the address pools when this ledger was created, in milliseconds. */
+    /**
+     * The initial value of the address pools' logical clock, in milliseconds. It is captured when this ledger is
+     * created.
+     */
     private final long startedMillis;
 
     private boolean isChanged;
@@ -82,7 +85,7 @@ final class AddressLedger {
         /** The requested address was released recently, and cannot be reused until its quarantine period ends. */
         record Quarantined() implements AllocationResult {}
 
-        /** The request is stale: the ledger already holds a higher attempt number for the same endpoint. */
+        /** The allocation request is stale: the ledger has already recorded a later attempt for the same endpoint. */
         record Stale(long newest) implements AllocationResult {}
     }
 
@@ -295,9 +298,9 @@ final class AddressLedger {
     }
 
     /**
-     * Returns the existing allocation of an endpoint or service, or null. For a service, an allocation made for any
-     * node matches. This is because all nodes that announce a service share its virtual IPs, even while the node that
-     * created it is down.
+     * Returns the existing allocation of an endpoint or service, or null. For a service, the lookup ignores which node
+     * requested the allocation. All nodes that announce a service share its virtual IPs, even while the node that
+     * created the service is down.
      */
     @Nullable
     Allocation known(String network, Holder holder) {

@@ -41,7 +41,10 @@ record AddressMessage(String from, String to, Attempt attempt, Content content) 
          */
         static final long SEEN = 0;
 
-        /** The maximum attempt number. It exceeds any initial attempt number that a node derives from its clock. */
+        /**
+         * The maximum attempt number. A node derives its initial attempt number from its clock, and that number is
+         * always below this maximum.
+         */
         static final long LAST = (1L << 8 * ATTEMPT_BYTES) - 1;
     }
 

@@ -40,8 +40,8 @@ final class AddressProtocol {
     private boolean isDirty;
 
     /**
-     * A cached copy of the allocations in the state file. It is used while write failures keep the file out of date,
-     * and is null while writes succeed.
+     * A cached copy of the allocations in the state file. It is used only while the file is out of date because of
+     * write failures, and is null otherwise.
      */
     private @Nullable StoredAllocations stored;
 
@@ -208,7 +208,7 @@ final class AddressProtocol {
             try {
                 stored = StoredAllocations.read(store);
             } catch (IOException e) {
-                errors.record("cannot read the state file of the address pools", e);
+                errors.record("cannot read the address pool state file", e);
                 return StoredAllocations.NONE;
             }
         }

@@ -25,8 +25,8 @@ final class AddressRequests {
     static final Duration MAX_BACKOFF = Duration.ofSeconds(15);
 
     /**
-     * How long a release request is retried. After this timeout, the allocating node is expected to reclaim the
-     * addresses on its own, because they are no longer announced.
+     * How long a node keeps retrying a request to release addresses. After this timeout, the allocating node is
+     * expected to reclaim the addresses on its own, because they are no longer announced through gossip.
      */
     static final Duration RELEASE_TIMEOUT = Duration.ofMinutes(5);
 

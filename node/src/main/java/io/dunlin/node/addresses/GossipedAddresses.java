@@ -45,8 +45,8 @@ public final class GossipedAddresses implements AddressAuthority {
     private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(5);
 
     /**
-     * The left shift that converts the wall clock time in milliseconds to the initial attempt number. It leaves enough
-     * numbers for a million attempts per second.
+     * The number of bits by which the wall clock time (in milliseconds) is shifted left to form the initial attempt
+     * number for address requests. This allows for a million attempts per second.
      */
     private static final int MILLIS_SHIFT = 10;
 
@@ -133,8 +133,9 @@ public final class GossipedAddresses implements AddressAuthority {
             before = IpamState.read(content.pools().array(), listener);
         } catch (IOException | MalformedStateException e) {
             throw new IOException(
-                    e.getMessage() + ". If it is corrupt, remove it: the node learns the addresses in use from the"
-                            + " cluster again, and its own endpoints may get new ones",
+                    e.getMessage()
+                            + ". If it is corrupt, remove it: the node will recover the allocated addresses"
+                            + " from the cluster, but its own endpoints may get new addresses",
                     e);
         }
         boolean isSame = before.config().equals(ranges);

@@ -35,7 +35,7 @@ final class LedgerFile implements LedgerStore {
     public void write(byte[] content) throws IOException {
         if (content.length > MAX_LENGTH) {
             throw new IOException(content.length + " bytes of allocations exceed the limit of " + MAX_LENGTH + " for "
-                    + path + ": let other nodes own some of the networks");
+                    + path + ": move address allocation for some networks to other nodes");
         }
         file.write(content);
     }

@@ -369,7 +369,7 @@ final class NetworkDefinitions {
         }
     }
 
-    /** Removes each network that no known node has used for longer than the reclamation period. */
+    /** Removes networks that have been unused by all known nodes for longer than the reclamation period. */
     private void removeUnused(long now) {
         for (String network : List.copyOf(ledger.networks().keySet())) {
             boolean isUsed = open.containsKey(network)

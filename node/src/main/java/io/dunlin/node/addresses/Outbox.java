@@ -27,8 +27,8 @@ final class Outbox {
     }
 
     /**
-     * Queues an outgoing message. If the allocations that it depends on cannot be persisted, the message is dropped
-     * instead of staying queued, because the recipient retries its request.
+     * Queues an outgoing message. The message is dropped if the allocations that it depends on cannot be persisted.
+     * Dropping it is safe, because the recipient retries its request.
      */
     void addMessage(Predicate<StoredAllocations> isCovered, Runnable send) {
         deferred.add(new Effect(isCovered, true, send));

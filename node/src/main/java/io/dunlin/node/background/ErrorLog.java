@@ -18,7 +18,7 @@ import java.util.function.LongSupplier;
 public final class ErrorLog {
     /**
      * The maximum number of distinct failures to track. This limit is normally reached only if an error message
-     * includes a value that differs on each occurrence.
+     * contains a variable value, which makes each occurrence look like a new failure.
      */
     private static final int MAX_DISTINCT = 64;
 

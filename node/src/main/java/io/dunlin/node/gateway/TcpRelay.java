@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 final class TcpRelay implements HostSockets.Handler {
     /**
      * The heap usage of a relay that is still connecting, in bytes, including its socket channel and connection
-     * request. Once the external host accepts the connection, the memory is accounted to the TCP connection instead.
+     * request. Once the external host accepts the connection, the memory is charged to the TCP connection instead.
      */
     static final int CONNECTING_MEMORY = 1500;
 

@@ -30,8 +30,8 @@ final class UdpFlow implements HostSockets.Handler {
     private static final int MAX_BURST = 64;
 
     /**
-     * The second 32-bit word of the UDP header that is quoted in an ICMP error. It encodes a length of 8 and a zero
-     * checksum.
+     * The length and checksum fields of the UDP header quoted in an ICMP error, packed into one 32-bit word. The length
+     * is 8 and the checksum is zero.
      */
     private static final int LENGTH_IN_QUOTE = 8 << 16;
 
@@ -100,7 +100,7 @@ final class UdpFlow implements HostSockets.Handler {
             var _ = channel.connect(new InetSocketAddress(flow.target().toInetAddress(), flow.targetPort()));
             var _ = sockets.register(channel, SelectionKey.OP_READ, opened);
             if (!budget.tryReserveFlow(MEMORY)) {
-                throw new IOException("cannot open another UDP flow: the memory limit is reached");
+                throw new IOException("cannot open another UDP flow: memory limit reached");
             }
             client.flows().put(flow, opened);
             return opened;

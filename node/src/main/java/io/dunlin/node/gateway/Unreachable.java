@@ -28,7 +28,8 @@ enum Unreachable {
     }
 
     /**
-     * Builds the ICMP error for the sender of a packet, with the packet's destination as the source address.
+     * Builds an ICMP error in response to a packet. The error is addressed to the packet's sender, and appears to come
+     * from the packet's destination.
      *
      * @param transportStart the first bytes after the packet's IP header
      */

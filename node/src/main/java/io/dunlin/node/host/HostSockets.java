@@ -71,7 +71,7 @@ public final class HostSockets implements Runnable, AutoCloseable {
 
     /** The handler of a registered socket. All methods are called on the event loop's thread. */
     public interface Handler {
-        /** Called when the socket is ready for an operation of interest. */
+        /** Called when the socket is ready for one of its registered I/O operations. */
         void ready();
 
         /** Called periodically, so that the handler can expire idle state. */

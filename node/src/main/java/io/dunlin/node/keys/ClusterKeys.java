@@ -54,7 +54,7 @@ public final class ClusterKeys {
 
     /**
      * The threshold for detecting a clock jump. If the wall clock moves by this much relative to the monotonic clock,
-     * either the clock was adjusted or the machine may have been restored from a snapshot.
+     * the clock was adjusted or the machine may have been restored from a snapshot.
      */
     private static final Duration CLOCK_STEP = Duration.ofSeconds(5);
 
@@ -222,7 +222,7 @@ public final class ClusterKeys {
 
     private void tick() {
         detectRollback();
-        // Read this flag before the member list, so that the list is at least as recent as the flag.
+        // Call knowsAllNodes() before reading the member list, so that the list is at least as recent as the result.
         boolean areAllKnown = node.knowsAllNodes();
         updateMembers();
         if (areAllKnown) {

@@ -20,8 +20,8 @@ public record HttpRequest(String method, String target, Map<String, String> head
     private static final int MAX_HEADERS = 100;
 
     /**
-     * The maximum total length of the headers in characters, several times what browsers and metrics scrapers send.
-     * Without this limit, one connection could use a hundred times as much memory for headers.
+     * The maximum total length of the request headers in characters. This is several times what browsers and metrics
+     * scrapers send. Without this limit, the headers of one connection could use a hundred times as much memory.
      */
     private static final int MAX_HEADER_CHARS = 1 << 16;
 

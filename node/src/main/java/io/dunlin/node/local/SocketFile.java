@@ -26,8 +26,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SocketFile implements AutoCloseable {
     /**
-     * The extra length to reserve in a socket path, in bytes. The socket is first bound at a temporary path that ends
-     * in "/.12345678/s", whereas the final path may end in a name as short as "/a".
+     * The extra length to reserve in a Unix socket path, in bytes. The socket is first bound to a temporary path, which
+     * can be longer than the final path. The temporary path ends in "/.12345678/s", whereas the final path may end in a
+     * name as short as "/a".
      */
     public static final int TEMPORARY_PATH_OVERHEAD = 10;
 

@@ -41,7 +41,8 @@ final class AllocationFilter {
     private final Map<RowId, Entry> rows = new HashMap<>();
 
     /**
-     * The time of the first rejection, in nanoseconds, for each rejected announcement that has not been reported yet.
+     * The rejected announcements that have not been reported yet, each mapped to the time of its first rejection in
+     * nanoseconds.
      */
     private final Map<RowId, Long> unreported = new LinkedHashMap<>();
 
@@ -184,7 +185,7 @@ final class AllocationFilter {
     private Verdict check(Row row, ServiceRecord service) {
         return allocations.mayDefine(row.owner(), service.vni(), service.spec())
                 ? new Verdict(row, "")
-                : new Verdict(null, "its service \"" + row.key() + "\" contradicts what the managers have allocated");
+                : new Verdict(null, "its service \"" + row.key() + "\" conflicts with the managers' allocations");
     }
 
     private Verdict check(Row row, EndpointRecord endpoint) {

@@ -27,8 +27,8 @@ public abstract sealed class HostPort permits TcpPort, UdpPort {
     private volatile int number;
 
     /**
-     * The current forwarding targets. The targets for new clients and those for existing clients are replaced in one
-     * atomic write. An existing client is therefore not dropped when its target merely stops accepting new clients.
+     * The current forwarding targets. The targets for new clients and for existing clients are replaced together, in
+     * one atomic write. This keeps an existing client from being dropped when its backend stops accepting new clients.
      */
     private volatile Targets targets = new Targets(List.of(), Set.of());
 

@@ -43,8 +43,8 @@ interface PortSocket {
     void send(ByteBuffer data, InetSocketAddress client) throws IOException;
 
     /**
-     * Returns whether a backend's reply shows that the flow is established. Otherwise, the backend may only be
-     * responding to a packet with a spoofed source address.
+     * Returns whether a backend's reply shows that the flow is established. A reply alone is not proof, because the
+     * backend may be responding to a packet with a spoofed source address.
      */
     boolean indicatesEstablished(ByteBuffer reply);
 

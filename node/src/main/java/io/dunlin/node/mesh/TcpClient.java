@@ -120,8 +120,9 @@ final class TcpClient implements HostSockets.Handler {
     }
 
     /**
-     * Tries to write a short response to the client directly, which avoids waking the event loop. If the loop is
-     * already awake, leaving the work to it is cheaper. Returns whether nothing remains to be relayed.
+     * Tries to write a short response to the client from the calling thread, which avoids waking the event loop. If the
+     * event loop is already awake, it is cheaper to let the loop write the response. Returns true if no data remains to
+     * be relayed.
      */
     private boolean tryRespondInline() {
         if (!context.sockets().isAsleep() || !isRelaying.compareAndSet(false, true)) {

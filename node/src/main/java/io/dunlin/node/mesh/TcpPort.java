@@ -116,7 +116,7 @@ final class TcpPort extends HostPort implements HostSockets.Handler {
             }
         } catch (IOException e) {
             // The usual cause is running out of file descriptors.
-            sockets.errors().record("accepting at published port " + number(), e);
+            sockets.errors().record("cannot accept a connection on published port " + number(), e);
         }
         pauseAccepting();
     }

@@ -30,8 +30,8 @@ final class UdpPort extends HostPort {
     private boolean isPolling;
 
     /**
-     * Whether the port should be open. It may not have a socket yet, because IPv6 duplicate address detection delays a
-     * new address by a second or two.
+     * Whether the port should be listening. It may not have a socket yet, because a new IPv6 address cannot be bound
+     * until duplicate address detection completes, which takes a second or two.
      */
     private boolean isListening;
 

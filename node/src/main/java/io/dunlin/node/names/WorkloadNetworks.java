@@ -22,8 +22,8 @@ public final class WorkloadNetworks {
     private final Map<EndpointSpec.Place, List<Attached>> byPlace = new HashMap<>();
 
     /**
-     * Maps each VNI and IP address of a multi-network workload to the other networks that the workload is attached to.
-     * The map is an immutable snapshot that is replaced on each change.
+     * The additional networks of each multi-network workload, keyed by VNI and IP address. The map is an immutable
+     * snapshot that is replaced on each change.
      */
     private volatile AddressMap<OtherNetworks> others = AddressMap.empty();
 

@@ -49,8 +49,8 @@ final class ClientFlows {
     private static final int SCTP_TIMEOUT = 300;
 
     /**
-     * The UDP idle timeout in seconds while a shard is more than half full, as happens when clients use a new port for
-     * each request. It equals Linux's nf_conntrack_udp_timeout.
+     * The reduced UDP idle timeout, in seconds, that applies while a flow table shard is more than half full. This
+     * happens when clients use a new port for each request. The value matches Linux's nf_conntrack_udp_timeout.
      */
     private static final int UDP_TIMEOUT_UNDER_LOAD = 30;
 

@@ -156,7 +156,7 @@ final class ClientStage {
     }
 
     /**
-     * Returns the packet's TCP flags, or equivalent flags for other protocols. An SCTP packet that belongs to no
+     * Returns the packet's TCP flags, or equivalent flags for other protocols. An SCTP packet that is not part of an
      * association is treated as a TCP RST, so its flow expires unless more packets follow soon.
      */
     private static int flags(Memory memory, int transport, int protocol) {

@@ -165,7 +165,7 @@ final class Egress {
         return one == other || one != null && other != null && one.device() == other.device();
     }
 
-    /** Returns whether the underlay rejected any packet of the last flush as too big. */
+    /** Returns whether the underlay socket rejected any packet as too big during the last flush. */
     boolean hadTooBig() {
         return hadTooBig;
     }

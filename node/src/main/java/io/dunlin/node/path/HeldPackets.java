@@ -27,8 +27,8 @@ public final class HeldPackets {
     public static final long MAX_AGE_NANOS = 1_000_000_000;
 
     /**
-     * The maximum number of queued packets and bytes per destination VTEP. This is enough for the first packets of new
-     * flows or for one GSO packet, but not for a sustained stream.
+     * The maximum number of queued packets and bytes per destination VTEP. This is enough for the initial packets of
+     * new flows or for one GSO packet, but not for sustained traffic.
      */
     static final int MAX_PACKETS_PER_PEER = 128;
 

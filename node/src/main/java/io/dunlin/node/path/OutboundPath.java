@@ -50,9 +50,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class OutboundPath {
     /**
-     * The range of inner UDP source ports for data-path probes. These are ephemeral ports (RFC 7881). The inner port
-     * determines the outer source port, and the range is large enough to cover every outer source port that the
-     * underlay sockets may use.
+     * The inner UDP source port range for data-path probes. These are ephemeral ports (RFC 7881). The inner port
+     * determines the outer source port. The range is large enough for the probes to cover every outer source port that
+     * the underlay sockets may use.
      */
     private static final int FIRST_PROBE_PORT = 49_152;
 
@@ -340,9 +340,8 @@ public final class OutboundPath {
     }
 
     /**
-     * Returns the route to an external client. If the load balancer rewrote the packet as a reply from a service, the
-     * client connected through this node's ingress endpoint. Otherwise the route is looked up in the table of client
-     * flows.
+     * Returns the route to an external client. If the load balancer rewrote the packet as a service reply, returns the
+     * route to this node's ingress endpoint. Otherwise, looks up the route in the client flow table.
      */
     private @Nullable Route toClient(int i, int vni, ForwardingTable table, long nowNanos) {
         return isRewritten

@@ -9,8 +9,8 @@ import java.util.Arrays;
  */
 public final class ServedNetworks {
     /**
-     * The VNIs, as a sorted, immutable snapshot. If a worker sees a service in the service table, the service's VNI is
-     * visible in this array by the worker's next packet batch.
+     * The VNIs, as a sorted, immutable snapshot. Once a worker sees a service in the service table, it also sees the
+     * service's VNI in this array, no later than its next packet batch.
      */
     private volatile int[] vnis = {};
 

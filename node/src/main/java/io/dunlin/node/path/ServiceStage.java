@@ -20,7 +20,10 @@ public final class ServiceStage {
         this.balancer = new Balancer(shared.flows(), shared.table(), counters, icmpErrors::allows);
     }
 
-    /** Returns the stage for packets from or to addresses that are not assigned in the network. */
+    /**
+     * Returns the stage that handles external client traffic, that is, packets to or from addresses that are not
+     * assigned in the overlay network.
+     */
     ClientStage clients() {
         return clients;
     }

@@ -310,7 +310,7 @@ public final class ClusterMember implements AutoCloseable {
             gossip.leave(LEAVE_TIMEOUT).get(2 * LEAVE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException | IllegalStateException e) {
             LOG.debug(
-                    "node {}: could not announce that it is leaving",
+                    "node {}: cannot announce its departure from the cluster",
                     gossip.config().name(),
                     e);
         } catch (InterruptedException e) {

@@ -205,8 +205,8 @@ public final class GossipedPeers implements RowConsumer {
             rejections.reject(
                     ClusterStats.Refusal.PORT,
                     row.owner(),
-                    "its data path is on port " + node.port() + " and this node's on " + port
-                            + ": they must be the same");
+                    "data-path port mismatch: that node uses port " + node.port() + ", but this node uses port " + port
+                            + "; all nodes must use the same port");
             return null;
         }
         for (IpAddress vtep : node.vteps()) {
@@ -323,7 +323,8 @@ public final class GossipedPeers implements RowConsumer {
     }
 
     /**
-     * Unregisters a network that this node is leaving. Pending route changes must have been written first.
+     * Unregisters a network that this node is leaving. The caller must first write any pending route changes to the
+     * forwarding table.
      *
      * @return a forwarding table edit that removes the network's gossiped routes
      */
