@@ -57,9 +57,9 @@ final class AliasServices {
     }
 
     /**
-     * Creates the service for a network alias. In a swarm only managers can allocate virtual IPs, so the alias falls
-     * back to DNS round robin over the containers' addresses. A port on the routing mesh requires a virtual IP, so it
-     * has no such fallback and is rejected in a swarm.
+     * Creates the service for a network alias. In a swarm, only managers can allocate virtual IPs, so the alias falls
+     * back to DNS round robin over the containers' addresses. A service for a routing mesh port cannot use this
+     * fallback, because it requires a virtual IP. Such a service is rejected in a swarm.
      */
     private static OverlayService create(OverlayNetwork network, ServiceSpec service) throws IOException {
         try {

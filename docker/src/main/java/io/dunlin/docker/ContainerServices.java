@@ -18,7 +18,7 @@ import java.util.function.BooleanSupplier;
  */
 final class ContainerServices {
     /**
-     * The maximum number of services per container, which is the limit of
+     * The maximum number of services per container. This limit is imposed by
      * {@link io.dunlin.node.NetworkServices#assign}.
      */
     private static final int MAX_SERVICES = 9;
@@ -30,8 +30,8 @@ final class ContainerServices {
     private static final int MAX_MESH_PORTS = MAX_SERVICES - 1;
 
     /**
-     * The name prefix of the service for a container's host-local ports. The name of the container's address
-     * reservation is appended.
+     * The name prefix for the service that holds a container's host-local ports. The full name is this prefix followed
+     * by the container's address reservation name.
      */
     private static final String PORTS = "ports-of-";
 

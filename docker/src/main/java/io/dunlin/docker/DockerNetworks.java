@@ -31,7 +31,7 @@ final class DockerNetworks {
     private final Participation participation;
     private final Consumer<String> log;
 
-    /** The networks for which this node keeps routing mesh ports open, keyed by Docker network ID. */
+    /** The networks whose routing mesh ports this node keeps open, keyed by Docker network ID. */
     private final Map<String, OverlayNetwork> mesh = new ConcurrentHashMap<>();
 
     private volatile boolean isClosed;

@@ -82,7 +82,8 @@ final class IpamDriver {
         // No network uses this pool yet. Docker is normally creating the network, and is reserving a user-specified
         // gateway or auxiliary address.
         if (network.isEmpty()) {
-            // A request without an address is for a container, so the network should already exist.
+            // A request without a specific address allocates one for a container. The network must already exist in
+            // that case, so report it as unknown.
             if (desired.isEmpty()) {
                 throw DockerNetworks.unknown("with address pool " + pool.id());
             }

@@ -84,7 +84,8 @@ final class PluginServer implements AutoCloseable {
             return handler.respond(request.target().substring(1), body)
                     .map(result -> respond("200 OK", result))
                     .orElseGet(() -> respond(
-                            "404 Not Found", JSON.createObjectNode().put("Err", "no such call: " + request.target())));
+                            "404 Not Found",
+                            JSON.createObjectNode().put("Err", "unknown method: " + request.target())));
         } catch (JacksonException e) {
             return respond("400 Bad Request", error(e));
             // Always send an error response. Without one, Docker would keep retrying for half a minute.

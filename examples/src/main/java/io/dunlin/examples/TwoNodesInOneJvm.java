@@ -44,7 +44,8 @@ public final class TwoNodesInOneJvm {
                             .bytes());
             var received = ByteBuffer.allocate(bob.packets().mtu());
             if (bob.packets().read(received, Duration.ofSeconds(5)) == 0) {
-                throw new IOException("nothing arrived: " + right.stats().drops());
+                throw new IOException("no packet was received; drop counters: "
+                        + right.stats().drops());
             }
             var text =
                     StandardCharsets.UTF_8.decode(IpPacket.read(received.flip()).data());

@@ -43,8 +43,8 @@ public final class Ipv6Packet {
     }
 
     /**
-     * Creates a builder from parsed addresses. Use this overload for IPv4-mapped and similar addresses, which would be
-     * formatted as IPv4 addresses.
+     * Creates a builder from parsed addresses. Use this overload for addresses such as IPv4-mapped ones, whose string
+     * representation is an IPv4 address.
      */
     public static Ipv6Packet of(IpAddress source, IpAddress destination) {
         return new Ipv6Packet(source, destination);

@@ -19,15 +19,15 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A UDP relay that emulates a lossy or slow network between two VTEPs by dropping, duplicating, delaying and corrupting
- * datagrams. The relay's host has two addresses. A uses one as the address of B, B uses the other as the address of A,
- * and each receives from the address that it sends to:
+ * A UDP relay that emulates a lossy or slow network between two VTEPs, A and B, by dropping, duplicating, delaying and
+ * corrupting datagrams. The relay's host has two addresses: A reaches B through {@code forB}, and B reaches A through
+ * {@code forA}. Each VTEP receives datagrams from the same address that it sends to:
  * <pre>
  *   A ── forB   relay   forA ── B
  * </pre>
  *
  * <p>The faults applied to the n-th datagram in a direction depend only on the seed and n. A delayed datagram is held
- * until one to three others have passed, but for at most 20 ms.
+ * until one to three others have overtaken it, but for at most 20 ms.
  */
 public final class LossyRelay implements AutoCloseable {
     /**
@@ -157,7 +157,7 @@ public final class LossyRelay implements AutoCloseable {
     @Override
     public void close() throws IOException {
         stopped = true;
-        // The selector is closed only after the thread exits, because the thread may be about to select.
+        // Close the selector only after the relay thread has exited, because the thread may be about to call select().
         selector.wakeup();
         boolean interrupted = false;
         while (thread.isAlive()) {

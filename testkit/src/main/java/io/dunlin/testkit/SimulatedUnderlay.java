@@ -68,7 +68,7 @@ public final class SimulatedUnderlay {
     public Host host(String address) {
         var host = new Host(IpAddress.parse(address));
         if (hosts.putIfAbsent(host.address, host) != null) {
-            throw new IllegalArgumentException("the underlay already has a host " + address);
+            throw new IllegalArgumentException("the underlay already has a host with address " + address);
         }
         return host;
     }

@@ -73,7 +73,7 @@ public record Transport(int protocol, byte[] bytes, int checksumAt, boolean pseu
         return new Transport(protocol, bytes, -1, false);
     }
 
-    /** Returns a copy with one byte changed. The checksum is computed afterwards. */
+    /** Returns a copy with one byte changed. The checksum is computed later, so it covers the changed byte. */
     public Transport with(int offset, int value) {
         byte[] changed = bytes.clone();
         changed[offset] = (byte) value;

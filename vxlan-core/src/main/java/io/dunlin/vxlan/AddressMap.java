@@ -25,16 +25,16 @@ import org.jspecify.annotations.Nullable;
 public final class AddressMap<V> {
     private static final int SLOTS = 256;
     /**
-     * The maximum depth of the extendible hash table. At this depth a full hash page grows instead of splitting, so
-     * that crafted hash collisions cannot grow the page directory without bound.
+     * The maximum depth of the extendible hash table. At this depth, a full page is enlarged instead of split. This
+     * prevents crafted hash collisions from growing the page directory without bound.
      */
     private static final int MAX_DEPTH = 20;
 
     private static final int BLOCK_BITS = 6; // a 64-bit bitmap covers 2^6 addresses
 
     /**
-     * The index of the scope word within a hash slot's key. The low 32 bits of this word hold the scope (a VNI or 0).
-     * The high 32 bits hold the index of the slot's first value.
+     * The index of the 64-bit word that stores the scope in a hash slot's key. The low 32 bits hold the scope (a VNI or
+     * 0). The high 32 bits hold the slot's start index in the value array.
      */
     private static final int SCOPE = 0;
 

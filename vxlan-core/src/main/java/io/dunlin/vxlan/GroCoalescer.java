@@ -54,10 +54,7 @@ public final class GroCoalescer {
     private final int[] nextIdentification = new int[BUCKETS];
     private final boolean[] verified = new boolean[BUCKETS];
 
-    /**
-     * The batch indexes of the coalesced GRO packets. Each entry is the index of a packet's first segment;
-     * single-segment packets are not listed.
-     */
+    /** The batch index of each GRO packet's first segment. Packets that consist of a single segment are not listed. */
     private final int[] coalesced;
 
     private final GsoSegmentMatcher segmentMatcher = new GsoSegmentMatcher();

@@ -139,7 +139,7 @@ public final class IpCheck {
         int unfragmentableLength = 0; // length of the extension headers that are repeated in every fragment
         int fragmentBytes = 0; // bytes after the fragment header, including further extension headers
         for (int extensions = 0; Ipv6Extension.isExtension(next); extensions++) {
-            // The hop-by-hop options header is only allowed in first position (RFC 8200 section 4.1).
+            // The Hop-by-Hop Options header must immediately follow the IPv6 header (RFC 8200 section 4.1).
             boolean misplaced = next == Ipv6Extension.HOP_BY_HOP && extensions > 0;
             if (misplaced || extensions == MAX_EXTENSIONS || !Ipv6Extension.checkLength(remaining)) {
                 return DropReason.IPV6_EXTENSION;

@@ -8,12 +8,12 @@ import io.dunlin.vxlan.wire.UdpHeader;
 
 /**
  * Detects received packets whose checksum or segmentation offload was never performed. This happens if the peer is a
- * Linux VXLAN device that sends through a veth interface, because a veth accepts partial checksums and GSO packets and
+ * Linux VXLAN device that sends through a veth interface. A veth accepts partial checksums and GSO packets, and
  * forwards them unchanged (docs/adr/0007).
  *
  * <p>A partial checksum (CHECKSUM_PARTIAL in Linux's include/linux/skbuff.h) is the uninverted sum of the
- * pseudo-header: {@code __tcp_v4_send_check} and {@code udp4_hwcsum} write {@code ~csum_tcpudp_magic(…, 0)}. In one of
- * 65,536 packets, a complete checksum happens to have the same value. Such a false positive is harmless, because
+ * pseudo-header: {@code __tcp_v4_send_check} and {@code udp4_hwcsum} write {@code ~csum_tcpudp_magic(…, 0)}. In one out
+ * of 65,536 packets, a complete checksum happens to have the same value. Such a false positive is harmless, because
  * recomputing the checksum gives the same result.
  */
 public final class PeerOffloads {

@@ -13,7 +13,9 @@ import io.dunlin.vxlan.wire.Memory;
  */
 public final class UnreachableAnswer {
     private static final int UNUSED = 0;
-    /** No MTU limit is needed, because an ICMP error fits in the MTU of any network. */
+    /**
+     * The MTU value that imposes no limit. No limit is needed, because an ICMP error fits in the MTU of any network.
+     */
     private static final int ANY_MTU = 65_535;
 
     private UnreachableAnswer() {}

@@ -35,7 +35,7 @@ public final class ControlPath {
     }
 
     /**
-     * Returns the control sockets that have a listening node, and deletes stale sockets left behind by killed nodes.
+     * Returns the control sockets on which a node is listening, and deletes stale sockets left behind by killed nodes.
      *
      * @param directory a directory that contains only control sockets, such as {@link #directory}
      */

@@ -9,8 +9,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The routes of a control server, keyed by request name. The routes are created lazily, so that no request or handler
- * class is loaded at node startup. Thread-safe.
+ * The routes of a control server, keyed by request name. The routes are created lazily, so that the request and handler
+ * classes are not loaded at node startup. Thread-safe.
  */
 public final class RouteTable {
     private final Supplier<List<Route>> source;

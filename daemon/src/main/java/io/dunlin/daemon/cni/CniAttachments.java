@@ -107,14 +107,14 @@ final class CniAttachments {
 
     private DesiredState without(DesiredState desired, CniAttachment attachment) {
         if (!isDesired(desired, attachment)) {
-            return desired; // a command has already detached the endpoint
+            return desired; // the endpoint was already detached through the control API
         }
         return left(desired.detach(attachment.network(), attachment.name()), attachment.network());
     }
 
     /**
-     * Returns the desired state after a container has left the network. The network is kept if it was created by a
-     * command, or if it has services.
+     * Returns the desired state after a container has left the network. The node stays in the network if a user created
+     * it explicitly, or if it has services.
      */
     private DesiredState left(DesiredState desired, String network) {
         DesiredState left = joinPolicy.left(desired, network);

@@ -17,7 +17,7 @@ import java.util.Optional;
  * containers. Not thread-safe.
  */
 final class CniState {
-    /** The version of the file format. Later releases also read earlier versions. */
+    /** The version of the state file format. Newer releases can also read older versions. */
     private static final int VERSION = 1;
 
     private static final int MAX_FILE_BYTES = 1 << 24;

@@ -64,8 +64,9 @@ final class InterfaceCheck {
     }
 
     /**
-     * Returns whether the container's interface has a route to the subnet. The check inspects the selected source
-     * address, which would be outside the subnet if a default route through another interface were used.
+     * Returns whether the container's interface has a route to the subnet. The check inspects the source address that
+     * the kernel selects. If the lookup fell back to a default route on another interface, that address is outside the
+     * subnet.
      */
     private static boolean isConnected(Cidr subnet) throws IOException {
         try (var socket = DatagramChannel.open()) {

@@ -67,7 +67,8 @@ final class AssociationReader {
         long first = first(from);
         long last = extended ? Long.MAX_VALUE : MAX_32_BIT_SEQUENCE;
         long packets = from.optional("packets", "4294967295", text -> number(text, "number of packets"))
-                .orElse(Math.max(last - first + 1, 1)); // an out-of-range first sequence number is rejected below
+                // if the first sequence number is out of range, the OutboundSa constructor rejects it
+                .orElse(Math.max(last - first + 1, 1));
         var spi = from.required("spi", "0x1001", AssociationReader::spi);
         var key = from.required("keyFile", "/etc/dunlin/out.key", file -> SaKeyFile.read(files.secret(file)));
         return new OutboundSa(spi, key, extended, first, packets, random.getAsLong());

@@ -204,7 +204,7 @@ public final class NodeFile {
         Optional<Path> control = top.optional("control", "/run/dunlin/host1.sock", files::generatedFile);
         // Only validate the address here; NodePlan.metrics() parses it again when it is needed.
         var _ = top.optional("metrics", "127.0.0.1:9464", ListenAddress::parse);
-        // only validated here; NodePlan.ui() parses it again
+        // Only validate the web UI address here; NodePlan.ui() parses it again when it is needed.
         var _ = top.optional("ui", "127.0.0.1:8642", ListenAddress::parse);
         var associations = AssociationReader.read(top, RANDOM::nextLong, files);
         Optional<Path> docker = top.optional("docker", "true", NodeFile::docker).flatMap(Function.identity());

@@ -234,7 +234,10 @@ public final class PlanCheck {
         services(network, addresses);
     }
 
-    /** Checks the services of a network. A service may have the same name as an endpoint, but not the same address. */
+    /**
+     * Checks the services of a network. A service may share its name with an endpoint, but its virtual IP must differ
+     * from every endpoint address.
+     */
     private static void services(DesiredNetwork network, Map<IpAddress, String> addresses) {
         var names = new HashMap<String, Named>();
         for (var service : network.services()) {
@@ -290,7 +293,8 @@ public final class PlanCheck {
                 throw new BadInput(place + "address " + address + " of " + owner + " is already used by " + other);
             }
             if (network.spec().subnets().isEmpty()) {
-                continue; // the subnets come from the pool; the node checks the address once they are allocated
+                // the subnets will be allocated from the address pool, and the node validates the address at that point
+                continue;
             }
             @Nullable
             Cidr subnet = network.spec().subnets().stream()

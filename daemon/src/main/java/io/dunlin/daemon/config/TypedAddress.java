@@ -12,8 +12,9 @@ public final class TypedAddress {
     private static final int FIRST_UNPRIVILEGED_PORT = 1024;
 
     /**
-     * The number of 16-bit groups in an autoconfigured IPv6 interface identifier (RFC 4291 section 2.5.1). Such an
-     * identifier is exempt from the ambiguity check, because its last group may look like a port by chance.
+     * The number of 16-bit groups in an autoconfigured IPv6 interface identifier (RFC 4291 section 2.5.1). The last
+     * group of such an identifier may look like a port number by chance. An address that ends in one is therefore
+     * considered ambiguous only if that group equals the default port.
      */
     private static final int GROUPS_OF_IDENTIFIER = 4;
 

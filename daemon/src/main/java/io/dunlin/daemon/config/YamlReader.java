@@ -32,8 +32,8 @@ final class YamlReader {
     private final YAMLParser parser;
 
     /**
-     * The last position looked up in the text, stored both as a char index and as the parser's code point offset. It is
-     * cached because converting each offset by scanning from the start would take minutes for a large file.
+     * The cached result of the last conversion from the parser's code point offset to a char index in the text. Without
+     * the cache, each conversion would scan from the start of the text, which takes minutes for a large file.
      */
     private int foundIndex;
 

@@ -98,7 +98,8 @@ public record FileReload(Supplier<NodePlan> file, PlanRules rules, NetworkReconc
 
     private NodePlan read() {
         NodePlan plan = file.get();
-        // wipe the keys just read: the node keeps using the security associations from startup
+        // Wipe the IPsec keys that were just read. They are not needed, because the node keeps the security
+        // associations that it loaded at startup.
         plan.associations().wipe();
         return plan;
     }

@@ -31,8 +31,8 @@ record ClusterDiscovery(GossipConfig gossip, int dataPathPort) {
     private static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(1);
 
     /**
-     * The maximum time to wait for gossip to deliver a {@link NodeRecord} after a member has responded. One normally
-     * arrives within a fraction of a second.
+     * The maximum time to wait for gossip to deliver a {@link NodeRecord} after a member has responded. The first
+     * record normally arrives within a fraction of a second.
      */
     private static final Duration NODE_RECORD_TIMEOUT = Duration.ofSeconds(10);
 

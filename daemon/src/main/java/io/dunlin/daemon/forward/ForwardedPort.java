@@ -180,7 +180,8 @@ public final class ForwardedPort implements Forwarding {
         } catch (IOException e) {
             reset(client);
             try (workload) {
-                workload.setSoLinger(true, 0); // send a reset, so that truncated data does not look complete
+                // send a TCP RST, so that the peer does not mistake a truncated stream for a complete one
+                workload.setSoLinger(true, 0);
             } catch (IOException closed) {
                 // the thread that copies the opposite direction has already closed the socket
             }

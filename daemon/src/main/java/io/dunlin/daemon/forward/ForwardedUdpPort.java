@@ -98,7 +98,7 @@ public final class ForwardedUdpPort implements Forwarding {
         }
         if (!budget.tryReserveFlow(CLIENT_MEMORY)) {
             socket.close();
-            throw new IOException("the node's memory for connections is exhausted: rejected a new client");
+            throw new IOException("the node's connection memory is exhausted: rejected a new client");
         }
         clients.put(client, socket);
         Thread.ofVirtual().name("forwarded-udp").start(() -> relayReplies(client, socket));

@@ -35,8 +35,8 @@ final class ForwardHandler {
         var failures = new ArrayBlockingQueue<String>(MAX_QUEUED_FAILURES);
         try {
             Endpoint endpoint = networks.findAttached(network, name)
-                    .orElseThrow(
-                            () -> new BadInput("cannot get an address for forwarding in network \"" + network + "\": "
+                    .orElseThrow(() ->
+                            new BadInput("cannot allocate an address for forwarding in network \"" + network + "\": "
                                     + networks.describeEndpoints(network, name)
                                             .endpoints()
                                             .getFirst()

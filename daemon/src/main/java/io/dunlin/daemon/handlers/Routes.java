@@ -89,8 +89,8 @@ public final class Routes {
     }
 
     /**
-     * Returns the control API routes of a running node. Also adds the resources that are still waiting to start to the
-     * node's health report.
+     * Returns the control API routes of a running node. As a side effect, makes the node's health report include
+     * pending resources.
      *
      * @param reload reloads the node's configuration file
      * @param mayReveal whether clients may read encryption keys

@@ -25,8 +25,8 @@ record TaskHandler(Supplier<Swarm> swarm) {
     private static final int MAX_OUTPUT_BYTES = 3 << 20;
 
     /**
-     * The minimum number of characters kept per task when log output is truncated. This leaves space for an error
-     * message, however many tasks there are.
+     * The minimum number of characters kept per task when log output is truncated. This leaves room for an error
+     * message, regardless of the number of tasks.
      */
     private static final int MIN_LENGTH = 256;
 

@@ -162,8 +162,8 @@ public final class NodeHost implements SwarmHost.Node, AutoCloseable {
         IdleCpuWait.ofThisMachine().await();
         try {
             if (started.running().warmUp()) {
-                // Garbage-collect the packet batches left over from the warm-up. The data path does not allocate, so it
-                // would never trigger a collection itself.
+                // Garbage-collect the packet batches left over from the warm-up. The data path allocates no memory, so
+                // it would never trigger a garbage collection itself.
                 System.gc();
                 log.accept("node " + name + " is warm");
             }

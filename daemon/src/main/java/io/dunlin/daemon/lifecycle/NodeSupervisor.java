@@ -234,8 +234,8 @@ public final class NodeSupervisor implements AutoCloseable {
     }
 
     /**
-     * Briefly joins the gossip cluster from the new address, only to announce that the node has left. Until peers learn
-     * that a node has left or failed, they reject its name at any other address.
+     * Briefly joins the gossip cluster from the new address, only to announce that the node has left. Peers do not
+     * accept a known node name from a new address until they have marked that node as left or failed.
      */
     private static void leave(GossipConfig config) throws InterruptedException {
         try (var gossip = Gossip.start(config)) {

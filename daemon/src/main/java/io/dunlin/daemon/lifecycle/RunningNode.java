@@ -23,9 +23,9 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * A node started from a {@link NodePlan}. Its networks are joined at startup, and {@link ReconcileLoop} reconciles its
- * endpoints and services while it runs. On shutdown, or if a component fails to start, the components are closed in
- * reverse order of startup.
+ * A node started from a {@link NodePlan}. The node joins its networks at startup, and {@link ReconcileLoop} reconciles
+ * its endpoints and services while it runs. On shutdown, or if a component fails to start, the components are closed in
+ * reverse startup order.
  */
 public final class RunningNode implements AutoCloseable {
 

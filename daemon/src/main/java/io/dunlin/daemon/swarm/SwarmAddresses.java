@@ -143,8 +143,8 @@ public record SwarmAddresses(
     }
 
     /**
-     * Returns the manager's listen address. If it was stored with the same IP address as the advertised address, the
-     * current advertised address is substituted.
+     * Returns the manager's listen address. If the stored listen and advertise addresses have the same IP address, the
+     * listen address follows any later change to the advertise address.
      */
     HostPort currentListenAddress() {
         HostPort given = HostPort.parse(listen, PORT);

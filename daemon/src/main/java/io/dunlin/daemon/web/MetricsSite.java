@@ -21,7 +21,8 @@ public final class MetricsSite implements WebServer.Site {
 
     /**
      * The Host header check, present only if the server listens on loopback. On other addresses the check is skipped,
-     * because scrapers may use any of the host's DNS names and anyone can connect directly anyway.
+     * because scrapers may use any of the host's DNS names. It would also add no protection there, since anyone can
+     * connect directly.
      */
     private final Optional<HostCheck> host;
 

@@ -169,7 +169,7 @@ final class DnsProxy implements Closeable {
         try {
             return lookup.with(isStream ? docker.overTcp(query) : docker.overUdp(query), isStream);
         } catch (IOException e) {
-            errors.accept("Docker's resolver does not respond: " + e);
+            errors.accept("Docker's resolver did not respond: " + e);
             return lookup.withoutDocker();
         }
     }
@@ -185,7 +185,7 @@ final class DnsProxy implements Closeable {
         }
         if (!shared.permits().tryAcquire(cost)) {
             permits.release(cost);
-            errors.accept("the containers of this host have too many pending queries");
+            errors.accept("the containers on this host have too many pending queries");
             return false;
         }
         Thread.ofVirtual().name("docker-dns-query").start(() -> {

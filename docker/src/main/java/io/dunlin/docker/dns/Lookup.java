@@ -14,8 +14,8 @@ import java.util.function.Predicate;
 /**
  * Decides whether a container's DNS query is answered from the overlay's DNS records or by Docker's embedded resolver.
  *
- * <p>The overlay is consulted first, because Docker forwards every unknown name to the host's DNS servers. That would
- * leak overlay names to those servers, and make name resolution depend on them.
+ * <p>The overlay is consulted first, because Docker forwards every unknown name to the host's DNS servers. Querying
+ * Docker first would leak overlay names to those servers, and make overlay name resolution depend on them.
  */
 final class Lookup {
     /** The maximum size of a DNS message over UDP, in bytes. */

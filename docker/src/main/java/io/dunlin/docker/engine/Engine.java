@@ -71,7 +71,9 @@ public record Engine(EngineClient client) {
         try {
             return Integer.parseInt(version.split("\\.", 2)[0]);
         } catch (NumberFormatException e) {
-            throw new IOException("the Docker daemon reports version \"" + version + "\": expected one like 28.5.2", e);
+            throw new IOException(
+                    "the Docker daemon reports version \"" + version + "\": expected a version number such as 28.5.2",
+                    e);
         }
     }
 

@@ -27,7 +27,7 @@ public final class MemoryUnderlay {
     }
 
     /**
-     * Opens a socket. It sends to the same port number on its peers unless a packet specifies another port.
+     * Opens a socket. The local port number is also the destination port, unless a packet specifies another one.
      *
      * @throws IOException if the address and port are already in use
      */

@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  */
 public record ServicesReply(List<Service> services) {
     /**
-     * The value of the {@code maker} (creator) field for a service created by the swarm managers. It is not a valid
-     * node name, so it cannot be mistaken for one.
+     * The value of the {@code maker} (creator) field for a service created by the swarm managers. The value is not a
+     * valid node name, so it cannot collide with the name of a real node.
      */
     public static final String SWARM = "the swarm";
 

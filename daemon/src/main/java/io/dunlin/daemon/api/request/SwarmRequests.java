@@ -36,7 +36,10 @@ public final class SwarmRequests {
             boolean forceNewCluster)
             implements Request<SwarmReply> {}
 
-    /** Joins a swarm. On a node that is already a member, no token is needed and only the addresses are updated. */
+    /**
+     * Joins a swarm. If the node is already a member, the request needs no token and only updates the manager addresses
+     * and the host's own addresses.
+     */
     @Operation(name = "swarm-join", kind = COMMAND)
     public record JoinSwarm(
             @Confidential @Nullable String token,

@@ -67,7 +67,8 @@ public record TaskInputs(
             String variable = environment.get(i);
             int equals = variable.indexOf('=');
             Matcher mistyped = MISTYPED_VARIABLE.matcher(equals < 0 ? variable : variable.substring(0, equals));
-            // Reject a mistyped separator even if the string contains "=", which may be the padding of a Base64 value.
+            // Check for a mistyped separator even if the string contains "=". That character may be Base64 padding in
+            // the value rather than the separator.
             if (equals < 0 || mistyped.matches()) {
                 throw new BadInput(
                         "environment variable " + (mistyped.matches() ? mistyped.group(1) : "number " + (i + 1))
