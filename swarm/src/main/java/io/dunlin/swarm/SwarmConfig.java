@@ -82,8 +82,8 @@ public final class SwarmConfig {
     }
 
     /**
-     * Sets the advertised address, which other nodes use to reach this host. This is needed if the host is behind NAT,
-     * so that the advertised address differs from the data-path address.
+     * Sets the advertised address, which other nodes use to reach this host. This is needed if the host is behind NAT
+     * and is therefore reached at an address other than its data-path address.
      */
     public SwarmConfig advertise(String address) {
         var _ = NodeOptions.DEFAULT.advertise(address); // validate early rather than when the node starts

@@ -223,8 +223,8 @@ public final class BufferBudget {
     // ------------------------------------------------------------------ stalled connections
 
     /**
-     * Returns whether the number of stalled connections has reached the threshold for limiting kernel socket buffers
-     * too. This concerns the buffers on this host and those at the peers.
+     * Returns whether so many connections are stalled that kernel socket buffers must be limited too. This applies to
+     * the kernel buffers both on this host and at the peers.
      */
     boolean hasManyStalled() {
         return stalled.get() >= MANY_STALLED;

@@ -75,8 +75,8 @@ final class ConnectionMemory {
     private int stalledBulk;
 
     /**
-     * Whether a write was rejected for lack of memory while the send buffer was empty. No ACK will arrive to wake the
-     * writer, so a timer must do it.
+     * Whether a write was rejected for lack of memory while the send buffer was empty. In that case no ACK will arrive
+     * to wake the blocked writer, so a timer must wake it.
      */
     private boolean isWriterStarved;
 

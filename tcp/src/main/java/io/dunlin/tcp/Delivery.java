@@ -11,7 +11,7 @@ final class Delivery {
     /** The latest send time among all delivered segments, or -1 if no segment has been delivered. */
     long newestSent = -1;
 
-    /** The end sequence number of the delivered segment with the latest send time. */
+    /** The end sequence number of the most recently sent segment that is known to be delivered. */
     int newestEnd;
 
     /** The highest sequence number known to be delivered. */

@@ -66,8 +66,8 @@ final class IcmpError {
     }
 
     /**
-     * Returns the offset of the transport header of the embedded packet. At least eight bytes of that header are
-     * present.
+     * Returns the transport header offset of the original packet embedded in the ICMP error. At least eight bytes of
+     * that header are present.
      */
     int transport() {
         return transport;

@@ -20,8 +20,8 @@ public final class KernelSendBuffer {
     private static final int MAX_SIZE = 1 << 21;
 
     /**
-     * The number of bytes that a connection must write for each byte of send buffer. A connection that has transferred
-     * a lot of data may exceed its fair share: its buffer can grow to the total bytes written divided by this value.
+     * The ratio of bytes written to send buffer size. A connection that has transferred a lot of data may exceed its
+     * fair share: its send buffer can grow to the total bytes written divided by this ratio.
      */
     private static final int BYTES_WRITTEN_PER_BUFFER_BYTE = 128;
 

@@ -56,8 +56,9 @@ final class OutOfOrderRanges {
     }
 
     /**
-     * Advances the end of the in-order data across the first out-of-order range. If that range starts at or before
-     * {@code next}, removes it and returns the new end. Otherwise returns {@code next} unchanged.
+     * Merges the first out-of-order range into the in-order data, if no gap remains before it. If that range starts at
+     * or before {@code next}, removes it and returns the new end of the in-order data. Otherwise returns {@code next}
+     * unchanged.
      */
     int takeFrom(int next) {
         if (count == 0 || Sequence.isAfter(left[0], next)) {

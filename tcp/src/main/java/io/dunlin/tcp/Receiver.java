@@ -35,8 +35,8 @@ final class Receiver {
     /** The number of full receive windows that the application must read before the window size is doubled. */
     private static final int GROWTH_WINDOWS = 2;
 
-    // While many connections are stalled, receive windows start smaller and grow more slowly, because data discarded
-    // here still occupies the sender's kernel buffers.
+    // While many connections are stalled, receive windows start smaller and grow more slowly. The reason is that data
+    // discarded by this receiver still occupies the sender's kernel buffers.
     private static final int REDUCED_INITIAL_WINDOW = 1 << 15;
     private static final int REDUCED_GROWTH_WINDOWS = 32;
 
@@ -164,10 +164,10 @@ final class Receiver {
     }
 
     /**
-     * Returns whether an empty segment's old sequence number can be explained by the peer's outdated view of the
-     * receive window. The peer clamps the sequence number of such segments to the right window edge that it last saw.
-     * That edge can lag behind the data already accepted, because scaled windows are rounded down (RFC 7323 section
-     * 2.4) or because the window was shrunk.
+     * Returns whether an empty segment has an old sequence number only because the peer's view of the receive window is
+     * outdated. The peer clamps the sequence number of empty segments to the right window edge that it last saw. That
+     * edge can lag behind the data already accepted, because scaled windows are rounded down (RFC 7323 section 2.4) or
+     * because the window was shrunk.
      *
      * <p>Such a segment falls before the window, but its ACK field must still be processed. Otherwise two peers in this
      * state would reject each other's ACKs forever.

@@ -4,7 +4,8 @@ import java.util.Arrays;
 
 /**
  * The sender's scoreboard, which tracks the state and last send time of each unacknowledged segment, in sequence order.
- * Loss detection is time-based (RACK, RFC 8985). Unlike counting duplicate ACKs, this tolerates reordering.
+ * Loss detection is time-based (RACK, RFC 8985). Unlike duplicate ACK counting, time-based detection tolerates
+ * reordering.
  */
 final class Scoreboard {
     static final int SYN = 1;

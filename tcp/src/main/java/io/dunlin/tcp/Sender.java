@@ -128,8 +128,9 @@ final class Sender {
     }
 
     /**
-     * Returns the current size limit of the send buffer. Written data cannot be discarded, so under memory pressure the
-     * limit is close to the peer's receive window. The buffer then stays almost empty if the peer stops reading.
+     * Returns the current send buffer size limit. Under memory pressure, the limit is kept close to the peer's receive
+     * window, because data cannot be discarded once the application has written it. The buffer then stays almost empty
+     * if the peer stops reading.
      */
     private int limit() {
         int held = buffer.capacity();

@@ -678,7 +678,10 @@ public final class TcpConnection {
         }
     }
 
-    /** Sends a pending acknowledgment and updates the bookkeeping, after a segment or a timer was processed. */
+    /**
+     * Sends any pending ACK and updates the connection's memory accounting and timer. Called after a segment or a timer
+     * has been processed.
+     */
     private void finishEvent() {
         acknowledgeIfDue();
         if (state == TcpState.TIME_WAIT && !memory.admitsTimeWait()) {

@@ -38,8 +38,8 @@ final class Transport {
     }
 
     /**
-     * Returns the offset of the TCP header of a possibly {@linkplain PacketBatch#join coalesced} packet, or 0 if it has
-     * none.
+     * Returns the TCP header offset of a packet, or 0 if it has no TCP header. The packet may be
+     * {@linkplain PacketBatch#join coalesced}.
      */
     static int ofTcp(PacketBatch batch, int index) {
         Memory memory = batch.memory();

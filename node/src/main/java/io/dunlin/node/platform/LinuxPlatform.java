@@ -103,7 +103,7 @@ final class LinuxPlatform implements Platform {
 
     /**
      * Adds policy routing rules so that a backend's replies to external clients leave through the endpoint's device. If
-     * the rules cannot be added, client connections fall back to source NAT, using the ingress endpoint's address.
+     * the rules cannot be added, client connections fall back to source NAT with the ingress endpoint's address.
      */
     private static void addReplyRoutes(EndpointSpec endpoint) {
         try {

@@ -33,7 +33,7 @@ public final class PathProber implements ProbeStage.Prober {
 
     /** The cluster membership queries and data path operations that the prober needs. */
     public interface Node {
-        /** Returns the entries of the gossip node table for all live nodes. */
+        /** Returns the gossip node table entries for all live nodes. */
         List<Row> nodes();
 
         /** Returns a node's data-path address, or null if it is unknown. */

@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * Tracks the path MTU to each VTEP and publishes it to the workers. It combines the kernel's path MTU, learned from
- * routers and interfaces, with the results of probing by {@link SizeSearch}. Not thread-safe.
+ * Tracks the path MTU to each VTEP and publishes it to the workers. Two sources are combined: the path MTU that the
+ * kernel has learned from routers and interfaces, and the probe results from {@link SizeSearch}. Not thread-safe.
  */
 final class PathSizes {
     /**

@@ -224,7 +224,10 @@ final class PeerPaths {
         return PROBE_INTERVAL.toNanos() + random.nextLong(-quarter, quarter);
     }
 
-    /** Handles a response from a VTEP to the probe with the given identifier. Unsolicited responses are ignored. */
+    /**
+     * Handles a probe response from a VTEP. The response is matched to its probe by the probe identifier, and
+     * unsolicited responses are ignored.
+     */
     void onResponse(IpAddress sender, int number, long nowNanos, Instant time) {
         Path path = byNumber.get(number & ~SizeSearch.MAX_SIZES);
         if (path == null || !path.peer.vtep.equals(sender)) {
@@ -261,12 +264,12 @@ final class PeerPaths {
         return sizes;
     }
 
-    /** Returns and clears the peers whose paths have become blocked since the last call. */
+    /** Returns and clears the list of peers whose paths have become blocked since the last call. */
     List<Peer> drainBlocked() {
         return drain(blocked);
     }
 
-    /** Returns and clears the peers whose blocked paths have recovered since the last call. */
+    /** Returns and clears the list of peers whose blocked paths have recovered since the last call. */
     List<Peer> drainRecovered() {
         return drain(recovered);
     }

@@ -108,8 +108,8 @@ final class SizeSearch {
     }
 
     /**
-     * Returns whether the last probe round should be evaluated soon, because a padded probe is still unanswered or
-     * several packet sizes were probed.
+     * Returns whether the last probe round should be evaluated soon. This is the case if a padded probe is still
+     * unanswered, or if the round probed several packet sizes.
      */
     boolean isUndecided() {
         return probed != 0 && (isSearching || answered == 0);

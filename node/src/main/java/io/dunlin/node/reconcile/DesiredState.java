@@ -200,7 +200,7 @@ public record DesiredState(String node, List<DesiredNetwork> networks, Rules rul
                 networks().stream().filter(each -> !each.name().equals(network)).toList());
     }
 
-    /** Removes a network that a command added, if it has no endpoints and no published ports. */
+    /** Removes a network if it was created by a command and has neither endpoints nor published ports. */
     public DesiredState release(String network) {
         boolean isUsed = network(network)
                 .filter(existing -> existing.origin().equals(Origin.COMMAND)

@@ -27,7 +27,8 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * A network that the node has joined, with the reconcilers of its resources. Only one thread at a time may change it.
+ * A network that the node has joined, together with the reconcilers for the network's resources. Only one thread at a
+ * time may modify it.
  */
 final class JoinedNetwork {
     // Permission errors, which retrying cannot fix. The errno(3) values are the same on all architectures.
@@ -169,13 +170,13 @@ final class JoinedNetwork {
     private ResourceFactory.Handle createService(DesiredNetwork.Service desired, Origin networkOrigin)
             throws IOException {
         try {
-            // Reuse the service if a command has just created it. Skip this if the network belongs to the embedding
-            // application, because the reconciler must not close a service that the application created.
+            // Reuse the service if a command has just created it. Services in the embedding application's networks are
+            // not reused, because the reconciler must not close a service that the application created.
             var own = network.services().own(desired.name()).filter(_ -> !networkOrigin.equals(Origin.APPLICATION));
             var service = own.isPresent() ? own.get() : network.service(desired.spec());
             log.accept("service " + service.name() + ": "
                     + (service.vips().isEmpty()
-                            ? "without virtual IP"
+                            ? "no virtual IP"
                             : service.vips().toString()));
             return service::close;
         } catch (IllegalArgumentException | IllegalStateException e) {

@@ -31,8 +31,8 @@ public final class NetworkReconciler {
     private final boolean isShared;
 
     /**
-     * The networks that are still in use, and are therefore retained even if a configuration reload or a command
-     * removes them.
+     * The networks that are still in use. They are retained even if a configuration reload or a command removes them
+     * from the desired state.
      */
     private final Set<Hold> held = ConcurrentHashMap.newKeySet();
 

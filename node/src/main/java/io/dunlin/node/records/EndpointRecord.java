@@ -62,7 +62,7 @@ public record EndpointRecord(
     private static final int MAC_BYTES = 6;
     private static final int DRAIN_BYTES = 4;
 
-    /** The backend states, indexed by their wire encoding. New states must be appended. */
+    /** The backend states, indexed by their wire encoding. New states must be added at the end. */
     private static final List<State> STATES = List.of(State.HEALTHY, State.DRAINING, State.UNHEALTHY);
 
     public EndpointRecord {

@@ -4,10 +4,10 @@ import io.dunlin.lb.FlowTimeouts;
 import java.time.Duration;
 
 /**
- * Keeps the wire encoding of the default flow timeouts compatible with the first release, whose defaults were
- * different. A node announces an existing service only if its own timeouts match that service's, so the defaults must
- * encode identically in every release. The encoder therefore swaps the current defaults with the first release's
- * defaults, and the decoder swaps them back.
+ * Keeps the wire encoding of the default flow timeouts compatible with the first release, which had different defaults.
+ * A node announces an existing service only if the node's timeouts match the service's timeouts. The defaults must
+ * therefore have the same encoding in every release. To achieve this, the encoder swaps the current defaults with the
+ * first release's defaults, and the decoder swaps them back.
  */
 final class LegacyTimeouts {
     private static final Duration HALF_CLOSED = Duration.ofMinutes(2);

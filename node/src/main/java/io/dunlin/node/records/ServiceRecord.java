@@ -52,11 +52,14 @@ public record ServiceRecord(Vni vni, ServiceSpec spec, String creator, long crea
     private static final int MILLIS_BYTES = 4;
     private static final int MAX_VIPS = 2;
 
-    /** The load-balancing strategies, indexed by their wire encoding. New strategies must be appended. */
+    /** The load-balancing strategies, indexed by their wire encoding. New strategies must be added at the end. */
     private static final List<Strategy> STRATEGIES =
             List.of(Strategy.ROUND_ROBIN, Strategy.LEAST_FLOWS, Strategy.CLIENT_HASH);
 
-    /** The health check types. The wire encoding of a type is its index plus one, so new types must be appended. */
+    /**
+     * The health check types. Each type is encoded on the wire as its index plus one, so new types must be added at the
+     * end.
+     */
     private static final List<HealthCheck.Kind> CHECKS =
             List.of(HealthCheck.Kind.TCP_CONNECT, HealthCheck.Kind.UDP_ECHO);
 

@@ -189,8 +189,8 @@ final class EndpointClaims {
     }
 
     /**
-     * Returns the DNS entry for an endpoint name, containing the addresses of all endpoints with that name on live
-     * nodes. Returns null if there is no such endpoint.
+     * Returns the DNS entry for an endpoint name. The entry contains the addresses of all endpoints that have this name
+     * and are on live nodes. Returns null if there is no such endpoint.
      */
     @Nullable
     NamedEndpoint named(NameInNetwork name, GossipedPeers.Addresses network) {
@@ -213,8 +213,8 @@ final class EndpointClaims {
     List<String> unrelatedDuplicates(NameInNetwork name) {
         var services = new HashSet<String>();
         var locations =
-                // keyed by address, so that an endpoint with several entries (also configured statically, or recently
-                // moved) is counted once
+                // keyed by address, so that each endpoint is counted once. An endpoint can have several entries if it
+                // is also configured statically or has recently moved
                 new TreeMap<IpAddress, String>();
         for (Claim claim : claimsOf(name)) {
             ServiceRole role = claim.endpoint().role();

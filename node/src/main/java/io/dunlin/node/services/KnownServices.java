@@ -46,8 +46,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class KnownServices implements RowConsumer, GossipedPeers.EndpointWatcher {
     /**
-     * The sentinel gossip generation for local and statically configured endpoints. It is lower than any real
-     * generation, so these endpoints take precedence over gossiped ones.
+     * The sentinel gossip generation number for local and statically configured endpoints. It is lower than any real
+     * generation number, so these endpoints take precedence over endpoints learned through gossip.
      */
     private static final long LOCAL_GENERATION = -1;
 

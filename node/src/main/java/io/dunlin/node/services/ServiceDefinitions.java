@@ -78,7 +78,7 @@ public final class ServiceDefinitions {
         return rows.get(new Row(announcer, key));
     }
 
-    /** Returns all announcements of a node. */
+    /** Returns all service announcements made by a node. */
     List<Announcement> allOf(String announcer) {
         var all = new ArrayList<Announcement>();
         rows.forEach((row, announcement) -> {
@@ -89,7 +89,7 @@ public final class ServiceDefinitions {
         return all;
     }
 
-    /** Returns all announcements for a network. */
+    /** Returns all service announcements for a network. */
     List<Announcement> allIn(Vni vni) {
         return rows.values().stream()
                 .filter(announcement -> announcement.record().vni().equals(vni))
@@ -97,8 +97,8 @@ public final class ServiceDefinitions {
     }
 
     /**
-     * Marks a service as changed, together with all other services that claim one of its virtual IPs, because a
-     * different service may now own those addresses.
+     * Marks a service as changed. All other services that claim one of its virtual IPs are marked too, because
+     * ownership of those addresses may have changed.
      */
     private void touch(NameInNetwork name, Set<NameInNetwork> touched) {
         touched.add(name);

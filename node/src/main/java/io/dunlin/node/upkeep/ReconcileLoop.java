@@ -36,7 +36,7 @@ public final class ReconcileLoop implements AutoCloseable {
      */
     public record Progress(CompletableFuture<@Nullable Void> tried, CompletableFuture<@Nullable Void> settled) {}
 
-    /** The worker of each registered reconciler, in registration order. */
+    /** The reconciliation worker for each registered reconciler, in registration order. */
     private final Map<ResourceReconciler, Worker> workers = new LinkedHashMap<>();
 
     private boolean isClosed; // guarded by workers

@@ -80,7 +80,7 @@ interface Workload {
 
         @Override
         public String missingReason() {
-            return "there is no process " + pid;
+            return "process " + pid + " does not exist";
         }
     }
 

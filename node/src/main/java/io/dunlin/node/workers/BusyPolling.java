@@ -21,8 +21,8 @@ final class BusyPolling {
     static final long POLL_WINDOW_NANOS = 400_000;
 
     /**
-     * The limit on the accumulated delay of late packets, in nanoseconds. A packet is late if it misses the polling
-     * window, and busy polling stops when the limit is exceeded. Some delay is tolerated because the first few packets
+     * The limit on the accumulated delay of late packets, in nanoseconds. Busy polling stops when this limit is
+     * exceeded. A packet is late if it misses the polling window. Some delay is tolerated because the first few packets
      * are often late in a virtual machine.
      */
     static final long MAX_LATE_NANOS = 20_000_000;

@@ -50,7 +50,8 @@ public final class DataPath implements AutoCloseable {
      */
     private static final int GSO_SLOTS = PacketBatch.MAX_SEGMENTS;
     /**
-     * The maximum number of packets in a batch after GRO or segmentation: enough for 16 full sends with UDP_SEGMENT.
+     * The maximum number of packets in a batch after GRO or segmentation. This is enough for 16 maximum-size UDP GSO
+     * (UDP_SEGMENT) sends.
      */
     private static final int BATCH = 16 * PacketBatch.MAX_SEGMENTS;
     /**
@@ -235,7 +236,7 @@ public final class DataPath implements AutoCloseable {
         }
     }
 
-    /** Fires when packets that are waiting for a security association expire. */
+    /** A timer that fires when queued packets time out while waiting for a security association. */
     private final class HeldPacketsAlarm implements Worker.Alarm {
         @Override
         public boolean isSet() {

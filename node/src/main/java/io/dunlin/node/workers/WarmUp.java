@@ -42,8 +42,8 @@ public final class WarmUp implements AutoCloseable {
 
     /**
      * The minimum number of warm-up rounds. Most rounds send at most {@value #MAX_PACKETS} packets. The optimizing JIT
-     * compiler compiles a method only after at least 5,000 invocations, and compiles inlined methods first, so with
-     * fewer rounds some methods would remain uncompiled.
+     * compiler compiles a method only after at least 5,000 invocations, and compiles inlined methods first. With fewer
+     * rounds, some methods would remain uncompiled.
      */
     private static final int ROUNDS = 20_000;
 
@@ -54,7 +54,7 @@ public final class WarmUp implements AutoCloseable {
      */
     private static final int MAX_ROUNDS = 3 * ROUNDS;
 
-    /** The number of rounds between two checks of the compiler's activity. */
+    /** The number of warm-up rounds between checks for JIT compiler activity. */
     private static final int COMPILER_CHECK_ROUNDS = 512;
 
     /**
@@ -76,7 +76,8 @@ public final class WarmUp implements AutoCloseable {
 
     private static final int SLOTS = 16;
     private static final int SLOT_SIZE = 65_535;
-    // The VNIs of four networks: plaintext and encrypted, each without and with services.
+    // The VNIs of the four warm-up networks, one for each combination of plaintext or encrypted, and with or without
+    // services.
     private static final int PLAIN = 1;
     private static final int SERVED = 2;
     private static final int ENCRYPTED = 3;
@@ -165,8 +166,8 @@ public final class WarmUp implements AutoCloseable {
                     next.fill(outboundBatch, 1 + round / 4 % MAX_PACKETS);
                 }
                 send(outboundBatch, outbound, network, here, round);
-                // The last iterations receive no packets, which exercises the empty case that also occurs in
-                // production.
+                // The last iterations receive no packets. This warms up the code path for an empty read, which also
+                // occurs in production.
                 for (int i = 0; i < MAX_PACKETS; i++) {
                     (round % 8 == 0 ? other : inbound).run(there, null, round);
                 }

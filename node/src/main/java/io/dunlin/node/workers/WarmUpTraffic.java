@@ -165,8 +165,8 @@ final class WarmUpTraffic {
     }
 
     /**
-     * Returns the packet with a complete checksum. Such checksums occur in packets that a workload forwards rather than
-     * originates.
+     * Returns the packet with a fully computed checksum instead of a partial (offloaded) one. Such checksums occur in
+     * packets that a workload forwards rather than originates.
      */
     private static Template complete(Template partial) {
         Memory packet = partial.packet;

@@ -22,8 +22,8 @@ final class ContainerOutput {
     private static final int TAIL_GROWTH = 8;
 
     /**
-     * The minimum output size limit, in bytes. It leaves space for the omission and truncation markers and some log
-     * output.
+     * The lower bound for the output size limit, in bytes. It leaves space for the omission and truncation markers and
+     * some log output.
      */
     private static final int MIN_SIZE = 128;
 

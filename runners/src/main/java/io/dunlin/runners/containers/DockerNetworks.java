@@ -40,8 +40,8 @@ final class DockerNetworks implements Participation {
             var _ = networks.change(desired -> joined(desired, network));
         } catch (RejectedStateException e) {
             networks.release(network.name(), DOCKER);
-            // Clear the Docker-only mark. Otherwise, if a command created this network later, it would be removed when
-            // Docker stopped using it.
+            // Stop tracking this network as joined only for Docker. Otherwise, if a command created the network later,
+            // it would be removed when Docker stopped using it.
             joined.remove(network.name());
             throw new IllegalStateException(DesiredState.withoutCommandPrefix(e).getMessage(), e);
         }

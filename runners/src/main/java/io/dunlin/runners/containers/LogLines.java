@@ -108,7 +108,7 @@ final class LogLines {
         int length = header.length < HEADER_LENGTH ? 0 : ByteBuffer.wrap(header).getInt(LENGTH_OFFSET);
         if (length < 0 || length > MAX_FRAME) {
             throw new IOException(
-                    "the container's log has a frame of " + length + " bytes: expected at most " + MAX_FRAME);
+                    "invalid container log frame length of " + length + " bytes: expected at most " + MAX_FRAME);
         }
         byte[] payload = frames.readNBytes(length);
         if (header.length < HEADER_LENGTH || payload.length < length) {
@@ -125,7 +125,7 @@ final class LogLines {
         try {
             return Instant.parse(text);
         } catch (DateTimeException e) {
-            throw new IOException("the container's log has an entry without a timestamp", e);
+            throw new IOException("a container log entry is missing its timestamp", e);
         }
     }
 

@@ -62,7 +62,8 @@ record TaskEngine(EngineClient client) {
         for (JsonNode each :
                 client.get("/containers/json?all=1&filters=" + encoded(filters.toString()), REQUEST_TIMEOUT)) {
             String id = each.path("Id").asText();
-            // A container that Podman has initialized already has a process, but has not started yet.
+            // In Podman, a container in the "initialized" state already has a process, although it has not been started
+            // yet.
             boolean hasStarted = !List.of("created", "initialized")
                     .contains(each.path("State").asText());
             all.add(new Container(id, each.path("Labels").path(LABEL).asText(), hasStarted ? pid(id) : 0));

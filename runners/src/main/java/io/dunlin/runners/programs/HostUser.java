@@ -39,7 +39,7 @@ record HostUser(String id, String group, String home, boolean isKnown) {
             }
         } catch (IOException e) {
             if (!name.matches("\\d+")) {
-                throw new IOException("this host has no user " + name, e);
+                throw new IOException("user " + name + " does not exist on this host", e);
             }
         }
         return new HostUser(name, name, "/", false);

@@ -161,8 +161,8 @@ record OutputFile(Path path) {
     }
 
     /**
-     * Returns the number of bytes up to and including the last newline in the buffer. If a single unterminated line
-     * fills the entire read limit, returns the length of that partial line.
+     * Returns the number of bytes up to and including the last newline in the buffer. If the buffer has reached the
+     * read limit and contains no newline, returns the full buffer length.
      */
     private static int wholeLines(ByteBuffer bytes, int max) {
         int end = bytes.limit();

@@ -30,8 +30,8 @@ final class ProgramTask implements RunningTask {
     }
 
     /**
-     * Kills any processes that have escaped the task's session, and removes the task's remaining resources from the
-     * host.
+     * Kills any processes that have escaped the task's process session, and removes the task's remaining resources from
+     * the host.
      */
     interface Cleanup {
         void run() throws IOException;

@@ -39,7 +39,7 @@ public record SecretFiles(String task) {
         remove();
         Files.createDirectories(directory());
         Files.setPosixFilePermissions(ROOT, PosixFilePermissions.fromString("rwx------"));
-        // Mount a tmpfs only if /run is not one already. A new mount is best avoided: if the node runs in a systemd
+        // Mount a tmpfs only if /run is not already a tmpfs. A new mount is best avoided: if the node runs in a systemd
         // sandbox, its mounts are invisible to the container engine.
         if (!Files.getFileStore(ROOT).type().equals(IN_MEMORY)) {
             HostCommand.run(

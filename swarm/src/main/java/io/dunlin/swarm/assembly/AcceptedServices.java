@@ -88,8 +88,8 @@ final class AcceptedServices {
     }
 
     /**
-     * Returns the given services, with each rejected service replaced by its last applied version, or omitted if it was
-     * never applied. Thread-safe.
+     * Returns the given services with the rejected ones reverted. Each rejected service is replaced by its last applied
+     * version, or omitted if it was never applied. Thread-safe.
      */
     Map<String, List<OfferedService>> withoutRejected(Map<String, List<OfferedService>> all) {
         Map<Key, OfferedService> services = byKey(all);

@@ -153,8 +153,8 @@ public final class SwarmMembership implements Closeable {
     }
 
     /**
-     * If the node's stored task and network assignments have been lost, waits indefinitely for the managers to resend
-     * them.
+     * Waits indefinitely for the managers to resend the node's task and network assignments, if the stored copy has
+     * been lost.
      */
     public void awaitLostAssignments() throws IOException {
         if (membership.assignments().isEmpty()) {
@@ -228,7 +228,7 @@ public final class SwarmMembership implements Closeable {
     }
 
     /**
-     * Returns whether the swarm has the network. Also returns false if the network is not known locally and the
+     * Returns whether the network exists in the swarm. Returns false if the network is not known locally and the
      * managers are unreachable.
      */
     public boolean hasNetwork(String name) {

@@ -29,7 +29,7 @@ final class CommandValidator {
                     ? Optional.empty()
                     : Optional.of("the change contains text that is not valid Unicode, and cannot be stored");
         } catch (MalformedBytesException e) {
-            return Optional.of("the change could not be read back from the log: " + e.getMessage());
+            return Optional.of("cannot parse the Raft log entry for this change: " + e.getMessage());
         }
     }
 
@@ -60,7 +60,7 @@ final class CommandValidator {
     private static Optional<String> service(ClusterState state, ServiceEntry service) {
         String error = StoredService.read(service).error();
         if (!error.isEmpty()) {
-            return Optional.of("the settings of service " + service.name() + " could not be read back: " + error);
+            return Optional.of("cannot parse the settings of service " + service.name() + ": " + error);
         }
         boolean hasSamePorts = state.service(service.id())
                 .filter(before -> before.ports().equals(service.ports()))

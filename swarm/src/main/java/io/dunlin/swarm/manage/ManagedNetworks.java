@@ -110,8 +110,8 @@ record ManagedNetworks(ClusterMember member, Host host, OverlayNode node) {
     }
 
     /**
-     * Returns whether the network has an IPv6 subnet. A network without explicit subnets gets one for each address
-     * family in the pools.
+     * Returns whether the network has an IPv6 subnet. A network without explicit subnets is allocated one subnet for
+     * each address family in the address pools.
      */
     private static boolean hasIpv6(ClusterState state, NetworkEntry network) {
         return network.subnets().isEmpty()
@@ -127,7 +127,7 @@ record ManagedNetworks(ClusterMember member, Host host, OverlayNode node) {
         int minInner = hasIpv6 ? MIN_IPV6_MTU : InnerMtu.LEAST;
         int min = minInner;
         while (InnerMtu.of(min, isUnderlayIpv4, network.isEncrypted()) < minInner) {
-            min++; // the overhead of encryption depends on the size, because of padding
+            min++; // the encryption overhead depends on the packet size, because of padding
         }
         if (network.mtu() != 0 && (network.mtu() < min || network.mtu() > MAX_MTU)) {
             throw new IllegalArgumentException("network " + network.name() + ": the underlay MTU must be between " + min

@@ -69,8 +69,8 @@ record ManagedNodes(ClusterMember member, OverlayNode node) {
             throw new IllegalStateException(
                     found.isEmpty()
                             ? "node " + text + " not found: run \"overlay-node node ls\" to list the nodes"
-                            : "node " + text + " is ambiguous, it matches "
-                                    + found.stream().map(NodeEntry::id).toList() + ": use a longer id prefix");
+                            : "node " + text + " is ambiguous because it matches "
+                                    + found.stream().map(NodeEntry::id).toList() + ": use a longer ID prefix");
         }
         return found.getFirst();
     }

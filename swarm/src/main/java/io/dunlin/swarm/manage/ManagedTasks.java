@@ -72,7 +72,7 @@ record ManagedTasks(ClusterMember member, Host host) {
     }
 
     /**
-     * Returns the task summary of each service, keyed by service ID. The scheduler is run for all services together,
+     * Returns the task summary for each service, keyed by service ID. The scheduler is run for all services together,
      * because they compete for the same node capacity.
      */
     Map<String, Summary> summaries() throws IOException {

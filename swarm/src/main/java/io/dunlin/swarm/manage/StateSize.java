@@ -15,9 +15,9 @@ import java.util.Optional;
  */
 final class StateSize {
     /**
-     * The maximum state size, in bytes. It is only 5% of the maximum heap, because snapshots, backups and per-node
-     * views each copy the cluster state. With the default heap of 128 MB, a manager runs out of memory at a state size
-     * of 16 MiB. The limit is also capped so that a snapshot fits in one RPC frame.
+     * The maximum cluster state size, in bytes. The limit is only 5% of the maximum heap, because snapshots, backups
+     * and per-node views each copy the cluster state. With the default heap of 128 MB, a manager runs out of memory at
+     * a state size of 16 MiB. The limit is also capped so that a snapshot fits in one RPC frame.
      */
     private static final long MAX_BYTES = (long) Math.clamp(Runtime.getRuntime().maxMemory() / 20 >> 20, 6, 32) << 20;
 
@@ -34,7 +34,8 @@ final class StateSize {
         long total = growth <= 0 ? 0 : growth + total(state);
         return total <= MAX_BYTES
                 ? Optional.empty()
-                : Optional.of("the swarm's services, tasks and labels would take " + total + " bytes: the maximum is "
+                : Optional.of("the total size of the swarm's services, tasks and labels would be " + total
+                        + " bytes: the maximum is "
                         + MAX_BYTES + ". Every task has a copy of its command and variables: pass large settings"
                         + " in files or secrets, remove services, or give all managers a larger heap");
     }

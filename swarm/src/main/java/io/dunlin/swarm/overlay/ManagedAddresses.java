@@ -42,7 +42,10 @@ final class ManagedAddresses implements AddressAuthority {
     /** The maximum time to wait for a committed change to appear in this node's assignments. */
     private static final Duration ASSIGNMENT_TIMEOUT = Duration.ofSeconds(10);
 
-    /** The grace period for workloads to reattach after a node restart, before their addresses are released. */
+    /**
+     * The grace period during which workloads can reattach after a node restart. When it expires, unused addresses are
+     * released.
+     */
     static final Duration RELEASE_DELAY = Duration.ofHours(1);
 
     private final ClusterMember membership;
@@ -57,7 +60,7 @@ final class ManagedAddresses implements AddressAuthority {
 
     private final Thread cleaner;
 
-    /** The networks that the node has joined, keyed by the name used to open them. */
+    /** The networks that the node has joined, keyed by the network name that the caller requested. */
     private final Map<String, NetworkEntry> open = new ConcurrentHashMap<>();
 
     /** @param knowsCluster returns whether peer discovery is considered complete on this node */

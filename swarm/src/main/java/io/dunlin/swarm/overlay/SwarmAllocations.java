@@ -33,8 +33,8 @@ final class SwarmAllocations implements Allocations {
         final Set<IpAddress> vips = new HashSet<>();
 
         /**
-         * Maps each node to the names of the services that have tasks on it. Every node with an address in the network
-         * has an entry.
+         * Maps each node to the names of the services that have tasks on that node. Every node with an address in the
+         * network has an entry.
          */
         final Map<String, Set<String>> servicesByNode = new HashMap<>();
 

@@ -26,8 +26,8 @@ final class LostNodes implements AutoCloseable {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
     /**
-     * The interval between repeated liveness probes, in nanoseconds. It applies while gossip reports a node as down,
-     * once an earlier probe has classified the node as alive or lost.
+     * The interval at which a node is probed again while gossip reports it as down, in nanoseconds. The interval
+     * applies only after an earlier liveness probe has classified the node as alive or lost.
      */
     private static final long REPROBE_NANOS = Duration.ofSeconds(2).toNanos();
 
@@ -35,8 +35,8 @@ final class LostNodes implements AutoCloseable {
     private static final int MAX_MISSES = 6;
 
     /**
-     * The weight of a failed liveness probe when all managers are reachable: one failure counts as this many misses. If
-     * a manager is unreachable, the weight is 1, because a live node may still be waiting for that manager.
+     * The number of misses that one failed liveness probe counts as when all managers are reachable. If a manager is
+     * unreachable, a failed probe counts as only one miss, because a live node may still be waiting for that manager.
      */
     private static final int FULL_PROBE_WEIGHT = 3;
 

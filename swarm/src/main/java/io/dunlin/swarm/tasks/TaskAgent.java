@@ -207,9 +207,9 @@ public final class TaskAgent implements AutoCloseable {
     }
 
     /**
-     * Reports the node's capacity and the task kinds that it supports. The kind of each currently assigned task is
-     * always included, even if its runner is not ready. Otherwise, if the node started before its container engine, the
-     * managers would reschedule containers that may still be running.
+     * Reports the node's capacity and supported task kinds. A kind is always included if a task of that kind is
+     * assigned to the node, even if its runner is not ready. Otherwise, if the node started before its container
+     * engine, the managers would reschedule containers that may still be running.
      */
     private void reportCapacity() {
         List<String> kinds = Stream.concat(

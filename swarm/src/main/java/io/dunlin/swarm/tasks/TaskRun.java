@@ -50,7 +50,7 @@ record TaskRun(
     private static final Duration NETWORK_POLL_INTERVAL = Duration.ofSeconds(2);
 
     /**
-     * The threshold for a slow start. If a task takes longer than this to start, its status message says what it is
+     * The slow startup threshold. If a task takes longer than this to start, its status message reports what it is
      * waiting for.
      */
     private static final Duration SLOW_START = Duration.ofSeconds(5);

@@ -20,7 +20,7 @@ final class TaskSupervisor {
     private static final Duration INITIAL_BACKOFF = Duration.ofMillis(500);
     private static final Duration MAX_BACKOFF = Duration.ofSeconds(30);
 
-    /** The restart backoff is reset if the task ran for longer than this duration. */
+    /** The task uptime after which the restart backoff is reset. */
     private static final Duration BACKOFF_RESET = Duration.ofSeconds(10);
 
     /** The maximum number of attempts to stop a task during host shutdown. */

@@ -110,7 +110,8 @@ final class Reassembly {
                 ? (fragment & Ipv4Header.MORE_FRAGMENTS) == 0
                 : !Ipv6Extension.moreFragments(packet, Ipv6Header.LENGTH);
         int size = bytes - header;
-        int maxPayload = MAX_PACKET - (isIpv4 ? Ipv4Header.LENGTH : 0); // The length field of IPv6 excludes the header.
+        // The IPv6 payload length field excludes the header.
+        int maxPayload = MAX_PACKET - (isIpv4 ? Ipv4Header.LENGTH : 0);
         if (offset + size > maxPayload || !isLast && size % UNIT != 0) {
             return null;
         }

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * in place. Packets sent between polls, such as ACKs and UDP datagrams, are queued in the {@link MemoryDevice}.
  */
 final class SocketDevice implements PacketDevice, Outlet {
-    /** The maximum number of bytes in one send call to the underlay, which is the payload limit of UDP over IPv4. */
+    /** The maximum number of bytes in one send call to the underlay. This is the maximum UDP payload over IPv4. */
     private static final int MAX_SEND_BYTES = 65_507;
 
     /** An upper bound on the encapsulation overhead per packet: VXLAN (22 bytes) plus encryption (24 and 21 bytes). */

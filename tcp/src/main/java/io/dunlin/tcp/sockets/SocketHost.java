@@ -36,8 +36,8 @@ public final class SocketHost implements AutoCloseable {
     private static final long MAX_SLEEP = TimeUnit.SECONDS.toNanos(10);
 
     /**
-     * The timer thread's minimum sleep time, and thus the maximum delay that it adds to a timer. While traffic is
-     * flowing, expired timers are instead run by whichever thread acquires the lock, because waking the timer thread
+     * The timer thread's minimum sleep time, which is also the longest that this thread can delay a timer. While
+     * traffic is flowing, expired timers are run by whichever thread acquires the lock, because waking the timer thread
      * costs more than processing a packet.
      */
     private static final long MIN_SLEEP = TimeUnit.MILLISECONDS.toNanos(4);
@@ -78,7 +78,7 @@ public final class SocketHost implements AutoCloseable {
     /** The time at which the timer thread is scheduled to wake up. */
     private long wakeupTime;
 
-    /** The time at which the lock was acquired. */
+    /** The time at which the socket stack's lock was last acquired. */
     private long lockedAt;
 
     /** The number of times that the data path worker has polled for outgoing packets. */

@@ -82,8 +82,7 @@ public final class SocketRelay {
     private boolean isSocketFull;
 
     /**
-     * Whether the last peek returned all available data of the overlay connection, so that there is nothing to read
-     * until more data arrives.
+     * Whether the last peek drained the overlay connection, so that there is nothing to read until more data arrives.
      */
     private boolean isConnectionDrained;
 
@@ -349,8 +348,8 @@ public final class SocketRelay {
                     isFinPending = true;
                     begin(
                             connection,
-                            // Check now whether the handshake has completed since room() was called, because no further
-                            // event would report it.
+                            // Check now whether the handshake has completed since room() was called, because no later
+                            // event would signal the completion.
                             earlyData);
                 }
                 return 0;

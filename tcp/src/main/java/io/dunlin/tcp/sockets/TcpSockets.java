@@ -39,8 +39,8 @@ public final class TcpSockets {
     private static final int MAX_BACKLOG = 4096;
 
     /**
-     * The maximum number of data path worker polls that a deferred close waits for pending data to be sent. The limit
-     * ensures that the close completes even if the socket stack is continuously busy.
+     * The timeout for a deferred close, measured in data path worker polls. The close waits at most this many polls for
+     * pending data to be sent, so it completes even if the socket stack is continuously busy.
      */
     private static final int MAX_POLLS_BEFORE_CLOSE = 8;
 
