@@ -61,12 +61,12 @@ class ArchitectureTest {
 
     /** The classes of {@code io.dunlin.node} that assemble its subpackages. All others are value types. */
     private static final Set<String> ASSEMBLY = Set.of(
-            "Endings",
+            "ShutdownSequence",
             "Endpoint",
             "EndpointNames",
             "EndpointRoutes",
-            "KeyedNode",
-            "NetworkOutside",
+            "NodeKeyAdapter",
+            "NetworkEgress",
             "NetworkPorts",
             "NetworkServices",
             "NetworkUpkeep",
@@ -80,7 +80,7 @@ class ArchitectureTest {
             "OverlayNetwork",
             "OverlayNode",
             "OverlayService",
-            "ProbedNode",
+            "NodeProbeAdapter",
             "RemoteEndpoint",
             "ServedPort");
 

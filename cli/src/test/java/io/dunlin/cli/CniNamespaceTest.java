@@ -199,7 +199,7 @@ class CniNamespaceTest {
         lab.run("web", "ip", "link", "set", "eth0", "down").orFail();
         assertThat(call(1, "CHECK", "web", "", false).path("msg").asText()).contains("is down");
         lab.run("web", "ip", "-4", "address", "flush", "dev", "eth0").orFail();
-        assertThat(call(1, "CHECK", "web", "", false).path("msg").asText()).contains("does not have its address");
+        assertThat(call(1, "CHECK", "web", "", false).path("msg").asText()).contains("is missing the address");
 
         call(1, "GC", "web", ",\"cni.dev/valid-attachments\":null", true);
         assertThat(lab.run("web", "ip", "link", "show", "eth0").status()).isNotZero();

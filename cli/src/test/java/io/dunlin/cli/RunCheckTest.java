@@ -59,7 +59,7 @@ class RunCheckTest {
             networks: [{NET, endpoints: [{name: e, device: "a%s"}]}]                          | printable ASCII
             networks: [{NET, endpoints: [{name: e, device: lo}]}]                             | device lo already exists
             networks: [{NET, endpoints: [{name: e, routes: [10.0.0.0/24]}]}]                  | own subnet
-            networks: [{NET, endpoints: [{name: e, routes: [10.9.0.0/24, 10.9.0.0/24]}]}]     | given twice
+            networks: [{NET, endpoints: [{name: e, routes: [10.9.0.0/24, 10.9.0.0/24]}]}]     | specified twice
             networks: [{NET, remotes: [{name: r, addresses: [10.0.0.3], vtep: 224.0.0.1}]}]   | not a unicast address
             networks: [{name: b, subnets: [224.0.0.0/24]}]                                    | overlaps multicast
             networks: [{name: b, subnets: [169.254.0.0/24], endpoints: [{name: e}]}]          | overlaps link-local

@@ -42,7 +42,7 @@ class StartClassesTest {
                 associations:
                   - {peer: 127.0.213.2, out: {spi: 0x80000001, keyFile: %s}, in: {spi: 0x80000002, keyFile: %s}}
                 """.formatted(key, otherKey)))
-                .filteredOn(name -> name.matches("io\\.dunlin\\.ipsec\\.aead\\.\\w+\\$Keyed"))
+                .filteredOn(name -> name.matches("io\\.dunlin\\.ipsec\\.aead\\.\\w+\\$KeyedCipher"))
                 .hasSize(1);
     }
 

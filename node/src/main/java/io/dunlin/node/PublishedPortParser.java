@@ -58,7 +58,7 @@ final class PublishedPortParser {
                         + "\": expected published=, target=, protocol=, mode=, proxy=, snat= or balancer=");
             }
             if (fields.put(pair[0], pair[1]) != null && !pair[0].equals(PortOptions.BALANCER)) {
-                throw invalid("field " + pair[0] + " is given twice");
+                throw invalid("field " + pair[0] + " is specified twice");
             }
             if (isOption) {
                 addOption(pair[0], pair[1]);

@@ -45,7 +45,7 @@ final class InterfaceCheck {
         for (IpAddress address : attached.spec().addresses()) {
             Cidr subnet = attached.network().spec().subnetOf(address).orElseThrow();
             if (!isAssigned(address)) {
-                return Optional.of("does not have its address " + address);
+                return Optional.of("is missing the address " + address);
             }
             if (!isConnected(subnet)) {
                 return Optional.of("is down, or has no route to " + subnet);

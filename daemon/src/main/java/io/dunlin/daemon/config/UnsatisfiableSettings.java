@@ -109,7 +109,7 @@ public final class UnsatisfiableSettings {
                 found.add(
                         prefix + "route " + route + " is the network's own subnet, which is always routed: remove it");
             } else if (!routes.add(route)) {
-                found.add(prefix + "route " + route + " is given twice: remove one");
+                found.add(prefix + "route " + route + " is specified twice: remove one");
             }
         }
     }

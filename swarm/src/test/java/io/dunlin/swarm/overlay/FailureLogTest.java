@@ -27,7 +27,7 @@ class FailureLogTest {
     void anUnexpectedExceptionIsNamedWithItsTypeAndOrigin() {
         troubles.raise("cannot plan", new ArithmeticException("long overflow"));
 
-        assertThat(log.getFirst()).contains("ArithmeticException: long overflow", "TroublesTest.java");
+        assertThat(log.getFirst()).contains("ArithmeticException: long overflow", "FailureLogTest.java");
     }
 
     @Test
