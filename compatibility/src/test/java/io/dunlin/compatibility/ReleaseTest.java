@@ -34,7 +34,9 @@ class ReleaseTest {
 
     @Test
     void keepsASwarmOfEveryFormatVersion() {
-        assertThat(StoredSwarm.all()).map(StoredSwarm::toString).contains("swarm-1", "swarm-2", "swarm-4", "swarm-5", "swarm-6");
+        assertThat(StoredSwarm.all())
+                .map(StoredSwarm::toString)
+                .contains("swarm-1", "swarm-2", "swarm-4", "swarm-5", "swarm-6");
     }
 
     @ParameterizedTest

@@ -185,7 +185,7 @@ final class Prober {
          */
         private void updateHealth() {
             acks.unregister(sequence);
-            // If no nacks were expected, a local fault cannot be ruled out, so the health score worsens by one.
+            // If no nacks were expected, a local fault cannot be ruled out, so the health score is incremented.
             health.degrade(nacksExpected > 0 ? Math.max(0, nacksExpected - nacks) : 1);
         }
     }

@@ -295,7 +295,7 @@ final class Roster {
     }
 
     /**
-     * Refutes an incorrect update about the local member by announcing a higher incarnation number. Also worsens the
+     * Refutes an incorrect update about the local member by announcing a higher incarnation number. Also increments the
      * local health score.
      */
     private void refute(long claimedIncarnation) {

@@ -63,7 +63,7 @@ public final class Ipv4Packet {
         return this;
     }
 
-    /** Overrides the header length field, in four-byte words. */
+    /** Overrides the IHL field, in 32-bit words. */
     public Ipv4Packet headerWords(int value) {
         headerWords = value;
         return this;

@@ -39,7 +39,7 @@ class ControlServerTest extends NodeUnderControl {
         assertThat(path).doesNotExist();
         assertThatThrownBy(() -> ControlClient.connect(path))
                 .isInstanceOf(BadInput.class)
-                .hasMessage("no node is running: there is no control socket " + path
+                .hasMessage("the node is not running: there is no control socket " + path
                         + " (start one with overlay-node run, or select one with --node or --control)");
     }
 

@@ -47,7 +47,7 @@ sealed interface RotationMessage {
     record Fetch() implements RotationMessage {}
 
     /**
-     * Carries the sender's newest key. The recipient owns the decoded key.
+     * Carries the sender's newest key. The caller that decodes this message must close the key.
      *
      * @param dueMillis the time of the next rotation, in milliseconds since the epoch
      */

@@ -182,7 +182,7 @@ public final class SwarmMembership implements Closeable {
 
     /** Returns the gossip configuration of an overlay node with the given data-path and advertised addresses. */
     public GossipConfig gossipConfig(NodeConfig node, String advertise) throws IOException {
-        return Objects.requireNonNull(active, "the membership has not been activated")
+        return Objects.requireNonNull(active, "the swarm membership has not been started")
                 .gossip()
                 .config(String.valueOf(node.dataPath()), advertise);
     }

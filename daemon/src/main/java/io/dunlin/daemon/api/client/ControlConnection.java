@@ -36,7 +36,7 @@ final class ControlConnection implements AutoCloseable {
      */
     static ControlConnection open(Path path) throws IOException {
         if (Files.notExists(path)) {
-            throw new BadInput("no node is running: there is no control socket " + path
+            throw new BadInput("the node is not running: there is no control socket " + path
                     + " (start one with overlay-node run, or select one with --node or --control)");
         }
         var channel = SocketChannel.open(StandardProtocolFamily.UNIX);
