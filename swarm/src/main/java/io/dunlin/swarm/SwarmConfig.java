@@ -1,6 +1,7 @@
 package io.dunlin.swarm;
 
 import io.dunlin.gossip.transport.HostPort;
+import io.dunlin.gossip.wire.PrintableText;
 import io.dunlin.node.NodeConfig;
 import io.dunlin.node.NodeOptions;
 import io.dunlin.swarm.assembly.SwarmAgent;
@@ -70,12 +71,13 @@ public final class SwarmConfig {
             throw new IllegalArgumentException("node \"" + node.name()
                     + "\" has gossip settings: remove them, because the managers of a swarm provide them");
         }
+        System.Logger logger = System.getLogger(SwarmConfig.class.getPackageName());
         return new SwarmConfig(
                 node,
                 directory,
                 null,
                 new HostPort("0.0.0.0", MANAGER_PORT),
-                _ -> {},
+                line -> logger.log(System.Logger.Level.INFO, PrintableText.of(line)),
                 List.of(),
                 NodeOptions.DEFAULT,
                 false);
@@ -108,7 +110,10 @@ public final class SwarmConfig {
                 publishesPorts);
     }
 
-    /** Sets the log listener, which receives one human-readable line for each event and may be called on any thread. */
+    /**
+     * Sets the log listener, which receives one human-readable line for each event and may be called on any thread. It
+     * replaces the default, which logs each line to the {@link System.Logger} named {@code io.dunlin.swarm}.
+     */
     public SwarmConfig news(Consumer<String> lines) {
         return new SwarmConfig(node, directory, advertise, listen, lines, runners, tuning, publishesPorts);
     }
