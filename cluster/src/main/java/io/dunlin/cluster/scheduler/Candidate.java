@@ -4,6 +4,7 @@ import io.dunlin.cluster.state.Availability;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.EncodedTaskSpec;
 import io.dunlin.cluster.state.NodeEntry;
+import io.dunlin.cluster.state.Resources;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -42,8 +43,25 @@ final class Candidate {
                 || info.capacity().kinds().isEmpty(); // A node reports no task kinds while it is shutting down.
     }
 
+    /** Returns whether the node has announced its shutdown, by reporting neither task kinds nor resources. */
+    private boolean isShutDown() {
+        return info.capacity().kinds().isEmpty() && info.capacity().resources().equals(Resources.NONE);
+    }
+
     boolean lacksRunnerFor(String kind) {
         return !info.capacity().kinds().contains(kind);
+    }
+
+    /** Returns whether the node is up and accepts tasks, provided that it has a runner for them. */
+    boolean isAvailable() {
+        return !info.isLost()
+                && !info.isUnresponsive()
+                && !isShutDown()
+                && info.node().availability() == Availability.ACTIVE;
+    }
+
+    boolean meetsConstraints(ServiceTasks desired) {
+        return desired.constraints().stream().allMatch(constraint -> constraint.allows(info.node()));
     }
 
     int tasks() {
@@ -82,7 +100,7 @@ final class Candidate {
         return !info.isLost()
                 && !isDrained()
                 && info.capacity().kinds().contains(desired.kind())
-                && desired.constraints().stream().allMatch(constraint -> constraint.allows(info.node()));
+                && meetsConstraints(desired);
     }
 
     /** Returns why this node is not eligible for a new task of the service, or an empty string if it is eligible. */
@@ -96,16 +114,19 @@ final class Candidate {
         if (info.node().availability() != Availability.ACTIVE) {
             return "not active";
         }
+        for (Constraint constraint : desired.constraints()) {
+            if (!constraint.allows(info.node())) {
+                return "excluded by the constraint " + constraint;
+            }
+        }
+        if (isShutDown()) {
+            return "down or shutting down";
+        }
         if (!info.capacity().kinds().contains(desired.kind())) {
             return "unable to run tasks of this kind (" + desired.kind() + ")";
         }
         if (info.node().level() < ClusterState.SECRETS_LEVEL && EncodedTaskSpec.hasSecrets(desired.run())) {
             return "on a version that does not support secrets";
-        }
-        for (Constraint constraint : desired.constraints()) {
-            if (!constraint.allows(info.node())) {
-                return "excluded by the constraint " + constraint;
-            }
         }
         if (desired.maxPerNode() > 0 && tasksOf(service) >= desired.maxPerNode()) {
             return "at the limit of " + desired.maxPerNode() + " tasks per node";

@@ -91,8 +91,13 @@ final class NodeSelector {
                         .collect(Collectors.joining(", ", "", remedy()));
     }
 
+    /** Returns advice on adding a runner, if no node that meets the constraints has one and such a node is available. */
     private String remedy() {
-        boolean hasNoRunner = candidates.stream().allMatch(candidate -> candidate.lacksRunnerFor(desired.kind()));
+        List<Candidate> matching = candidates.stream()
+                .filter(candidate -> candidate.meetsConstraints(desired))
+                .toList();
+        boolean hasNoRunner = matching.stream().allMatch(candidate -> candidate.lacksRunnerFor(desired.kind()))
+                && matching.stream().anyMatch(Candidate::isAvailable);
         return hasNoRunner ? "; " + TaskKinds.remedy(desired.kind()) : "";
     }
 }

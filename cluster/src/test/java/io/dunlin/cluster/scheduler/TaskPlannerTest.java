@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.dunlin.cluster.scheduler.ServiceTasks.UpdateConfig;
 import io.dunlin.cluster.state.Availability;
 import io.dunlin.cluster.state.Command;
+import io.dunlin.cluster.state.NodeCapacity;
 import io.dunlin.cluster.state.Outcome;
 import io.dunlin.cluster.state.Resources;
 import io.dunlin.cluster.state.TaskEntry;
@@ -82,6 +83,42 @@ class TaskPlannerTest {
     void nodesThatCannotRunATaskGetNone() {
         swarm.create("web", ServiceTasks.of("image", "nginx", 1));
         assertThat(swarm.step().waiting().get("web")).contains("3 are unable to run tasks of this kind (image)");
+    }
+
+    private void reportNoKinds(String node, Resources resources) {
+        assertThat(swarm.ask(new Command.ReportCapacity(node, new NodeCapacity(List.of(), resources))))
+                .isEqualTo(Outcome.DONE);
+    }
+
+    @Test
+    void constraintsAreCountedBeforeKinds() {
+        reportNoKinds("b", new Resources(1000, 1 << 20));
+        reportNoKinds("c", new Resources(1000, 1 << 20));
+        swarm.create(
+                "web",
+                new ServiceTasks(
+                        "v1",
+                        TaskSwarm.PROGRAM,
+                        1,
+                        List.of(Constraint.parse("node.hostname == c")),
+                        List.of(),
+                        Resources.NONE,
+                        0,
+                        UpdateConfig.DEFAULT));
+        assertThat(swarm.step().waiting().get("web"))
+                .endsWith("2 are excluded by the constraint node.hostname==c, 1 is unable to run tasks of this kind"
+                        + " (program); " + TaskKinds.remedy(TaskSwarm.PROGRAM));
+    }
+
+    @Test
+    void nodesThatAreDownAreNotSaidToLackARunner() {
+        swarm.create("web", tasks(1));
+        swarm.settle();
+        reportNoKinds("a", Resources.NONE);
+        reportNoKinds("b", Resources.NONE);
+        reportNoKinds("c", new Resources(1000, 1 << 20));
+        swarm.lost.add("c");
+        assertThat(swarm.step().waiting().get("web")).endsWith("suitable: 2 are down or shutting down, 1 is lost");
     }
 
     @Test
