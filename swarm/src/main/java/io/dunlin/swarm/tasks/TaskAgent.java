@@ -258,10 +258,17 @@ public final class TaskAgent implements AutoCloseable {
         try {
             TaskSpec spec = TaskSettings.read(task.run());
             rejectNul(spec);
-            TaskRunner runner = Optional.ofNullable(runners.get(spec.kind()))
-                    .orElseThrow(() -> new IllegalArgumentException("this node has no runner for tasks of kind "
-                            + spec.kind() + ": " + TaskKinds.remedy(spec.kind())));
             String name = service.get().name();
+            TaskRunner runner = runners.get(spec.kind());
+            if (runner == null) {
+                if (!startErrors.containsKey(task.id())) {
+                    log.accept("a task of service " + name + " may still be running unsupervised, because this node"
+                            + " was restarted without a runner for tasks of kind " + spec.kind()
+                            + ": restart the node with that runner to adopt or stop the task");
+                }
+                throw new IllegalArgumentException("this node has no runner for tasks of kind " + spec.kind() + ": "
+                        + TaskKinds.remedy(spec.kind()));
+            }
             var order = new TaskSupervisor.Assignment(
                     task.id(), name, task.slot(), spec, ports(service.get()), new SecretCache(member));
             log.accept("starting a task of service " + name + ": " + spec);
@@ -351,7 +358,8 @@ public final class TaskAgent implements AutoCloseable {
 
     private void stopTasks() throws InterruptedException {
         // Report that this node runs no tasks, so that the managers do not reschedule the stopped tasks on it.
-        reports.offer(new NodeCapacity(List.of(), capacity));
+        // The absence of resources tells the scheduler that the node is shutting down rather than lacking a runner.
+        reports.offer(new NodeCapacity(List.of(), Resources.NONE));
         reports.flush(SHUTDOWN_REPORT_TIMEOUT);
         Set<TaskSupervisor> all;
         synchronized (this) {

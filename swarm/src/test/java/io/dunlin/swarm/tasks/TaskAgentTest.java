@@ -299,4 +299,17 @@ class TaskAgentTest {
         time.advanceUntil(() -> swarm.tasks().isEmpty());
         assertThat(runs.getFirst().isStopped).isTrue();
     }
+
+    @Test
+    void warnsOfAnAssignedTaskWhoseRunnerIsMissingAfterARestart() {
+        schedule(PROGRAM);
+        advanceUntilRunning();
+        agent.close();
+
+        List<String> log = new CopyOnWriteArrayList<>();
+        agent = new TaskAgent(swarm.leader, swarm.host, List.of(), Resources.NONE, new OneNetwork(), log::add);
+
+        await(log::toString, () -> !log.isEmpty());
+        assertThat(log.getFirst()).contains("service web may still be running unsupervised", "of kind program");
+    }
 }
