@@ -64,9 +64,9 @@
     <tests.limit>10 m</tests.limit>
     <!-- Surefire's tag filter. The profile "slow" runs the tests that are excluded here. -->
     <excludedGroups>slow</excludedGroups>
-    <!-- The default tests are short, and take a third less CPU time without the optimizing compiler and G1. The profiles
+    <!-- The default tests are short, and take about a quarter less CPU time without the optimizing compiler. The profiles
          "slow", "long" and "fuzz" use the JVM's defaults. -->
-    <tests.jvm>-XX:+UseSerialGC -XX:TieredStopAtLevel=1</tests.jvm>
+    <tests.jvm>-XX:TieredStopAtLevel=1</tests.jvm>
 
     <archunit.version>1.5.0</archunit.version>
     <assertj.version>3.27.7</assertj.version>

@@ -77,7 +77,7 @@ class GossipConfigTest {
                 mistake(config -> config.protocol(6), "version 6", "1 to 5"),
                 mistake(
                         config -> config.join(Collections.nCopies(65, "a").toArray(String[]::new)),
-                        "65 seeds",
+                        "too many seeds (65)",
                         "the maximum is 64"));
     }
 

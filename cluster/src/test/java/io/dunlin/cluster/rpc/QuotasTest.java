@@ -25,7 +25,7 @@ class QuotasTest {
     void oneWorkerCannotTakeTheMemoryOfOthers() throws IOException {
         Quotas.Permit first = call("w1", LARGEST);
         call("w1", LARGEST);
-        assertThatThrownBy(() -> call("w1", LARGEST)).hasMessageContaining("no memory");
+        assertThatThrownBy(() -> call("w1", LARGEST)).hasMessageContaining("timed out waiting for memory quota");
         call("w2", LARGEST);
         first.close();
         call("w1", LARGEST);
@@ -36,10 +36,10 @@ class QuotasTest {
         for (int i = 0; i < Quotas.BYTES_OF_ALL_WORKERS / LARGEST; i++) {
             call("w" + i, LARGEST);
         }
-        assertThatThrownBy(() -> call("w", LARGEST)).hasMessageContaining("no memory");
+        assertThatThrownBy(() -> call("w", LARGEST)).hasMessageContaining("timed out waiting for memory quota");
         call("w", Quotas.SMALL_FRAME);
         call("m1", Link.MAX_FRAME_BYTES);
-        assertThatThrownBy(() -> call("m2", LARGEST)).hasMessageContaining("no memory");
+        assertThatThrownBy(() -> call("m2", LARGEST)).hasMessageContaining("timed out waiting for memory quota");
     }
 
     @Test
