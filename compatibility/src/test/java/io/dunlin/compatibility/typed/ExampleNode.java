@@ -21,6 +21,7 @@ import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.NodeConfig;
 import io.dunlin.node.NodeOptions;
 import io.dunlin.node.OverlayNode;
+import io.dunlin.node.Problem;
 import io.dunlin.node.reconcile.JoinPolicy;
 import io.dunlin.node.upkeep.ReconcileLoop;
 import io.dunlin.testkit.Ipv4Packet;
@@ -72,6 +73,8 @@ final class ExampleNode implements AutoCloseable {
                 .socket(NodeConfig.SocketKind.PORTABLE)
                 .gossip(gossip));
         try {
+            // A constant problem makes the fields of a problem appear in every status, whatever the timing.
+            node.health().include(() -> List.of(new Problem(Problem.QUORUM, "swarm", "an example")));
             var network = node.network(
                     NetworkSpec.named("backend").vni(4096).subnet("10.0.0.0/24").encrypted());
             Endpoint web = network.attach(EndpointSpec.named("web.1")
