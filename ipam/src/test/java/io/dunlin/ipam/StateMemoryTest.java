@@ -9,12 +9,14 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests that even a state crafted to maximize heap usage takes at most a fixed multiple of its serialized size. */
+@Tag("slow")
 class StateMemoryTest {
     private static final int MAX_HEAP_PER_BYTE = 10;
     private static final int COUNT = 16_384;

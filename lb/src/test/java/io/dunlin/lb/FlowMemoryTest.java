@@ -11,11 +11,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Tests a flow table that needs to grow when memory is exhausted. */
 @Timeout(120)
+@Tag("slow")
 class FlowMemoryTest {
     /** The initial allocation of each of the 64 shards, in bytes. */
     private static final int INITIAL_BYTES = 64 * FlowRecord.BYTES;

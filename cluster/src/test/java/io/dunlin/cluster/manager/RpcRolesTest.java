@@ -34,10 +34,12 @@ import java.util.Optional;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the authorization of each manager RPC by the caller's role. */
+@Tag("slow")
 class RpcRolesTest {
     /** One row for each RPC, with the callers that it serves. */
     private static final String TABLE = """

@@ -18,6 +18,7 @@ import java.util.jar.Attributes;
 import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Runs the programs of {@code README.md} and {@code docs/tutorial-embed.md} with the commands that those pages give,
  * and compares their standard output with the pages. If the test runs as root, the programs run as the user "nobody".
  */
+@Tag("slow")
 class ExampleProgramsTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
 

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Bounds the heap usage of a ledger crafted to use as much memory as possible. {@code StateMemoryTest} in {@code ipam}
  * covers its pools.
  */
+@Tag("slow")
 class LedgerMemoryTest {
     private static final int MAX_HEAP_PER_BYTE = 13;
     private static final int COUNT = 1 << 16;
