@@ -44,7 +44,7 @@ class BackupTest {
         assertThatThrownBy(() -> Backup.read(sparse(directory, new byte[0], huge)))
                 .hasMessageContaining("the backup header is missing");
         assertThatThrownBy(() -> Backup.read(sparse(directory, BACKUP, huge)))
-                .hasMessageContaining("should have " + BACKUP.length);
+                .hasMessageContaining("expected " + BACKUP.length);
         assertThatThrownBy(() -> Backup.read(sparse(directory, header, header.length + huge)))
                 .hasMessageContaining("needs a heap of");
         assertThatThrownBy(() -> Backup.read(directory)).hasMessageContaining("not a regular file");
