@@ -178,7 +178,7 @@ record TaskRun(
             return new Outcome(true, "exit code " + code);
         }
         boolean isMissing = code == NO_SUCH_PROGRAM && order.spec().kind().equals(TaskSpec.PROGRAM);
-        return new Outcome(false, "exited with code " + code + (isMissing ? " (program not found on this node)" : ""));
+        return new Outcome(false, "ended with exit code " + code + (isMissing ? " (program not found on this node)" : ""));
     }
 
     // ------------------------------------------------------------------ service membership

@@ -205,18 +205,18 @@ class TaskAgentTest {
         schedule(PROGRAM);
         advanceUntilRunning();
         exit(1);
-        awaitStatus(TaskPhase.FAILED, "exited with code 1; restarting in 500 ms");
+        awaitStatus(TaskPhase.FAILED, "ended with exit code 1; restarting in 500 ms");
 
         advanceUntilRunning();
         time.advance(Duration.ofSeconds(9));
         exit(2);
-        awaitStatus(TaskPhase.FAILED, "exited with code 2; restarting in 1000 ms");
+        awaitStatus(TaskPhase.FAILED, "ended with exit code 2; restarting in 1000 ms");
 
         advanceUntilRunning();
-        assertThat(task().text()).isEqualTo("it has failed 2 times in a row; last: exited with code 2");
+        assertThat(task().text()).isEqualTo("it has failed 2 times in a row; last: ended with exit code 2");
         time.advance(Duration.ofSeconds(11));
         exit(3);
-        awaitStatus(TaskPhase.FAILED, "exited with code 3; restarting in 500 ms");
+        awaitStatus(TaskPhase.FAILED, "ended with exit code 3; restarting in 500 ms");
         assertThat(runs).hasSize(3).allMatch(run -> run.isStopped);
     }
 
@@ -236,7 +236,7 @@ class TaskAgentTest {
         schedule(PROGRAM.restart(TaskSpec.Restart.ON_FAILURE));
         advanceUntilRunning();
         exit(1);
-        awaitStatus(TaskPhase.FAILED, "exited with code 1; restarting in 500 ms");
+        awaitStatus(TaskPhase.FAILED, "ended with exit code 1; restarting in 500 ms");
 
         advanceUntilRunning();
         exit(0);
