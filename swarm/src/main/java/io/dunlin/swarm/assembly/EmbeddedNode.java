@@ -35,14 +35,16 @@ public final class EmbeddedNode implements Closeable {
     /**
      * Starts the swarm agent, and takes ownership of the node and the membership.
      *
-     * @param membership the node's connection to its swarm, which is closed last
+     * @param membership the node's connection to its swarm, which is closed after the node
      */
     public EmbeddedNode(Closeable membership, OverlayNode node, AgentFactory agents, SwarmAgent.Settings settings) {
         var reconcileLoop = new ReconcileLoop();
+        var reconcilerLog = new QueuedLog(settings.log());
         this.node = node;
         this.settings = settings;
-        this.reconciler = NetworkReconciler.shared(node, reconcileLoop, settings.log());
+        this.reconciler = NetworkReconciler.shared(node, reconcileLoop, reconcilerLog);
         this.agent = agents.start(node, reconciler, settings);
+        resources.push(reconcilerLog);
         resources.push(membership);
         resources.push(node::close);
         resources.push(reconcileLoop::close);

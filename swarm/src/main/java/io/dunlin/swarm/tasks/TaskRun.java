@@ -178,7 +178,8 @@ record TaskRun(
             return new Outcome(true, "exit code " + code);
         }
         boolean isMissing = code == NO_SUCH_PROGRAM && order.spec().kind().equals(TaskSpec.PROGRAM);
-        return new Outcome(false, "ended with exit code " + code + (isMissing ? " (program not found on this node)" : ""));
+        return new Outcome(
+                false, "ended with exit code " + code + (isMissing ? " (program not found on this node)" : ""));
     }
 
     // ------------------------------------------------------------------ service membership
