@@ -72,6 +72,6 @@ class TaskCommandTest {
         var writer = new PrintWriter(out, true);
         assertThat(Main.run(writer, writer, "service", "create", "--control", "/nonexistent", "web", "--", "@" + body))
                 .isEqualTo(2);
-        assertThat(out.toString()).startsWith("no node");
+        assertThat(out.toString()).startsWith("the node is not running");
     }
 }
