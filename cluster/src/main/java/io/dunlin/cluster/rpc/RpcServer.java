@@ -121,6 +121,13 @@ public final class RpcServer implements Closeable {
                 Socket plain = server.accept();
                 problem = "";
                 open.add(plain);
+                if (server.isClosed()) {
+                    // close() may have missed this connection. Left open, it would keep answering for a stopped
+                    // manager,
+                    // and the caller would never reconnect to the manager that replaces it.
+                    plain.close();
+                    return;
+                }
                 admit(plain);
                 Thread.ofVirtual().name("dunlin-link").start(() -> serve(plain));
             } catch (IOException e) {
