@@ -166,6 +166,10 @@ public final class DnsServer implements AutoCloseable {
                     continue;
                 }
                 connections.add(connection);
+                if (isClosed) { // close() may have missed this connection.
+                    connection.close();
+                    return;
+                }
                 Thread.ofVirtual().name("dunlin-dns-connection").start(() -> serve(connection));
             } catch (IOException e) {
                 if (!isClosed) {
