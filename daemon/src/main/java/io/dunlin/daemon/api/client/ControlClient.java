@@ -32,11 +32,15 @@ public final class ControlClient implements AutoCloseable {
     /** The delay before the user is notified that a request is still in progress. */
     private static final Duration NOTICE_DELAY = Duration.ofSeconds(2);
 
-    private final Path path;
+    /** How long the initial connection may stay unused. The node closes a connection that sends no request in 5 seconds. */
+private static final Duration MAX_IDLE = Duration.ofSeconds(1);
+
+private final Path path;
     private final Duration noticeDelay;
     private final Duration timeout;
     private volatile ControlConnection connection;
-    private boolean isConnectionUsed;
+    private final long createdNanos = System.nanoTime();
+private boolean isConnectionUsed;
 
     private ControlClient(Path path, Duration noticeDelay, Duration timeout) throws IOException {
         this.path = path;
@@ -137,12 +141,15 @@ public final class ControlClient implements AutoCloseable {
     }
 
     private void write(JsonNode request) throws IOException {
-        if (isConnectionUsed) { // Reconnect, because each connection carries only one request.
+        // Serialize first: on a busy host, loading Jackson can take longer than the node waits for a request.
+String line = request.toString();
+// Each connection carries only one request.
+if (isConnectionUsed || System.nanoTime() - createdNanos > MAX_IDLE.toNanos()) {
             connection.close();
             connection = ControlConnection.open(path);
         }
         isConnectionUsed = true;
-        connection.write(request);
+        connection.write(line);
     }
 
     private void abort() {

@@ -61,8 +61,7 @@ final class ControlConnection implements AutoCloseable {
         }
     }
 
-    void write(JsonNode request) throws IOException {
-        lines.write(request.toString());
+    void write(String request) throws IOException { lines.write(request);
     }
 
     /**
