@@ -304,6 +304,7 @@ class DockerNamespaceTest {
     void keepTheirDefaultRouteAfterANodeRestart() throws IOException {
         create("alpha"); // sorts before "backend", so Docker prefers it
         one().serve("backend", "twofold");
+        two().serve("backend", "witness");
         one().docker("network", "connect", "alpha", "twofold");
         String route = "ip route | grep default";
         assertThat(one().exec("twofold", route)).contains("dev eth1");
@@ -314,6 +315,8 @@ class DockerNamespaceTest {
                 () -> one().exec("twofold", "ip address; " + route),
                 () -> one().exec("twofold", "ip address show eth0").contains("inet ") // eth0 is reattached after eth1
                         && one().exec("twofold", route).contains("dev eth1"));
+        // The restarted node has no seed but itself. The next test needs it back in the cluster.
+        awaitAnswer(one(), "twofold", "http://witness/", "witness");
     }
 
     @Test

@@ -31,6 +31,15 @@ class ServiceTasksNamespaceTest {
     void setUp() throws IOException {
         swarm = SwarmLab.start(directory, "bash", "curl", "python3");
         Files.writeString(directory.resolve("one"), "one\n");
+        awaitRunnersOnAllNodes();
+    }
+
+    /** The scheduler waits only a second for the nodes' first capacity reports, and never rebalances the tasks it has placed. */
+    private void awaitRunnersOnAllNodes() {
+        runOnManager("service", "create", "--name", "probe", "--mode", "global", "--", "sleep", "1000");
+        await(swarm::logTails, () -> runOnManager("service", "ls").contains(" 3/every node tasks"));
+        runOnManager("service", "rm", "probe");
+        await(swarm::logTails, () -> programs().isEmpty() && namespaces().isEmpty());
     }
 
     @AfterEach

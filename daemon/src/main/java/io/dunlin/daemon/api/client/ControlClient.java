@@ -33,14 +33,14 @@ public final class ControlClient implements AutoCloseable {
     private static final Duration NOTICE_DELAY = Duration.ofSeconds(2);
 
     /** How long the initial connection may stay unused. The node closes a connection that sends no request in 5 seconds. */
-private static final Duration MAX_IDLE = Duration.ofSeconds(1);
+    private static final Duration MAX_IDLE = Duration.ofSeconds(1);
 
-private final Path path;
+    private final Path path;
     private final Duration noticeDelay;
     private final Duration timeout;
     private volatile ControlConnection connection;
     private final long createdNanos = System.nanoTime();
-private boolean isConnectionUsed;
+    private boolean isConnectionUsed;
 
     private ControlClient(Path path, Duration noticeDelay, Duration timeout) throws IOException {
         this.path = path;
@@ -142,9 +142,9 @@ private boolean isConnectionUsed;
 
     private void write(JsonNode request) throws IOException {
         // Serialize first: on a busy host, loading Jackson can take longer than the node waits for a request.
-String line = request.toString();
-// Each connection carries only one request.
-if (isConnectionUsed || System.nanoTime() - createdNanos > MAX_IDLE.toNanos()) {
+        String line = request.toString();
+        // Each connection carries only one request.
+        if (isConnectionUsed || System.nanoTime() - createdNanos > MAX_IDLE.toNanos()) {
             connection.close();
             connection = ControlConnection.open(path);
         }

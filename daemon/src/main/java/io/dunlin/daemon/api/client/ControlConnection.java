@@ -61,7 +61,8 @@ final class ControlConnection implements AutoCloseable {
         }
     }
 
-    void write(String request) throws IOException { lines.write(request);
+    void write(String request) throws IOException {
+        lines.write(request);
     }
 
     /**
