@@ -111,7 +111,10 @@ class SwarmTutorialNamespaceTest {
     private void run(NamespaceLab lab, Step step) {
         String command = TOKEN.matcher(step.command()).replaceAll(token).replace(SCRIPT, script().toString());
         if (command.endsWith(" &")) {
-            nodes.add(lab.start(step.host(), shell(step, "exec " + command.substring(0, command.length() - 2))));
+            // "ip netns exec" gives the node its own mounts. A private /run/netns hides its tasks' namespaces from
+            // other tests.
+            String node = "mount -t tmpfs tmpfs /run/netns && exec " + command.substring(0, command.length() - 2);
+            nodes.add(lab.start(step.host(), shell(step, node)));
             Path socket = directory.resolve(step.host(), "dunlin", step.host() + ".sock");
             await(() -> step + " opens no control socket", () -> Files.exists(socket));
             return;
