@@ -10,6 +10,7 @@ import io.dunlin.daemon.errors.BadInput;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.AsynchronousCloseException;
+import java.nio.channels.ClosedChannelException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.function.BiConsumer;
@@ -32,14 +33,10 @@ public final class ControlClient implements AutoCloseable {
     /** The delay before the user is notified that a request is still in progress. */
     private static final Duration NOTICE_DELAY = Duration.ofSeconds(2);
 
-    /** How long the initial connection may stay unused. The node closes a connection that sends no request in 5 seconds. */
-    private static final Duration MAX_IDLE = Duration.ofSeconds(1);
-
     private final Path path;
     private final Duration noticeDelay;
     private final Duration timeout;
     private volatile ControlConnection connection;
-    private final long createdNanos = System.nanoTime();
     private boolean isConnectionUsed;
 
     private ControlClient(Path path, Duration noticeDelay, Duration timeout) throws IOException {
@@ -141,15 +138,26 @@ public final class ControlClient implements AutoCloseable {
     }
 
     private void write(JsonNode request) throws IOException {
-        // Serialize first: on a busy host, loading Jackson can take longer than the node waits for a request.
         String line = request.toString();
-        // Each connection carries only one request.
-        if (isConnectionUsed || System.nanoTime() - createdNanos > MAX_IDLE.toNanos()) {
-            connection.close();
-            connection = ControlConnection.open(path);
+        if (isConnectionUsed) { // Each connection carries only one request.
+            reconnect();
         }
         isConnectionUsed = true;
-        connection.write(line);
+        try {
+            connection.write(line);
+        } catch (ClosedChannelException e) {
+            throw e; // This client was closed, or the request timed out.
+        } catch (IOException _) {
+            // The node closes a connection that stays idle for 5 seconds, and on a busy host loading Jackson can take
+            // that long. The node has not received the request, so it is safe to send it again.
+            reconnect();
+            connection.write(line);
+        }
+    }
+
+    private void reconnect() throws IOException {
+        connection.close();
+        connection = ControlConnection.open(path);
     }
 
     private void abort() {

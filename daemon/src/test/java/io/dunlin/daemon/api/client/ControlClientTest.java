@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -59,6 +60,22 @@ class ControlClientTest {
                 assertThat(answer.get().services()).isEmpty();
             }
             creating.close();
+        }
+    }
+
+    @Test
+    void reconnectsIfTheNodeHasClosedTheIdleConnection() throws Exception {
+        Path path = directory.resolve("n.sock");
+        try (var listener =
+                        ServerSocketChannel.open(StandardProtocolFamily.UNIX).bind(UnixDomainSocketAddress.of(path));
+                var client = ControlClient.connect(path)) {
+            listener.accept().close();
+            var reply = new FutureTask<>(() -> client.sendAndWait(new ListServices()));
+            Thread.ofVirtual().start(reply);
+            try (var node = listener.accept()) {
+                node.write(ByteBuffer.wrap("{\"services\":[]}\n".getBytes(StandardCharsets.UTF_8)));
+                assertThat(reply.get().services()).isEmpty();
+            }
         }
     }
 }
