@@ -15,7 +15,8 @@
         <artifactId>spotless-maven-plugin</artifactId>
         <version>3.11.0</version>
         <configuration>
-          <baseDir>${maven.multiModuleProjectDirectory}</baseDir>
+          <!-- Not normalized: Spotless skips unchanged files only if their paths start with this project's directory. -->
+          <baseDir>${project.basedir}/..</baseDir>
           <java>
             <includes>
               <include>*/src/*/java/**/*.java</include>
