@@ -37,7 +37,7 @@ final class TableSync {
      */
     private static final Duration IMMEDIATE_DELAY = Duration.ofMillis(20);
 
-    /** The maximum replica lag, in versions, at which a replica is still expected to catch up through gossip alone. */
+    /** The maximum replica lag, in versions, at which a replica is still expected to catch up through gossip only. */
     private static final long MAX_GOSSIP_LAG = 16;
 
     private final TablePeers peers;

@@ -7,7 +7,7 @@ import java.io.IOException;
 
 /**
  * Binds public keys to node IDs in the cluster state's {@link NodeKeys}. A binding is needed when the key cannot be
- * verified from the node ID alone.
+ * verified from the node ID only.
  *
  * <p>Keys are bound as early as possible. If a node is offline during the first root CA rotation, only its recorded key
  * can authenticate it afterwards.

@@ -56,7 +56,7 @@ final class Peers implements Iterable<Peer> {
         return byName.values().iterator();
     }
 
-    /** Returns the peers that take part in key rotation: those that are alive and have sent a status message. */
+    /** Returns the peers that participate in key rotation: those that are alive and have sent a status message. */
     private Collection<Peer> participating() {
         return byName.values().stream().filter(Peer::isParticipating).toList();
     }
