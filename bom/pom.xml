@@ -83,6 +83,16 @@
       </dependency>
       <dependency>
         <groupId>io.dunlin</groupId>
+        <artifactId>nio</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.dunlin</groupId>
+        <artifactId>agent</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.dunlin</groupId>
         <artifactId>swarm</artifactId>
         <version>${project.version}</version>
       </dependency>

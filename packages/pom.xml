@@ -15,10 +15,14 @@
     <maven.install.skip>true</maven.install.skip>
   </properties>
   <dependencies>
-    <!-- Ensures that the jar is built first. -->
+    <!-- Ensures that the jars are built first. -->
     <dependency>
       <groupId>io.dunlin</groupId>
       <artifactId>cli</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.dunlin</groupId>
+      <artifactId>agent</artifactId>
     </dependency>
   </dependencies>
   <build>

@@ -1,8 +1,8 @@
 # Finds a JDK, and builds a module's jar if it is missing or older than its sources. Sourced by ./overlay-node and the
 # benchmark scripts. The caller sets $program (its name in messages), $home (the checkout), $module and $jar, and then
-# calls `prepare`, which sets $jdk.
+# calls `prepare`, which sets $jdk. If the caller also sets $with_agent, the Java agent is built as well.
 
-readonly NEEDED=25
+readonly NEEDED=25 AGENT_JAR=agent/target/dunlin-agent.jar
 
 fail() {
     echo "$program: $*" >&2
@@ -44,11 +44,12 @@ stale() {
     # Scripts written for 0.1.0 expect a copy of overlay-node.jar in examples/target.
     [ -f "$jar" ] && [ -f "$home/$module/target/${jar##*/}" ] || return 0
     [ ! -e "$home/$module/target/.build-began" ] || return 0 # An interrupted build may have left a truncated jar.
+    [ -z "${with_agent:-}" ] || [ -f "$home/$AGENT_JAR" ] || return 0
     local sources=("$home/pom.xml") other
     for other in "$home"/*/; do
         case $module:$other in
             benchmarks:*/cli/ | benchmarks:*/examples/ | examples:*/benchmarks/) continue ;; # Not a dependency.
-            *:*/packages/) continue ;; # Built from the jar.
+            *:*/packages/ | *:*/interop/) continue ;; # These use the jar.
         esac
         sources+=("$other"pom.xml "$other"src/main)
     done
@@ -72,7 +73,7 @@ run_maven() (
     cd "$home"
     # Maven finds the JDK for the compiler by itself, but needs some Java to run on.
     command -v java >/dev/null || export JAVA_HOME=$jdk
-    mvn -B -pl "$module" -am package -Pprogram 2>&1
+    mvn -B -pl "$module${with_agent:+,agent}" -am package -Pprogram 2>&1
 )
 
 build() {
@@ -81,6 +82,7 @@ build() {
     echo "$program: building (about two minutes the first time, and again when sources change) ..." >&2
     touch "$stamp"
     rm -f "$jar" "$home/$module/target/${jar##*/}" # A truncated jar would fail the build that replaces it.
+    [ -z "${with_agent:-}" ] || rm -f "$home/$AGENT_JAR"
     if ! (set -o pipefail && run_maven | show_progress "$log"); then
         grep -v '^\[INFO\]' "$log" >&2 || true
         fail "the build failed; the full log is in $log"

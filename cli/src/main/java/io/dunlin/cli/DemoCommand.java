@@ -21,16 +21,23 @@ import picocli.CommandLine.Spec;
             "Run a demo swarm on this machine.",
             "Starts three managers, two workers and a host with only a Linux VXLAN device, each in its own network namespace. Runs ping, curl and"
                     + " iperf3 (if installed) over an encrypted network, and shows the results live and as a table. Kills the leader while a client"
-                    + " sends requests to a service by name. Takes about a minute.",
-            "Cleans up on exit, including Ctrl-C. Does not need root if user namespaces are enabled."
+                    + " sends requests to a service by name. Finally, puts two JVMs on an encrypted network with the Java agent. Takes about a minute.",
+            "Cleans up on exit, including Ctrl-C. Does not need root if user namespaces are enabled. Where the swarm cannot run, only"
+                    + " the part with the Java agent does."
         },
         footer = {
             "  overlay-node demo",
+            "  overlay-node demo --agent   # only the Java agent: no root, any operating system",
             "  overlay-node demo --keep    # keep the swarm running",
             "  overlay-node demo --json results.json --megabytes 1000"
         })
 final class DemoCommand implements Callable<Integer> {
     private static final int MAX_MEGABYTES = 10_000;
+
+    @Option(
+            names = "--agent",
+            description = "Run only the part with the Java agent, which needs no root, no namespaces and no Linux.")
+    private boolean agentOnly;
 
     @Option(names = "--json", paramLabel = "FILE", description = "Also write the results to FILE as JSON.")
     private @Nullable Path json;
@@ -65,12 +72,15 @@ final class DemoCommand implements Callable<Integer> {
                 throw new BadInput("cannot write --json " + json + ": expected a file in a writable directory");
             }
         }
-        var options = new Demo.Options(Optional.ofNullable(json), keep, megabytes, Version.text());
-        return new DemoLauncher(
-                        options,
-                        Main::run,
-                        spec.commandLine().getOut(),
-                        spec.commandLine().getErr())
-                .run();
+        if (agentOnly && keep) {
+            throw new BadInput("--keep cannot be combined with --agent, which starts no swarm");
+        }
+        var options = new Demo.Options(Optional.ofNullable(json), keep, megabytes, Version.text(), AgentJar::find);
+        var launcher = new DemoLauncher(
+                options,
+                Main::run,
+                spec.commandLine().getOut(),
+                spec.commandLine().getErr());
+        return agentOnly ? launcher.runAgentOnly() : launcher.run();
     }
 }

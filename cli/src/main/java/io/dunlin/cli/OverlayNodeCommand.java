@@ -16,6 +16,7 @@ import picocli.CommandLine.Command;
             ForwardCommand.class,
             ConnectCommand.class,
             ProxyCommand.class,
+            AgentCommand.class,
             StatsCommand.class,
             TraceCommand.class,
             KeysCommand.class,

@@ -135,6 +135,7 @@ class CommandLineTest {
                 "keys ls --control /nonexistent.sock",
                 "keys rotate --node a --control b",
                 "keys wireshark --control /nonexistent.sock",
+                "demo --agent --keep",
                 "demo --megabytes 0",
                 "demo --megabytes -5",
                 "demo --json /nonexistent/directory/file.json",

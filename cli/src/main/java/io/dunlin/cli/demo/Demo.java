@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
@@ -17,6 +18,9 @@ import java.util.stream.Collectors;
  * cleans up.
  */
 public final class Demo {
+    /** The namespace in which the JVMs with the agent run. */
+    private static final String AGENT_HOST = "laptop";
+
     private final Options options;
     private final OverlayNodeProgram program;
     private final PrintWriter out;
@@ -28,8 +32,9 @@ public final class Demo {
      * @param json the file to write the results to
      * @param keep whether to keep running until a signal arrives
      * @param megabytes the size of the large transfer, in megabytes
+     * @param agent returns the jar of the Java agent, or throws {@link BadInput} if it is missing
      */
-    public record Options(Optional<Path> json, boolean keep, int megabytes, String version) {}
+    public record Options(Optional<Path> json, boolean keep, int megabytes, String version, Supplier<Path> agent) {}
 
     /**
      * Creates the demo.
@@ -62,13 +67,8 @@ public final class Demo {
             checkSpace(lab.files());
             var topology = new Topology(lab.namespaces());
             var nodes = setUpAndCheck(lab, topology);
-            report.table();
-            out.println();
-            out.println((report.held() ? "All checks passed" : "SOME CHECKS FAILED") + ", "
-                    + Duration.ofNanos(System.nanoTime() - start).toSeconds() + " s.");
-            if (options.json().isPresent()) {
-                report.write(options.json().get(), options.version());
-            }
+            checkAgent(lab);
+            report.conclude(start, options);
             if (options.keep()) {
                 new ExampleCommands(lab, topology, nodes).print(out);
                 new CountDownLatch(1).await(); // Block until a signal triggers the shutdown hook.
@@ -126,6 +126,25 @@ public final class Demo {
         traffic.balance(new LeaderCheck(topology, nodes, swarm, console, report), nodes);
         nodes.checkAlive();
         return nodes;
+    }
+
+    private void checkAgent(Lab lab) throws IOException {
+        Path agent;
+        try {
+            agent = options.agent().get();
+        } catch (BadInput e) {
+            // The program's jar also works on its own.
+            report.add(AgentCheck.result(DemoReport.Verdict.SKIPPED, OneLine.of(e)));
+            return;
+        }
+        lab.namespaces().add(AGENT_HOST);
+        new AgentCheck(
+                        lab.programs(),
+                        agent,
+                        Files.createDirectory(lab.state().resolve(AGENT_HOST)),
+                        command -> lab.namespaces().inside(AGENT_HOST, command),
+                        report)
+                .run();
     }
 
     private static long seconds(long since) {

@@ -3,6 +3,8 @@ package io.dunlin.cli.demo;
 import io.dunlin.daemon.errors.ExitCode;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -26,7 +28,8 @@ public final class DemoLauncher {
     }
 
     /**
-     * Runs the demo. Root runs it directly; for any other user it is re-executed in a user namespace.
+     * Runs the full demo. Root runs it directly; for any other user it is re-executed in a user namespace. If this
+     * machine does not meet its requirements, only the part with the Java agent runs.
      *
      * @return the exit code
      */
@@ -40,13 +43,26 @@ public final class DemoLauncher {
             }
             if (!missing.isEmpty()) {
                 missing.forEach(err::println);
-                return ExitCode.BAD_INPUT;
+                if (options.keep()) {
+                    return ExitCode.BAD_INPUT; // There would be no swarm to keep.
+                }
+                out.println("This machine cannot run the demo's swarm, so only the part with the Java agent runs.");
+                return runAgentOnly();
             }
         }
         if (!root) {
             return UserNamespace.run(arguments());
         }
         return new Demo(options, program, out, System.out.charset()).run() ? ExitCode.OK : ExitCode.FAILED;
+    }
+
+    /**
+     * Runs only the part of the demo with the Java agent.
+     *
+     * @return the exit code
+     */
+    public int runAgentOnly() throws IOException {
+        return new AgentDemo(options, out, System.out.charset()).run() ? ExitCode.OK : ExitCode.FAILED;
     }
 
     private List<String> arguments() {
@@ -61,6 +77,7 @@ public final class DemoLauncher {
     }
 
     private static boolean isRoot() throws IOException {
-        return (int) java.nio.file.Files.getAttribute(java.nio.file.Path.of("/proc/self"), "unix:uid") == 0;
+        Path self = Path.of("/proc/self"); // Only Linux has it.
+        return Files.exists(self) && (int) Files.getAttribute(self, "unix:uid") == 0;
     }
 }

@@ -8,6 +8,7 @@ import java.io.PrintWriter;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -96,6 +97,20 @@ final class DemoReport {
             case FAILED -> useCheckMarks ? "✗" : "FAIL";
             case SKIPPED -> useCheckMarks ? "-" : "skip";
         };
+    }
+
+    /**
+     * Prints the table and the overall verdict, and writes the JSON file if one was requested.
+     *
+     * @param start the value of {@link System#nanoTime} when the demo started
+     */
+    void conclude(long start, Demo.Options options) throws IOException {
+        table();
+        heading((held() ? "All checks passed" : "SOME CHECKS FAILED") + ", "
+                + Duration.ofNanos(System.nanoTime() - start).toSeconds() + " s.");
+        if (options.json().isPresent()) {
+            write(options.json().get(), options.version());
+        }
     }
 
     void table() {

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Objects;
 
 /** Builds command lines that start another JVM with the same JDK and flags as this process. */
-final class Jvm {
+public final class Jvm {
     private static final String JAVA =
             Path.of(System.getProperty("java.home"), "bin", "java").toString();
 
@@ -18,7 +18,9 @@ final class Jvm {
     /** Returns the command line that runs {@code overlay-node} with the given arguments. */
     static List<String> overlayNode(String... arguments) {
         return command(
-                isJar() ? List.of("-jar", codeLocation()) : List.of("-cp", classPath(), "io.dunlin.cli.Main"),
+                isJar()
+                        ? List.of("-jar", codeLocation().toString())
+                        : List.of("-cp", classPath(), "io.dunlin.cli.Main"),
                 arguments);
     }
 
@@ -30,6 +32,15 @@ final class Jvm {
         var command = new ArrayList<>(java);
         command.add(1, "-XX:TieredStopAtLevel=1");
         return command;
+    }
+
+    /** Removes the flags that were copied from this process, so that the JVM runs like any application's. */
+    static List<String> withDefaultFlags(List<String> java) {
+        return java.stream().filter(word -> !isCopied(word)).toList();
+    }
+
+    private static boolean isCopied(String flag) {
+        return flag.startsWith("-X") || flag.startsWith("--enable-native-access");
     }
 
     /** Returns the command line that runs a main class of this package. */
@@ -46,7 +57,7 @@ final class Jvm {
         var command = new ArrayList<String>();
         command.add(JAVA);
         ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
-                .filter(flag -> flag.startsWith("-X") || flag.startsWith("--enable-native-access"))
+                .filter(Jvm::isCopied)
                 .forEach(command::add);
         command.addAll(what);
         command.addAll(List.of(arguments));
@@ -54,21 +65,22 @@ final class Jvm {
     }
 
     private static boolean isJar() {
-        return codeLocation().endsWith(".jar");
+        return codeLocation().toString().endsWith(".jar");
     }
 
     private static String classPath() {
         return isJar()
-                ? codeLocation()
+                ? codeLocation().toString()
                 : System.getProperty("java.class.path", "") + File.pathSeparator + codeLocation();
     }
 
-    private static String codeLocation() {
+    /** Returns the jar or the class directory that this program runs from. */
+    public static Path codeLocation() {
         try {
             var source = Objects.requireNonNull(
                     Jvm.class.getProtectionDomain().getCodeSource(),
                     "the location of the program's classes is unknown");
-            return Path.of(source.getLocation().toURI()).toString();
+            return Path.of(source.getLocation().toURI());
         } catch (URISyntaxException e) {
             throw new IllegalStateException("the location of the program's classes is not a valid URI", e);
         }

@@ -59,8 +59,14 @@ final class Programs implements AutoCloseable {
      * @throws IOException if the program cannot be started, or is stopped because it exceeds {@code timeout}
      */
     Outcome run(Duration timeout, List<String> command) throws IOException {
+        return run(timeout, new ProcessBuilder(command));
+    }
+
+    /** Runs a program to completion, with its own environment or working directory. */
+    Outcome run(Duration timeout, ProcessBuilder program) throws IOException {
+        List<String> command = program.command();
         long start = System.nanoTime();
-        var process = start(new ProcessBuilder(command));
+        var process = start(program);
         try {
             process.getOutputStream().close();
             var output = captured(process.getInputStream());
@@ -120,7 +126,7 @@ final class Programs implements AutoCloseable {
         }
     }
 
-    private boolean isClosed() {
+    boolean isClosed() {
         synchronized (running) {
             return closed;
         }

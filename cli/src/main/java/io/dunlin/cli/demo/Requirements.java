@@ -22,7 +22,7 @@ final class Requirements {
     static List<String> missing(Programs programs, boolean root) throws IOException {
         var missing = new ArrayList<String>();
         if (!System.getProperty("os.name").equals("Linux")) {
-            return List.of("the demo requires Linux network namespaces, but this system is "
+            return List.of("the demo's swarm requires Linux network namespaces, but this system is "
                     + System.getProperty("os.name") + ": run it in a virtual machine, or docker run --privileged");
         }
         if (!Tools.has("ip") || !Tools.has("bridge")) {

@@ -7,6 +7,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -20,6 +22,9 @@ final class ServerProcess {
     private final Process process;
     private final Path errors;
     private final CompletableFuture<Boolean> ready = new CompletableFuture<>();
+
+    /** The lines printed after the process became ready. Lines that do not fit are dropped. */
+    private final BlockingQueue<String> lines = new ArrayBlockingQueue<>(64);
 
     private ServerProcess(String name, Process process, Path errors) {
         this.name = name;
@@ -35,7 +40,13 @@ final class ServerProcess {
      */
     static ServerProcess start(Programs programs, String name, List<String> command, String readyMarker, Path errors)
             throws IOException {
-        var process = programs.start(new ProcessBuilder(command).redirectError(errors.toFile()));
+        return start(programs, name, new ProcessBuilder(command), readyMarker, errors);
+    }
+
+    /** Starts a process that has its own environment or working directory. */
+    static ServerProcess start(Programs programs, String name, ProcessBuilder program, String readyMarker, Path errors)
+            throws IOException {
+        var process = programs.start(program.redirectError(errors.toFile()));
         var server = new ServerProcess(name, process, errors);
         Thread.ofVirtual().start(() -> server.follow(process.inputReader(StandardCharsets.UTF_8), readyMarker));
         return server;
@@ -44,7 +55,9 @@ final class ServerProcess {
     private void follow(BufferedReader output, String readyMarker) {
         try (output) {
             output.lines().forEach(line -> {
-                if (line.contains(readyMarker)) {
+                if (ready.isDone()) {
+                    lines.offer(line);
+                } else if (line.contains(readyMarker)) {
                     ready.complete(true);
                 }
             });
@@ -71,6 +84,31 @@ final class ServerProcess {
             Thread.currentThread().interrupt();
             throw new IOException(name + ": interrupted", e);
         }
+    }
+
+    /**
+     * Returns the next line of standard output that contains the marker.
+     *
+     * @throws IOException if the process prints no such line in time
+     */
+    String awaitLine(String marker) throws IOException {
+        try {
+            String line;
+            while ((line = lines.poll(START_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) != null) {
+                if (line.contains(marker)) {
+                    return line;
+                }
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IOException(name + ": interrupted", e);
+        }
+        throw new IOException(name + " printed no line with " + marker);
+    }
+
+    /** Sends SIGTERM to the process and waits for it to exit. */
+    void stop(Programs programs) {
+        programs.stop(process);
     }
 
     /** Kills the process with SIGKILL and waits for it to exit. */

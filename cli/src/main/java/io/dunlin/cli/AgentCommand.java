@@ -1,0 +1,41 @@
+package io.dunlin.cli;
+
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** {@code overlay-node agent}: locates the Java agent. */
+@Command(
+        name = "agent",
+        description = {
+            "Locate the Java agent, which puts an unchanged JVM program on the overlay.",
+            "The agent needs Java 25 or later, but neither root nor a running node. Its options follow the path of the jar, separated by commas."
+        },
+        footer = {
+            "  java -javaagent:$(overlay-node agent --path)=name=web,network=backend -jar web.jar",
+            "  java -javaagent:$(overlay-node agent --path)=name=api,network=backend,join=host1 -jar api.jar"
+        })
+final class AgentCommand implements Runnable {
+    @Option(names = "--path", description = "Print only the path of the agent's jar.")
+    private boolean pathOnly;
+
+    @Spec
+    @SuppressWarnings("NullAway.Init") // set by picocli
+    private CommandSpec spec;
+
+    @Override
+    public void run() {
+        Path jar = AgentJar.find();
+        PrintWriter out = spec.commandLine().getOut();
+        if (pathOnly) {
+            out.println(jar);
+        } else {
+            out.println("To put a JVM program on the overlay, start it with the agent:");
+            out.println("  java -javaagent:" + jar + "=name=NAME,network=NETWORK[,join=HOST] -jar app.jar");
+        }
+        out.flush();
+    }
+}
