@@ -13,13 +13,14 @@ import java.util.List;
  * root.
  */
 public final class OrdinaryUser {
-    private static final String NOBODY = "65534";
+    /** The user ID and group ID of "nobody". */
+    public static final int ID = 65534;
 
     private OrdinaryUser() {}
 
     /** Returns the command prefix that runs a program as the user "nobody", using setpriv from util-linux. */
     public static List<String> prefix() {
-        return List.of("setpriv", "--reuid=" + NOBODY, "--regid=" + NOBODY, "--clear-groups", "--no-new-privs");
+        return List.of("setpriv", "--reuid=" + ID, "--regid=" + ID, "--clear-groups", "--no-new-privs");
     }
 
     /**
