@@ -1,0 +1,52 @@
+package io.dunlin.agent.patch;
+
+import io.dunlin.agent.patch.bytecode.Patcher;
+import java.lang.StackWalker.Option;
+import java.lang.StackWalker.StackFrame;
+import java.util.Iterator;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * Tells a hook who called the patched method.
+ *
+ * <p>The nearest frame outside the JDK decides. A search of the whole stack would cost more, and would mistake the
+ * application for the agent whenever the agent calls it back, as with a completion handler. A thread that runs nothing
+ * but JDK code belongs to whoever it inherited its context class loader from.
+ */
+public final class Caller {
+    private static final ClassLoader AGENT = Caller.class.getClassLoader();
+    private static final ClassLoader PLATFORM = ClassLoader.getPlatformClassLoader();
+
+    /** Hidden frames count, because a method reference such as {@code SocketChannel::open} has no other frame. */
+    private static final StackWalker WALKER = StackWalker.getInstance(
+            Set.of(Option.RETAIN_CLASS_REFERENCE, Option.DROP_METHOD_INFO, Option.SHOW_HIDDEN_FRAMES), 12);
+
+    private static final Function<Stream<StackFrame>, Boolean> IS_AGENT = Caller::isAgent;
+
+    private Caller() {}
+
+    /**
+     * Returns whether the patched method was called, directly or through the JDK, by code in the agent's class loader.
+     * That is the node and its libraries, and the agent's channels and sockets when they use the host. Only a hook may
+     * call this.
+     */
+    public static boolean isAgent() {
+        return WALKER.walk(IS_AGENT);
+    }
+
+    private static boolean isAgent(Stream<StackFrame> stack) {
+        boolean inHook = true;
+        for (Iterator<StackFrame> frames = stack.iterator(); frames.hasNext(); ) {
+            Class<?> type = frames.next().getDeclaringClass();
+            ClassLoader loader = type.getClassLoader();
+            if (inHook) {
+                inHook = !Patcher.isHookClass(type);
+            } else if (loader != null && !loader.equals(PLATFORM)) {
+                return loader.equals(AGENT);
+            }
+        }
+        return AGENT.equals(Thread.currentThread().getContextClassLoader());
+    }
+}

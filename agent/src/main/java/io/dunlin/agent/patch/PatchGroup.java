@@ -1,0 +1,19 @@
+package io.dunlin.agent.patch;
+
+import io.dunlin.agent.patch.bytecode.Hook;
+import io.dunlin.agent.patch.bytecode.JavaBase;
+import io.dunlin.agent.patch.bytecode.Patch;
+import java.util.List;
+import java.util.Map;
+
+/** The patches that move one feature of the JDK to the overlay. */
+public interface PatchGroup {
+    /**
+     * Returns the group's patches. This is called once, while the node starts, and is also the place to look up any
+     * internal member of the JDK that the hooks need, so that an unsupported JDK is refused early.
+     */
+    List<Patch> prepare(JavaBase javaBase);
+
+    /** Returns a hook for each of the patches. This is called once, when the endpoint is usable. */
+    Map<Patch, Hook> hooks(Overlay overlay);
+}

@@ -1,0 +1,158 @@
+package io.dunlin.agent.patch.bytecode;
+
+import java.lang.constant.ClassDesc;
+import java.lang.instrument.ClassFileTransformer;
+import java.lang.instrument.Instrumentation;
+import java.lang.instrument.UnmodifiableClassException;
+import java.security.ProtectionDomain;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Applies patches to the running JDK.
+ *
+ * <ol>
+ *   <li>A {@link HookClass} is defined in a package that {@code java.base} does not export to applications.
+ *   <li>A transformer is registered. It stays registered, because the JVM starts again from the original class file
+ *       whenever another agent or a debugger retransforms a class.
+ *   <li>Each target class is loaded, or retransformed if it was loaded already.
+ *   <li>The JVM discards a transformer's exceptions, so the transformer records its outcomes, and they are checked.
+ *   <li>Later, {@link #connect} gives each patch its hook. Until then, the patched methods behave as before.
+ * </ol>
+ */
+public final class Patcher {
+    private static final String HOOK_CLASS_NAME = "sun.nio.ch.DunlinHooks";
+    private static final ClassDesc HOOK_CLASS = ClassDesc.of(HOOK_CLASS_NAME);
+
+    private final List<Patch> patches;
+    private final HookClass hookClass;
+
+    private Patcher(List<Patch> patches, HookClass hookClass) {
+        this.patches = patches;
+        this.hookClass = hookClass;
+    }
+
+    /**
+     * Applies the patches. Can be called once in a JVM.
+     *
+     * @throws UnsupportedJdkException unless every patch was applied
+     */
+    public static Patcher apply(Instrumentation instrumentation, JavaBase javaBase, List<Patch> patches) {
+        HookClass hookClass = HookClass.define(javaBase, JavaBase.load("sun.nio.ch.Net"), HOOK_CLASS);
+        transform(instrumentation, List.copyOf(patches));
+        return new Patcher(List.copyOf(patches), hookClass);
+    }
+
+    /** Returns whether this is the class whose frame lies between a patched method and its hook. */
+    public static boolean isHookClass(Class<?> type) {
+        return type.getName().equals(HOOK_CLASS_NAME);
+    }
+
+    /** Makes the patched methods call their hooks. Every patch must have one. */
+    public void connect(Map<Patch, Hook> hooks) {
+        List<Hook> ordered = new ArrayList<>();
+        for (Patch patch : patches) {
+            Hook hook = hooks.get(patch);
+            if (hook == null) {
+                throw new IllegalArgumentException("no hook for " + patch);
+            }
+            ordered.add(hook);
+        }
+        hookClass.connect(ordered);
+    }
+
+    static void transform(Instrumentation instrumentation, List<Patch> patches) {
+        Transformer transformer = new Transformer(patches);
+        instrumentation.addTransformer(transformer, true);
+        List<Class<?>> loadedEarlier = new ArrayList<>();
+        for (String target : transformer.targets) {
+            Class<?> type = JavaBase.load(target.replace('/', '.'));
+            if (!transformer.patched.contains(target)) {
+                loadedEarlier.add(type);
+            }
+        }
+        try {
+            if (!loadedEarlier.isEmpty()) {
+                instrumentation.retransformClasses(loadedEarlier.toArray(new Class<?>[0]));
+            }
+        } catch (UnmodifiableClassException | UnsupportedOperationException | LinkageError | InternalError e) {
+            throw new UnsupportedJdkException("the JVM refused to change " + loadedEarlier + " (" + e + ")", e);
+        }
+        transformer.verify();
+    }
+
+    private static final class Transformer implements ClassFileTransformer {
+        private final List<Patch> patches;
+
+        /** Class names in the JVM's internal form, with slashes. */
+        private final Set<String> targets = new HashSet<>();
+
+        private final Set<String> patched = ConcurrentHashMap.newKeySet();
+        private volatile @Nullable UnsupportedJdkException failure;
+        private volatile boolean verified;
+
+        Transformer(List<Patch> patches) {
+            this.patches = patches;
+            for (Patch patch : patches) {
+                targets.add(patch.className().replace('.', '/'));
+            }
+        }
+
+        @Override
+        public byte @Nullable [] transform(
+                Module module,
+                @Nullable ClassLoader loader,
+                @Nullable String name,
+                @Nullable Class<?> redefined,
+                @Nullable ProtectionDomain domain,
+                byte[] classFile) {
+            if (loader != null || name == null || !targets.contains(name)) {
+                return null;
+            }
+            String className = name.replace('/', '.');
+            try {
+                byte[] result = ClassPatch.apply(className, classFile, patches, HOOK_CLASS);
+                patched.add(name);
+                return result;
+            } catch (UnsupportedJdkException e) {
+                fail(className, e);
+            } catch (RuntimeException | LinkageError e) {
+                fail(
+                        className,
+                        new UnsupportedJdkException("class " + className + " cannot be patched (" + e + ")", e));
+            }
+            return null;
+        }
+
+        private void fail(String className, UnsupportedJdkException e) {
+            failure = e;
+            if (verified) {
+                System.getLogger(Patcher.class.getName())
+                        .log(
+                                System.Logger.Level.ERROR,
+                                "another agent or a debugger has changed " + className
+                                        + " so that it cannot be patched again, and it will bypass the overlay",
+                                e);
+            }
+        }
+
+        void verify() {
+            UnsupportedJdkException failed = failure;
+            if (failed != null) {
+                throw failed;
+            }
+            for (String target : targets) {
+                if (!patched.contains(target)) {
+                    throw new UnsupportedJdkException(
+                            "the JVM did not let the agent change class " + target.replace('/', '.'), null);
+                }
+            }
+            verified = true;
+        }
+    }
+}
