@@ -1,9 +1,8 @@
 package io.dunlin.tcp;
 
 import io.dunlin.vxlan.wire.IpAddress;
+import io.dunlin.vxlan.wire.Memory;
 import java.nio.ByteBuffer;
-import java.util.ArrayDeque;
-import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,22 +10,27 @@ import org.jspecify.annotations.Nullable;
  * {@link UdpStack}.
  */
 public final class UdpPort {
-    /** The maximum number of unread bytes queued, equal to the default receive buffer size on Linux. */
-    private static final int MAX_QUEUED_BYTES = 212_992;
-
-    /** The estimated memory overhead per queued datagram in bytes, which counts toward the queue limit. */
-    private static final int DATAGRAM_OVERHEAD = 64;
+    private static final IpAddress ANY_IPV4 = IpAddress.ofIpv4(0);
 
     private final UdpStack stack;
     private final @Nullable IpAddress address;
     private final int port;
+    private final boolean isShared;
     private final Runnable changed;
-    private final Queue<Datagram> queue = new ArrayDeque<>();
-    private int bytes;
+    private final DatagramQueue queue = new DatagramQueue();
     private boolean isPortUnreachable;
 
     /** The connected peer, or null if datagrams from any sender are accepted. */
-    private @Nullable FourTuple peer;
+    private @Nullable IpAddress peer;
+
+    private int peerPort;
+
+    /** The sender that {@link #nextSender} returned last, so that a run of datagrams from one sender allocates nothing. */
+    private IpAddress lastSender = ANY_IPV4;
+
+    /** The next older port with the same number. Maintained by {@link UdpPortTable}. */
+    @Nullable
+    UdpPort older;
 
     /**
      * A received datagram.
@@ -35,10 +39,11 @@ public final class UdpPort {
      */
     public record Datagram(IpAddress address, int port, ByteBuffer data) {}
 
-    UdpPort(UdpStack stack, @Nullable IpAddress address, int port, Runnable changed) {
+    UdpPort(UdpStack stack, @Nullable IpAddress address, int port, boolean isShared, Runnable changed) {
         this.stack = stack;
         this.address = address;
         this.port = port;
+        this.isShared = isShared;
         this.changed = changed;
     }
 
@@ -46,8 +51,23 @@ public final class UdpPort {
         return port;
     }
 
-    boolean isAt(IpAddress own) {
-        return address == null || address.equals(own);
+    boolean isAt(long high, long low) {
+        return address == null
+                || address.high() == high && address.low() == low
+                || address.equals(ANY_IPV4) && IpAddress.isIpv4(high, low);
+    }
+
+    boolean conflictsWith(UdpPort other) {
+        boolean overlaps = address == null
+                || other.address == null
+                || isAt(other.address.high(), other.address.low())
+                || other.isAt(address.high(), address.low());
+        return overlaps && !(isShared && other.isShared);
+    }
+
+    /** Ranks the ports that match a datagram: a connected port comes first, then one that is bound to an address. */
+    int specificity() {
+        return (peer == null ? 0 : 2) + (address == null || address.equals(ANY_IPV4) ? 0 : 1);
     }
 
     /**
@@ -55,30 +75,37 @@ public final class UdpPort {
      * errors from that peer are reported.
      */
     public void connect(IpAddress remote, int remotePort) {
-        peer = new FourTuple(remote, port, remote, remotePort);
+        peer = remote;
+        peerPort = remotePort;
+        isPortUnreachable = false;
         queue.clear(); // Like the JDK, discard datagrams that were received before connecting.
-        bytes = 0;
     }
 
-    private boolean acceptsFrom(IpAddress sender, int senderPort) {
-        return peer == null || peer.remotePort() == senderPort && peer.remote().equals(sender);
+    /** Accepts datagrams from any sender again. Queued datagrams are kept. */
+    public void disconnect() {
+        peer = null;
+        isPortUnreachable = false;
     }
 
-    void enqueue(Datagram datagram) {
-        if (!acceptsFrom(datagram.address(), datagram.port())) {
-            return;
-        }
-        int more = DATAGRAM_OVERHEAD + datagram.data().remaining();
-        if (bytes + more <= MAX_QUEUED_BYTES) {
-            bytes += more;
-            queue.add(datagram);
+    /** Sets the maximum number of unread bytes, beyond which datagrams are dropped. The default is 212,992. */
+    public void setReceiveBufferSize(int bytes) {
+        queue.setLimit(bytes);
+    }
+
+    boolean acceptsFrom(long high, long low, int senderPort) {
+        return peer == null || peerPort == senderPort && peer.high() == high && peer.low() == low;
+    }
+
+    /** Queues the payload of the IP packet that starts at offset 0, or drops it if the queue is full. */
+    void enqueue(Memory packet, int senderPort, int payload, int length) {
+        if (queue.add(packet, senderPort, payload, length)) {
             changed.run();
         }
     }
 
-    /** Records an ICMP port unreachable error for a datagram sent from this port. */
-    void onPortUnreachable(IpAddress remote, int remotePort) {
-        if (peer != null && acceptsFrom(remote, remotePort)) {
+    /** Records an ICMP port unreachable error for a datagram that this port accepts replies to. */
+    void onPortUnreachable() {
+        if (peer != null) {
             isPortUnreachable = true;
             changed.run();
         }
@@ -86,11 +113,58 @@ public final class UdpPort {
 
     /** Returns the next received datagram, or null if there is none. */
     public @Nullable Datagram poll() {
-        Datagram next = queue.poll();
-        if (next != null) {
-            bytes -= DATAGRAM_OVERHEAD + next.data().remaining();
+        IpAddress sender = nextSender();
+        if (sender == null) {
+            return null;
         }
+        var next = new Datagram(sender, queue.senderPort(), ByteBuffer.allocate(queue.length()));
+        queue.copyTo(next.data(), 0);
+        queue.remove();
+        next.data().flip();
         return next;
+    }
+
+    /** Returns whether a datagram is queued. */
+    public boolean hasDatagram() {
+        return !queue.isEmpty();
+    }
+
+    /** Returns the address of the next datagram's sender, or null if no datagram is queued. */
+    public @Nullable IpAddress nextSender() {
+        if (queue.isEmpty()) {
+            return null;
+        }
+        if (lastSender.high() != queue.senderHigh() || lastSender.low() != queue.senderLow()) {
+            lastSender = new IpAddress(queue.senderHigh(), queue.senderLow());
+        }
+        return lastSender;
+    }
+
+    /** Returns the port of the next datagram's sender, or 0 if no datagram is queued. */
+    public int nextSenderPort() {
+        return queue.isEmpty() ? 0 : queue.senderPort();
+    }
+
+    /**
+     * Moves the next datagram into a sequence of buffers, and discards the bytes that do not fit.
+     *
+     * @return the number of bytes copied, or -1 if no datagram is queued
+     */
+    public int receive(ByteBuffer[] targets, int offset, int length) {
+        if (queue.isEmpty()) {
+            return -1;
+        }
+        int copied = 0;
+        for (int i = offset; i < offset + length; i++) {
+            copied += queue.copyTo(targets[i], copied);
+        }
+        queue.remove();
+        return copied;
+    }
+
+    /** Returns whether {@link #takeRefusal} would return true. */
+    public boolean hasRefusal() {
+        return isPortUnreachable;
     }
 
     /** Returns whether an ICMP port unreachable error for the connected peer has arrived since the last call. */
@@ -105,7 +179,30 @@ public final class UdpPort {
      * datagram is longer than {@link UdpStack#maxDatagram}.
      */
     public boolean send(IpAddress to, int toPort, byte[] data) {
-        return stack.send(address, port, to, toPort, data);
+        return send(to, toPort, ByteBuffer.wrap(data));
+    }
+
+    /**
+     * Sends the remaining bytes of a buffer like {@link #send(IpAddress, int, byte[])}, without changing its position.
+     * Allocates only if the datagram must be fragmented.
+     */
+    public boolean send(IpAddress to, int toPort, ByteBuffer data) {
+        IpAddress source = source(to);
+        return source != null && stack.send(source, port, to, toPort, data);
+    }
+
+    /** Returns the source address of datagrams to a destination, or null if this port has no suitable address. */
+    public @Nullable IpAddress source(IpAddress to) {
+        if (Loopback.is(to)) {
+            return isAt(to.high(), to.low()) ? to : null;
+        }
+        for (int i = 0; i < stack.addresses.size(); i++) {
+            IpAddress local = stack.addresses.get(i);
+            if (local.isIpv4() == to.isIpv4() && isAt(local.high(), local.low())) {
+                return local;
+            }
+        }
+        return null;
     }
 
     /** Closes the port and discards unread datagrams. */

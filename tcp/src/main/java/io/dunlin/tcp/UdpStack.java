@@ -8,9 +8,7 @@ import io.dunlin.vxlan.wire.IpProtocol;
 import io.dunlin.vxlan.wire.Memory;
 import io.dunlin.vxlan.wire.UdpHeader;
 import java.nio.ByteBuffer;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -29,11 +27,13 @@ public final class UdpStack extends Flows {
     /** The maximum value of the IP and UDP length fields. */
     private static final int MAX_LENGTH = 65_535;
 
+    private static final int MAX_PORT = 65_535;
+
     private final RandomGenerator random;
     private final PacketSink sink;
     private final Memory packet;
     private final UdpPaths paths;
-    private final Map<Integer, UdpPort> ports = new HashMap<>();
+    private final UdpPortTable ports = new UdpPortTable();
     private final RateLimit icmpErrorLimit = new RateLimit(MAX_ICMP_ERRORS_PER_SECOND);
 
     /**
@@ -61,20 +61,50 @@ public final class UdpStack extends Flows {
      * @return the port, or null if it is in use
      */
     public @Nullable UdpPort open(@Nullable IpAddress address, int port, Runnable changed) {
-        int local = port;
-        while (local == 0 || port == 0 && ports.containsKey(local)) {
-            local = EphemeralPorts.any(random); // Port randomization (RFC 6056).
+        return port > 0 && port <= MAX_PORT && isBound(port) ? null : bind(address, port, false, changed);
+    }
+
+    /**
+     * Binds a port like {@link #open}, but with the rules of Linux: ports can have the same number if their addresses
+     * differ, or if all of them are shared.
+     *
+     * @param address the local address, 0.0.0.0 for all IPv4 addresses, or null for all addresses
+     * @param isShared the value of SO_REUSEADDR
+     * @return the port, or null if it is in use
+     */
+    public @Nullable UdpPort bind(@Nullable IpAddress address, int port, boolean isShared, Runnable changed) {
+        if (port < 0 || port > MAX_PORT) {
+            throw new IllegalArgumentException("UDP port " + port + " is out of range: expected 0 to " + MAX_PORT);
         }
-        if (ports.containsKey(local)) {
-            return null;
+        int number = port == 0 ? freePort() : port;
+        var bound = new UdpPort(this, address, number, isShared, changed);
+        return number != 0 && ports.add(bound) ? bound : null;
+    }
+
+    /** Returns a random free ephemeral port (RFC 6056), or 0 if there is none. */
+    private int freePort() {
+        int first = random.nextInt(EphemeralPorts.COUNT);
+        for (int i = 0; i < EphemeralPorts.COUNT; i++) {
+            int number = EphemeralPorts.FIRST + (first + i) % EphemeralPorts.COUNT;
+            if (!isBound(number)) {
+                return number;
+            }
         }
-        var opened = new UdpPort(this, address, local, changed);
-        ports.put(local, opened);
-        return opened;
+        return 0;
+    }
+
+    /** Returns whether a port with this number is bound to the address, or to a wildcard that includes it. */
+    public boolean isBound(IpAddress address, int number) {
+        for (UdpPort port = ports.newest(number); port != null; port = port.older) {
+            if (port.isAt(address.high(), address.low())) {
+                return true;
+            }
+        }
+        return false;
     }
 
     void remove(UdpPort port) {
-        ports.remove(port.port(), port);
+        ports.remove(port);
     }
 
     /** Returns the maximum UDP payload that can be sent to an address without IP fragmentation, in bytes. */
@@ -90,45 +120,42 @@ public final class UdpStack extends Flows {
         return MAX_LENGTH - UdpHeader.LENGTH - (to.isIpv4() ? IpHeader.length(to) : 0);
     }
 
-    boolean send(@Nullable IpAddress from, int port, IpAddress to, int toPort, byte[] data) {
-        for (IpAddress local : Loopback.is(to) ? List.of(to) : addresses) {
-            if (local.isIpv4() == to.isIpv4() && (from == null || from.equals(local))) {
-                return send(new FourTuple(local, port, to, toPort), ByteBuffer.wrap(data));
-            }
-        }
-        return false;
-    }
-
     @Override
     boolean isBound(int port) {
-        return ports.containsKey(port);
+        return ports.newest(port) != null;
     }
 
     @Override
     boolean send(FourTuple tuple, ByteBuffer data) {
+        return send(tuple.local(), tuple.localPort(), tuple.remote(), tuple.remotePort(), data);
+    }
+
+    boolean send(IpAddress from, int port, IpAddress to, int toPort, ByteBuffer data) {
         int length = data.remaining();
-        if (length <= longest(tuple.remote())) {
-            sink.send(packet, write(packet, tuple, data));
+        if (length <= longest(to)) {
+            sink.send(packet, write(packet, from, port, to, toPort, data));
             return true;
         }
-        if (length > maxDatagram(tuple.remote())) {
+        if (length > maxDatagram(to)) {
             return false;
         }
-        int header = IpHeader.length(tuple.remote());
+        int header = IpHeader.length(to);
         var whole = new byte[header + UdpHeader.LENGTH + length];
-        ByteBuffer payload = ByteBuffer.wrap(whole, header, write(Memory.of(whole), tuple, data) - header);
-        paths.to(tuple.remote()).fragmenter().cut(tuple.local(), tuple.remote(), IpProtocol.UDP, payload, fragment -> {
-            packet.put(0, fragment, fragment.remaining());
-            sink.send(packet, fragment.remaining());
-        });
+        int end = write(Memory.of(whole), from, port, to, toPort, data);
+        paths.to(to)
+                .fragmenter()
+                .cut(from, to, IpProtocol.UDP, ByteBuffer.wrap(whole, header, end - header), fragment -> {
+                    packet.put(0, fragment, fragment.remaining());
+                    sink.send(packet, fragment.remaining());
+                });
         return true;
     }
 
     /** Writes a datagram as one IP packet, and returns the packet's length. */
-    private static int write(Memory into, FourTuple tuple, ByteBuffer data) {
+    private static int write(Memory into, IpAddress from, int port, IpAddress to, int toPort, ByteBuffer data) {
         int length = UdpHeader.LENGTH + data.remaining();
-        int at = IpHeader.write(into, 0, length, HOP_LIMIT, IpProtocol.UDP, tuple.local(), tuple.remote());
-        UdpHeader.writeUnsummed(into, at, tuple.localPort(), tuple.remotePort(), length);
+        int at = IpHeader.write(into, 0, length, HOP_LIMIT, IpProtocol.UDP, from, to);
+        UdpHeader.writeUnsummed(into, at, port, toPort, length);
         into.put(at + UdpHeader.LENGTH, data, data.remaining());
         into.u16(
                 at + UdpHeader.CHECKSUM,
@@ -159,23 +186,32 @@ public final class UdpStack extends Flows {
         if (take(arrived, sourcePort, destinationPort, at + UdpHeader.LENGTH, length)) {
             return;
         }
-        IpAddress local = IpHeader.destination(arrived, 0);
-        if (!isOwn(local, IpHeader.source(arrived, 0))) {
+        long localHigh = IpHeader.destinationHigh(arrived, 0);
+        long localLow = IpHeader.destinationLow(arrived, 0);
+        long remoteHigh = IpHeader.sourceHigh(arrived, 0);
+        long remoteLow = IpHeader.sourceLow(arrived, 0);
+        if (!isOwn(localHigh, localLow, remoteHigh, remoteLow)) {
             return;
         }
-        UdpPort port = ports.get(destinationPort);
-        if (port == null || !port.isAt(local)) {
+        UdpPort port = ports.find(localHigh, localLow, destinationPort, remoteHigh, remoteLow, sourcePort);
+        if (port == null) {
             sendPortUnreachable(arrived, bytes, nowNanos);
-            return;
+        } else {
+            port.enqueue(arrived, sourcePort, at + UdpHeader.LENGTH, length);
         }
-        port.enqueue(new UdpPort.Datagram(
-                IpHeader.source(arrived, 0),
-                sourcePort,
-                ByteBuffer.wrap(arrived.toArray(at + UdpHeader.LENGTH, length))));
     }
 
-    private boolean isOwn(IpAddress local, IpAddress remote) {
-        return addresses.contains(local) || Loopback.isBetween(local, remote);
+    private boolean isOwn(long localHigh, long localLow, long remoteHigh, long remoteLow) {
+        for (int i = 0; i < addresses.size(); i++) {
+            if (addresses.get(i).high() == localHigh && addresses.get(i).low() == localLow) {
+                return true;
+            }
+        }
+        return isLoopback(localHigh, localLow) && isLoopback(remoteHigh, remoteLow);
+    }
+
+    private static boolean isLoopback(long high, long low) {
+        return high == 0 && (low == Loopback.IPV4.low() || low == Loopback.IPV6.low());
     }
 
     private static boolean isValid(Memory arrived, int at, int bytes) {
@@ -230,9 +266,12 @@ public final class UdpStack extends Flows {
                 flow.onPortUnreachable();
                 return;
             }
-            UdpPort port = ports.get(tuple.localPort());
-            if (port != null && isOwn(tuple.local(), tuple.remote())) {
-                port.onPortUnreachable(tuple.remote(), tuple.remotePort());
+            IpAddress local = tuple.local();
+            IpAddress remote = tuple.remote();
+            UdpPort port = ports.find(
+                    local.high(), local.low(), tuple.localPort(), remote.high(), remote.low(), tuple.remotePort());
+            if (port != null && isOwn(local.high(), local.low(), remote.high(), remote.low())) {
+                port.onPortUnreachable();
             }
         }
     }
@@ -240,6 +279,6 @@ public final class UdpStack extends Flows {
     /** Closes all ports and flows. */
     public void closeAll() {
         closeFlows();
-        List.copyOf(ports.values()).forEach(UdpPort::close);
+        ports.all().forEach(UdpPort::close);
     }
 }

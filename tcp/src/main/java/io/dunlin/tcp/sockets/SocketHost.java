@@ -58,6 +58,7 @@ public final class SocketHost implements AutoCloseable {
     private final UdpStack udp;
     private final SctpRelay sctp;
     private final TcpSockets tcpSockets;
+    private final UdpSockets udpSockets;
     private final Reassembly fragments;
     private final Thread thread;
 
@@ -142,6 +143,7 @@ public final class SocketHost implements AutoCloseable {
         udp.chargeTo(node.budget());
         sctp.chargeTo(node.budget());
         this.tcpSockets = new TcpSockets(this, addresses, routes, random);
+        this.udpSockets = new UdpSockets(this, addresses, routes);
         this.thread = Thread.ofVirtual().name("dunlin-sockets-" + name).unstarted(this::run);
         thread.start();
         device.handOver(this.device);
@@ -190,6 +192,7 @@ public final class SocketHost implements AutoCloseable {
         polls++;
         tcp.resume(now());
         tcpSockets.afterPoll();
+        udpSockets.afterPoll();
     }
 
     /** Processes a possibly coalesced TCP packet. Returns false if the packet is not TCP. */
@@ -332,6 +335,15 @@ public final class SocketHost implements AutoCloseable {
         return polls;
     }
 
+    /** Returns whether the device's transmit queue is too full for a datagram. The caller must hold the stack's lock. */
+    boolean isCongested() {
+        return device.isCongested();
+    }
+
+    void signalWorker() {
+        device.signalWorker();
+    }
+
     /**
      * Blocks while the device's transmit queue is too full for another datagram, like a kernel socket with a full send
      * buffer. The caller must hold the socket stack's lock.
@@ -437,6 +449,11 @@ public final class SocketHost implements AutoCloseable {
      */
     public TcpSockets tcpSockets() {
         return tcpSockets;
+    }
+
+    /** Returns the non-blocking UDP sockets, for adapters to APIs other than {@link OverlayDatagramSocket}. */
+    public UdpSockets udpSockets() {
+        return udpSockets;
     }
 
     /** Returns a factory for sockets that connect through the overlay network. */

@@ -1,0 +1,97 @@
+package io.dunlin.tcp.sockets;
+
+import io.dunlin.tcp.Loopback;
+import io.dunlin.tcp.UdpPort;
+import io.dunlin.vxlan.wire.IpAddress;
+import java.net.BindException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.SocketException;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Queue;
+import org.jspecify.annotations.Nullable;
+
+/** Binds the non-blocking UDP sockets of a {@link SocketHost}, on which datagram channels are built. Thread-safe. */
+public final class UdpSockets {
+    private final SocketHost host;
+    private final List<IpAddress> addresses;
+    private final Routes routes;
+
+    /** The sockets that wait for space in the device's transmit queue. Guarded by the socket stack's lock. */
+    private final Queue<UdpSocket> blockedSenders = new ArrayDeque<>();
+
+    UdpSockets(SocketHost host, List<IpAddress> addresses, Routes routes) {
+        this.host = host;
+        this.addresses = List.copyOf(addresses);
+        this.routes = routes;
+    }
+
+    /**
+     * Binds a socket.
+     *
+     * @param address the local address, 0.0.0.0 for all IPv4 addresses, or null for all addresses
+     * @param port the local port, or 0 for any free port
+     * @param isShared the value of SO_REUSEADDR
+     * @param changed called with the socket stack's lock held when the socket becomes readable, writable or closed. It
+     *     must not block
+     * @throws BindException if the address is not a local address, or the port is in use
+     */
+    public UdpSocket bind(@Nullable InetAddress address, int port, boolean isShared, Runnable changed)
+            throws SocketException {
+        IpAddress local = address == null ? null : IpAddress.of(address);
+        if (address != null
+                && local != null
+                && !address.isAnyLocalAddress()
+                && !addresses.contains(local)
+                && !Loopback.is(local)) {
+            throw new BindException("Cannot assign requested address");
+        }
+        host.lock();
+        try {
+            requireOpen();
+            return new UdpSocket(host, this, changed, onChange -> {
+                UdpPort bound = host.udp().bind(local, port, isShared, onChange);
+                if (bound == null) {
+                    throw PortBindings.inUse();
+                }
+                return bound;
+            });
+        } finally {
+            host.unlock();
+        }
+    }
+
+    /** Returns whether a socket is bound to the port, and to the address or a wildcard that includes it. */
+    public boolean isBound(InetSocketAddress local) {
+        IpAddress address = IpAddress.of(local.getAddress());
+        host.lock();
+        try {
+            return host.udp().isBound(address, local.getPort());
+        } finally {
+            host.unlock();
+        }
+    }
+
+    void requireOpen() throws SocketException {
+        if (host.isClosed()) {
+            throw new SocketException("Network is down: the overlay endpoint is closed");
+        }
+    }
+
+    boolean hasRoute(IpAddress destination) {
+        return Loopback.is(destination) || routes.hasRoute(destination);
+    }
+
+    /** Notifies a socket after the next poll by the data path worker. The caller must hold the socket stack's lock. */
+    void addBlockedSender(UdpSocket socket) {
+        blockedSenders.add(socket);
+    }
+
+    /** Called with the socket stack's lock held, after the data path worker has emptied the transmit queue. */
+    void afterPoll() {
+        while (!blockedSenders.isEmpty()) {
+            blockedSenders.remove().resumeSending();
+        }
+    }
+}
