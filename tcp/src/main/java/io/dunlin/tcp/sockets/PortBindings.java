@@ -90,6 +90,11 @@ final class PortBindings {
         return binding;
     }
 
+    boolean hasWildcardListener(int port) {
+        return byPort.getOrDefault(port, List.of()).stream()
+                .anyMatch(binding -> binding.address == null && binding.listener != null);
+    }
+
     /**
      * Applies a function to each unbound ephemeral port, starting at a random port (RFC 6056). Returns the first
      * non-null result, or null if there is none.

@@ -135,6 +135,16 @@ public final class TcpSockets {
         }
     }
 
+    /** Returns whether a socket listens on the given port of the wildcard address. */
+    public boolean isListeningOnWildcard(int port) {
+        host.lock();
+        try {
+            return bindings.hasWildcardListener(port);
+        } finally {
+            host.unlock();
+        }
+    }
+
     // ------------------------------------------------------------------ connecting
 
     /**

@@ -1,0 +1,78 @@
+package io.dunlin.nio;
+
+import io.dunlin.nio.routing.Routing;
+import io.dunlin.tcp.sockets.SocketHost;
+import java.net.InetAddress;
+import java.nio.channels.spi.AsynchronousChannelProvider;
+import java.nio.channels.spi.SelectorProvider;
+import java.util.Objects;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/**
+ * Lets a provider's channels use the host's network as well as the overlay network. Immutable.
+ *
+ * <p>Each channel chooses its network when it binds or connects. An overlay address is reached only through the
+ * overlay, even if the endpoint has been closed. Any other address, including loopback, is reached through a channel of
+ * the JDK. A listener on the wildcard address accepts connections from both networks on the same port.
+ */
+public final class HostAccess {
+    private final Predicate<InetAddress> isOverlay;
+    private final boolean listensOnHost;
+
+    // The system-wide providers are looked up on demand, because the first lookup fixes them for the whole JVM.
+    private final Supplier<SelectorProvider> selectors;
+    private final Supplier<AsynchronousChannelProvider> asynchronousChannels;
+
+    private HostAccess(
+            Predicate<InetAddress> isOverlay,
+            boolean listensOnHost,
+            Supplier<SelectorProvider> selectors,
+            Supplier<AsynchronousChannelProvider> asynchronousChannels) {
+        this.isOverlay = isOverlay;
+        this.listensOnHost = listensOnHost;
+        this.selectors = selectors;
+        this.asynchronousChannels = asynchronousChannels;
+    }
+
+    /**
+     * Returns access to every address outside the overlay network, through the system-wide default providers.
+     *
+     * @param isOverlay tests whether an address is in the overlay's subnets. It must be thread-safe and must not block
+     */
+    public static HostAccess except(Predicate<InetAddress> isOverlay) {
+        return new HostAccess(
+                Objects.requireNonNull(isOverlay, "isOverlay"),
+                true,
+                SelectorProvider::provider,
+                AsynchronousChannelProvider::provider);
+    }
+
+    /**
+     * Returns a copy that specifies whether a listener on the wildcard address also listens on the host, which is the
+     * default. If it does not, connections from the same endpoint to that port on loopback still reach the listener.
+     */
+    public HostAccess withWildcardOnHost(boolean listensOnHost) {
+        return new HostAccess(isOverlay, listensOnHost, selectors, asynchronousChannels);
+    }
+
+    /** Returns a copy that opens the host's selectable channels, pipes and selectors with the given provider. */
+    public HostAccess withProvider(SelectorProvider provider) {
+        Objects.requireNonNull(provider, "provider");
+        return new HostAccess(isOverlay, listensOnHost, () -> provider, asynchronousChannels);
+    }
+
+    /** Returns a copy that opens the host's asynchronous channels with the given provider. */
+    public HostAccess withProvider(AsynchronousChannelProvider provider) {
+        Objects.requireNonNull(provider, "provider");
+        return new HostAccess(isOverlay, listensOnHost, selectors, () -> provider);
+    }
+
+    Routing routing(SocketHost sockets) {
+        return Routing.withHost(sockets, selectors.get(), isOverlay, listensOnHost);
+    }
+
+    AsynchronousChannelProvider asynchronousChannels() {
+        return asynchronousChannels.get();
+    }
+}

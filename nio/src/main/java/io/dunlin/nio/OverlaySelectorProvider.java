@@ -1,0 +1,74 @@
+package io.dunlin.nio;
+
+import io.dunlin.nio.routing.Routing;
+import io.dunlin.nio.select.OverlaySelector;
+import io.dunlin.tcp.sockets.SocketHost;
+import java.io.IOException;
+import java.net.ProtocolFamily;
+import java.nio.channels.Channel;
+import java.nio.channels.DatagramChannel;
+import java.nio.channels.Pipe;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.SocketChannel;
+import java.nio.channels.spi.AbstractSelector;
+import java.nio.channels.spi.SelectorProvider;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Opens selectable channels on an endpoint of an overlay network. Thread-safe.
+ *
+ * <p>The channels can be registered only with the selectors of this class. Those selectors also accept the JDK's own
+ * channels, so one thread can wait for both. Pipes and UNIX domain sockets are always the JDK's.
+ */
+public final class OverlaySelectorProvider extends SelectorProvider {
+    private final Routing routing;
+
+    private OverlaySelectorProvider(Routing routing) {
+        this.routing = routing;
+    }
+
+    /** Returns a provider whose IP channels all use the given socket stack, even for loopback addresses. */
+    public static OverlaySelectorProvider of(SocketHost sockets) {
+        return new OverlaySelectorProvider(Routing.overlayOnly(sockets));
+    }
+
+    /** Returns a provider whose IP channels choose between the socket stack and the host when they bind or connect. */
+    public static OverlaySelectorProvider of(SocketHost sockets, HostAccess access) {
+        return new OverlaySelectorProvider(access.routing(sockets));
+    }
+
+    @Override
+    public AbstractSelector openSelector() throws IOException {
+        return new OverlaySelector(this, routing.host().openSelector());
+    }
+
+    @Override
+    public SocketChannel openSocketChannel() throws IOException {
+        throw new UnsupportedOperationException("socket channels");
+    }
+
+    @Override
+    public ServerSocketChannel openServerSocketChannel() throws IOException {
+        throw new UnsupportedOperationException("server socket channels");
+    }
+
+    @Override
+    public Pipe openPipe() throws IOException {
+        return routing.host().openPipe();
+    }
+
+    @Override
+    public @Nullable Channel inheritedChannel() throws IOException {
+        return routing.host().inheritedChannel();
+    }
+
+    @Override
+    public DatagramChannel openDatagramChannel() throws IOException {
+        throw new UnsupportedOperationException("datagram channels");
+    }
+
+    @Override
+    public DatagramChannel openDatagramChannel(ProtocolFamily family) throws IOException {
+        throw new UnsupportedOperationException("datagram channels");
+    }
+}

@@ -1,0 +1,5 @@
+/** The selectable TCP channels and their socket adaptors. */
+@NullMarked
+package io.dunlin.nio.stream;
+
+import org.jspecify.annotations.NullMarked;
