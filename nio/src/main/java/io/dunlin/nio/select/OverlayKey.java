@@ -70,7 +70,7 @@ final class OverlayKey extends AbstractSelectionKey {
         synchronized (lock) {
             if (hostKey == null && isValid()) {
                 try {
-                    hostKey = host.register(selector.host(), interestOps, this);
+                    hostKey = host.register(selector.host(), hostInterest(), this);
                 } catch (ClosedChannelException | ClosedSelectorException e) {
                     // The thread that is closing the channel or the selector also cancels this key.
                 }
@@ -80,6 +80,19 @@ final class OverlayKey extends AbstractSelectionKey {
 
     void onHostAttached(SelectableChannel host) {
         watch(host);
+        selector.rescan();
+    }
+
+    private int hostInterest() {
+        return readiness == null ? interestOps : interestOps & ~readiness.maskedHostOps();
+    }
+
+    void onHostMaskChanged() {
+        try {
+            update(~0, 0);
+        } catch (CancelledKeyException e) {
+            // A cancelled key has no interest set to update.
+        }
         selector.rescan();
     }
 
@@ -169,7 +182,7 @@ final class OverlayKey extends AbstractSelectionKey {
             interestOps = ops;
             SelectionKey current = hostKey;
             if (current != null) {
-                current.interestOps(ops);
+                current.interestOps(hostInterest());
             }
         }
         if (overlayOps() != 0) {
@@ -215,7 +228,7 @@ final class OverlayKey extends AbstractSelectionKey {
 
     @Override
     public String toString() {
-        return "channel=" + channel + ", selector=" + selector
+        return "channel=" + channel
                 + (isValid() ? ", interestOps=" + interestOps + ", readyOps=" + readyOps : ", invalid");
     }
 }

@@ -36,6 +36,10 @@ public final class Readiness {
     private volatile @Nullable Sleeper reader;
     private volatile @Nullable Sleeper writer;
     private volatile boolean isClosed;
+    private volatile int maskedHostOps;
+
+    /** Counts the changes to the host channel and its mask, so that a thread that is about to sleep can detect one. */
+    private volatile int hostChanges;
 
     /**
      * Sets the operations that are ready on the overlay, as {@link SelectionKey} bits. They stay ready until the next
@@ -75,12 +79,33 @@ public final class Readiness {
     public void attachHost(SelectableChannel channel) {
         synchronized (lock) {
             host = channel;
+            hostChanges++;
         }
         for (OverlayKey key : keys) {
             key.onHostAttached(channel);
         }
         wake(reader);
         wake(writer);
+    }
+
+    /** Ignores the host channel's readiness for the given operations until the next call. Does not block. */
+    public void maskHost(int ops) {
+        if (ops == maskedHostOps) {
+            return;
+        }
+        synchronized (lock) {
+            maskedHostOps = ops;
+            hostChanges++;
+        }
+        for (OverlayKey key : keys) {
+            key.onHostMaskChanged();
+        }
+        wake(reader);
+        wake(writer);
+    }
+
+    int maskedHostOps() {
+        return maskedHostOps;
     }
 
     /**
@@ -93,11 +118,12 @@ public final class Readiness {
      */
     public void await(int op, long nanos) throws IOException {
         Sleeper sleeper = sleeper(op);
+        int changes = hostChanges;
         SelectableChannel channel = host;
         try {
             Selector selector = channel == null ? null : watch(sleeper, channel, op);
             sleeper.prepare(selector);
-            if ((readyOps & op) != 0 || isClosed || channel != host) {
+            if ((readyOps & op) != 0 || isClosed || hostChanges != changes) {
                 sleeper.cancel();
             } else {
                 sleeper.sleep(selector, _ -> {}, nanos);
@@ -135,7 +161,7 @@ public final class Readiness {
                 selector = channel.provider().openSelector();
                 sleeper.use(selector);
             }
-            channel.register(selector, op);
+            channel.register(selector, op & ~maskedHostOps);
             return selector;
         }
     }

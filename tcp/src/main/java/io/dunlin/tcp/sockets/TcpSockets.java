@@ -13,6 +13,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.NoRouteToHostException;
 import java.net.SocketException;
+import java.net.SocketImpl;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.BitSet;
@@ -65,6 +66,15 @@ public final class TcpSockets {
         this.addresses = List.copyOf(addresses);
         this.routes = routes;
         this.bindings = new PortBindings(random);
+    }
+
+    /**
+     * Returns a new implementation of a blocking socket, for a {@link java.net.SocketImplFactory}.
+     *
+     * @param isServer whether it belongs to a {@link java.net.ServerSocket}
+     */
+    public SocketImpl newSocketImpl(boolean isServer) {
+        return new SocketOverTcp(host, isServer);
     }
 
     // ------------------------------------------------------------------ binding and listening
