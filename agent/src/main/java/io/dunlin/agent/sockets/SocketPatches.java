@@ -1,0 +1,103 @@
+package io.dunlin.agent.sockets;
+
+import io.dunlin.agent.patch.Caller;
+import io.dunlin.agent.patch.Overlay;
+import io.dunlin.agent.patch.PatchGroup;
+import io.dunlin.agent.patch.bytecode.Hook;
+import io.dunlin.agent.patch.bytecode.JavaBase;
+import io.dunlin.agent.patch.bytecode.Patch;
+import java.net.InetSocketAddress;
+import java.net.Proxy;
+import java.net.ServerSocket;
+import java.net.SocketImpl;
+import java.net.URI;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Routes the sockets of {@code java.net}, and keeps overlay traffic away from the JVM's proxies.
+ *
+ * <p>The patches are where the JDK creates its own implementations. The socket factories of the JVM are not used: each
+ * can be set only once, a program may need it, and setting one turns off the JDK's support for proxies. A program that
+ * sets a factory gets the sockets of that factory.
+ */
+public final class SocketPatches implements PatchGroup {
+    private static final Patch CREATE_SOCKET =
+            Patch.after("java.net.SocketImpl.createPlatformSocketImpl(Z)Ljava/net/SocketImpl;");
+    private static final Patch CREATE_ACCEPTED_SOCKET = Patch.afterCall(
+            "java.net.ServerSocket.platformImplAccept()Ljava/net/SocketImpl;", "createPlatformSocketImpl");
+    private static final Patch SELECT_PROXY =
+            Patch.after("sun.net.spi.DefaultProxySelector.select(Ljava/net/URI;)Ljava/util/List;");
+    private static final Patch SELECT_SOCKS_PROXY =
+            Patch.afterCall("java.net.SocksSocketImpl.connect(Ljava/net/SocketAddress;I)V", "select");
+
+    private static final List<Proxy> DIRECT = List.of(Proxy.NO_PROXY);
+
+    private @Nullable PlatformSockets platform;
+
+    @Override
+    public List<Patch> prepare(JavaBase javaBase) {
+        platform = new PlatformSockets(javaBase);
+        return List.of(CREATE_SOCKET, CREATE_ACCEPTED_SOCKET, SELECT_PROXY, SELECT_SOCKS_PROXY);
+    }
+
+    @Override
+    public Map<Patch, Hook> hooks(Overlay overlay) {
+        PlatformSockets sockets = Objects.requireNonNull(platform, "prepare must be called first");
+        var hooks = new Hooks(sockets, new SocketRouter(overlay, sockets));
+        return Map.of(
+                CREATE_SOCKET, values -> hooks.createSocket((Boolean) values[0], (SocketImpl) values[1]),
+                CREATE_ACCEPTED_SOCKET, values -> hooks.matchListener((ServerSocket) values[0], (SocketImpl) values[1]),
+                SELECT_PROXY, values -> hooks.selectProxy((URI) values[1], values[2]),
+                SELECT_SOCKS_PROXY, values -> hooks.selectSocksProxy((InetSocketAddress) values[1], values[3]));
+    }
+
+    /** Each method returns the replacement for a result of the JDK, or null to keep that result. */
+    private record Hooks(PlatformSockets platform, SocketRouter router) {
+        @Nullable
+        SocketImpl createSocket(boolean isServer, SocketImpl jdkSocket) {
+            return Caller.isAgent() ? null : platform.newRoutedSocket(router, jdkSocket, isServer);
+        }
+
+        /**
+         * Gives a listener a socket of its own kind to accept into. The kinds differ if the listener is older than the
+         * overlay, as that of an earlier agent is.
+         */
+        @Nullable
+        SocketImpl matchListener(ServerSocket listener, SocketImpl socket) {
+            boolean isRouted = platform.isRouted(listener);
+            if (socket instanceof RoutedSocket routed) {
+                return isRouted ? null : routed.host().impl();
+            }
+            return isRouted ? platform.newRoutedSocket(router, socket, false) : null;
+        }
+
+        /** Overrides the system properties and the system's proxy settings. */
+        @Nullable
+        List<Proxy> selectProxy(URI uri, Object selected) {
+            return !DIRECT.equals(selected) && router.isOverlay(hostOf(uri)) ? DIRECT : null;
+        }
+
+        /**
+         * Overrides any default selector for a socket. Unlike a selector, this also sees the address, which can be on
+         * the overlay although the host resolved its name.
+         */
+        @Nullable
+        List<Proxy> selectSocksProxy(InetSocketAddress remote, Object selected) {
+            return !DIRECT.equals(selected) && router.leadsToOverlay(remote) ? DIRECT : null;
+        }
+
+        /** Returns the host of a URI, also if it has an underscore, for which {@link URI#getHost} returns null. */
+        private static String hostOf(URI uri) {
+            if (uri.getHost() != null) {
+                return uri.getHost();
+            }
+            String authority = uri.getAuthority();
+            String hostAndPort = authority.substring(authority.indexOf('@') + 1);
+            int colon = hostAndPort.lastIndexOf(':');
+            return colon < 0 ? hostAndPort : hostAndPort.substring(0, colon);
+        }
+    }
+}

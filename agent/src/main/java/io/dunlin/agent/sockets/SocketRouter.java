@@ -1,0 +1,142 @@
+package io.dunlin.agent.sockets;
+
+import io.dunlin.agent.patch.Overlay;
+import io.dunlin.nio.routing.Routing;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.lang.ref.Cleaner;
+import java.net.Inet4Address;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
+import java.nio.channels.spi.SelectorProvider;
+import java.util.List;
+import java.util.Optional;
+
+/** Applies the routing rules of channels to sockets, and creates the sockets of either side. Thread-safe. */
+final class SocketRouter {
+    static final InetAddress WILDCARD = new InetSocketAddress(0).getAddress();
+
+    private static final InetAddress IPV4_LOOPBACK = InetAddress.ofLiteral("127.0.0.1");
+
+    private final Overlay overlay;
+    private final Routing routing;
+    private final PlatformSockets platform;
+    private final Cleaner cleaner = Cleaner.create();
+
+    SocketRouter(Overlay overlay, PlatformSockets platform) {
+        this.overlay = overlay;
+        this.routing = Routing.withHost(
+                overlay.sockets(), SelectorProvider.provider(), overlay::contains, overlay.listensOnHost());
+        this.platform = platform;
+    }
+
+    Routing.Side listenerSide(InetAddress local) {
+        return routing.listenerSide(local);
+    }
+
+    boolean isOverlayClosed() {
+        return overlay.sockets().isClosed();
+    }
+
+    boolean isOverlay(InetAddress address) {
+        return overlay.contains(address);
+    }
+
+    /** Returns whether a name or an address literal belongs to the overlay. The host's resolver is not asked. */
+    boolean isOverlay(String host) {
+        return lookup(host).isPresent();
+    }
+
+    /** Returns whether a connection to the address is made on the overlay. */
+    boolean leadsToOverlay(InetSocketAddress remote) {
+        return remote.isUnresolved() ? isOverlay(remote.getHostString()) : routing.connectsOnOverlay(remote);
+    }
+
+    /**
+     * Returns the address to connect to.
+     *
+     * <p>The JDK replaces the wildcard address with {@code getLocalHost()}, which under the agent is on the overlay and
+     * does not reach the host's other processes, so loopback is used instead. An overlay name is resolved here because
+     * drivers leave the lookup to the proxy if {@code socksProxyHost} is set, and the overlay bypasses that proxy.
+     */
+    InetSocketAddress destination(InetSocketAddress requested) throws UnknownHostException {
+        if (!requested.isUnresolved()) {
+            InetAddress address = requested.getAddress();
+            // The overlay's stack has only one address of 127.0.0.0/8.
+            boolean isLoopbackAlias =
+                    address instanceof Inet4Address && address.isLoopbackAddress() && !address.equals(IPV4_LOOPBACK);
+            if (isLoopbackAlias && routing.connectsOnOverlay(requested)) {
+                return new InetSocketAddress(IPV4_LOOPBACK, requested.getPort());
+            }
+            return address.isAnyLocalAddress()
+                    ? new InetSocketAddress(InetAddress.getLoopbackAddress(), requested.getPort())
+                    : requested;
+        }
+        String name = requested.getHostString();
+        Optional<List<InetAddress>> found = lookup(name);
+        if (found.isEmpty()) {
+            return requested;
+        }
+        if (found.get().isEmpty()) {
+            throw new UnknownHostException(name + ": this overlay name currently has no address");
+        }
+        InetAddress named =
+                InetAddress.getByAddress(name, found.get().getFirst().getAddress());
+        return new InetSocketAddress(named, requested.getPort());
+    }
+
+    private Optional<List<InetAddress>> lookup(String host) {
+        Optional<InetAddress> literal = parseLiteral(host);
+        return literal.isPresent() ? literal.filter(overlay::contains).map(List::of) : overlay.lookup(host);
+    }
+
+    private static Optional<InetAddress> parseLiteral(String host) {
+        if (host.isEmpty() || (!Character.isDigit(host.charAt(0)) && host.indexOf(':') < 0)) {
+            return Optional.empty();
+        }
+        try {
+            return Optional.of(InetAddress.ofLiteral(host));
+        } catch (IllegalArgumentException isName) {
+            return Optional.empty();
+        }
+    }
+
+    /** Returns a socket of the JDK that has no file descriptor yet. */
+    SocketDelegate newHostSocket(boolean isServer) {
+        return new SocketDelegate(platform.newJdkSocket(isServer), false);
+    }
+
+    private SocketDelegate newOverlaySocket(boolean isServer) {
+        return new SocketDelegate(overlay.sockets().tcpSockets().newSocketImpl(isServer), true);
+    }
+
+    /** Returns an unbound socket of the overlay. It holds no resources until it is bound or connected. */
+    SocketDelegate newOverlaySocket(boolean isServer, RecordedOptions options) throws IOException {
+        SocketDelegate socket = newOverlaySocket(isServer);
+        options.applyTo(socket);
+        return socket;
+    }
+
+    /** Waits for the next connection of a listener of either side. */
+    SocketDelegate accept(SocketDelegate listener) throws IOException {
+        SocketDelegate connection = listener.isOverlay() ? newOverlaySocket(false) : newHostSocket(false);
+        listener.accept(connection);
+        return connection;
+    }
+
+    /**
+     * Closes a resource when the program has dropped its socket without closing it, as the JDK closes the file
+     * descriptor.
+     */
+    Cleaner.Cleanable closeWhenUnreachable(ForwardingSocket socket, Closeable resource) {
+        return cleaner.register(socket, () -> {
+            try {
+                resource.close();
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        });
+    }
+}
