@@ -29,8 +29,8 @@ public final class Caller {
 
     /**
      * Returns whether the patched method was called, directly or through the JDK, by code in the agent's class loader.
-     * That is the node and its libraries, and the agent's channels and sockets when they use the host. Only a hook may
-     * call this.
+     * That is the node and its libraries, and the agent's channels and sockets when they use the host. {@code jdk.nio.Channels}
+     * counts too, because it works only with the JDK's own selector provider. Only a hook may call this.
      */
     public static boolean isAgent() {
         return WALKER.walk(IS_AGENT);
@@ -43,6 +43,8 @@ public final class Caller {
             ClassLoader loader = type.getClassLoader();
             if (inHook) {
                 inHook = !Patcher.isHookClass(type);
+            } else if (loader == null && type.getName().equals("jdk.nio.Channels")) {
+                return true;
             } else if (loader != null && !loader.equals(PLATFORM)) {
                 return loader.equals(AGENT);
             }

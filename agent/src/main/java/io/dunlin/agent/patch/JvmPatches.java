@@ -5,6 +5,7 @@ import io.dunlin.agent.patch.bytecode.JavaBase;
 import io.dunlin.agent.patch.bytecode.Patch;
 import io.dunlin.agent.patch.bytecode.Patcher;
 import io.dunlin.agent.patch.bytecode.UnsupportedJdkException;
+import io.dunlin.agent.patch.netty.NettyPatches;
 import java.lang.instrument.Instrumentation;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -16,17 +17,21 @@ import java.util.Map;
  *
  * <ol>
  *   <li>{@link #prepare} rewrites the JDK's classes. It needs no node, so it can run while the node starts. The
- *       rewritten methods still behave as before.
- *   <li>{@link #activate} connects all hooks at once, before the application's {@code main} method runs.
+ *       node should not look up a host name until it has returned (see {@link HostLookupPatches}).
+ *   <li>{@link #activate} connects the hooks to the overlay, before the application's {@code main} method runs.
  * </ol>
+ *
+ * <p>Netty is not part of the JDK, so its classes are patched whenever the application loads them.
  */
 public final class JvmPatches {
     private final List<PatchGroup> groups;
     private final Patcher patcher;
+    private final NettyPatches netty;
 
-    private JvmPatches(List<PatchGroup> groups, Patcher patcher) {
+    private JvmPatches(List<PatchGroup> groups, Patcher patcher, NettyPatches netty) {
         this.groups = groups;
         this.patcher = patcher;
+        this.netty = netty;
     }
 
     /**
@@ -35,7 +40,8 @@ public final class JvmPatches {
      * @throws UnsupportedJdkException if this JDK lacks anything that a patch needs
      */
     public static JvmPatches prepare(Instrumentation instrumentation, PatchGroup... additional) {
-        List<PatchGroup> groups = new ArrayList<>();
+        List<PatchGroup> groups = new ArrayList<>(
+                List.of(new HostLookupPatches(), new NamePatches(), new InterfacePatches(), new ChannelPatches()));
         groups.addAll(List.of(additional));
 
         JavaBase javaBase = new JavaBase(instrumentation);
@@ -43,7 +49,11 @@ public final class JvmPatches {
         for (PatchGroup group : groups) {
             patches.addAll(group.prepare(javaBase));
         }
-        return new JvmPatches(groups, Patcher.apply(instrumentation, javaBase, patches));
+        Patcher patcher = Patcher.apply(instrumentation, javaBase, patches);
+        for (PatchGroup group : groups) {
+            patcher.connect(group.earlyHooks());
+        }
+        return new JvmPatches(groups, patcher, NettyPatches.install(instrumentation, javaBase));
     }
 
     /** Puts the application on the overlay. The node's own code stays on the host. */
@@ -53,5 +63,7 @@ public final class JvmPatches {
             hooks.putAll(group.hooks(overlay));
         }
         patcher.connect(hooks);
+        patcher.requireConnected();
+        netty.activate(new OverlayNames(overlay)::lookup);
     }
 }

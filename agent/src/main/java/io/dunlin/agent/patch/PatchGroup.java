@@ -14,6 +14,11 @@ public interface PatchGroup {
      */
     List<Patch> prepare(JavaBase javaBase);
 
-    /** Returns a hook for each of the patches. This is called once, when the endpoint is usable. */
+    /** Returns the hooks that need no overlay. They take effect as soon as the patches are applied. */
+    default Map<Patch, Hook> earlyHooks() {
+        return Map.of();
+    }
+
+    /** Returns a hook for each of the other patches. This is called once, when the endpoint is usable. */
     Map<Patch, Hook> hooks(Overlay overlay);
 }

@@ -3,6 +3,7 @@ package io.dunlin.agent.patch.bytecode;
 import java.lang.classfile.ClassBuilder;
 import java.lang.classfile.ClassElement;
 import java.lang.classfile.ClassFile;
+import java.lang.classfile.ClassModel;
 import java.lang.classfile.ClassTransform;
 import java.lang.classfile.CodeTransform;
 import java.lang.classfile.MethodModel;
@@ -13,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 
 /** One rewriting of one class file. It applies every patch of that class, or fails. */
-final class ClassPatch implements ClassTransform {
+public final class ClassPatch implements ClassTransform {
     private final String className;
     private final List<Patch> patches;
     private final ClassDesc hookClass;
@@ -29,18 +30,25 @@ final class ClassPatch implements ClassTransform {
      * Returns the patched class file.
      *
      * @param patches the patches of all classes; the position of each is the index of its hook
-     * @throws UnsupportedJdkException if a patch of this class finds no place
+     * @throws IllegalArgumentException if a patch of this class finds no place
      */
-    static byte[] apply(String className, byte[] classFile, List<Patch> patches, ClassDesc hookClass) {
-        ClassFile files = ClassFile.of();
+    public static byte[] apply(ClassFile files, byte[] classFile, List<Patch> patches, ClassDesc hookClass) {
+        ClassModel model = files.parse(classFile);
+        String className = model.thisClass().asInternalName().replace('/', '.');
         ClassPatch transform = new ClassPatch(className, patches, hookClass);
-        byte[] patched = files.transformClass(files.parse(classFile), transform);
+        byte[] patched = files.transformClass(model, transform);
         for (Patch patch : patches) {
             if (patch.className().equals(className)) {
                 transform.verify(patch);
             }
         }
         return patched;
+    }
+
+    /** Describes why a class could not be patched, for a message to the user. */
+    public static String describe(String className, Throwable failure) {
+        return "class " + className + " cannot be patched: "
+                + (failure instanceof IllegalArgumentException ? failure.getMessage() : failure);
     }
 
     @Override
@@ -70,11 +78,11 @@ final class ClassPatch implements ClassTransform {
     private void verify(Patch patch) {
         HookInsertion insertion = insertions.get(patch);
         if (insertion == null) {
-            throw new UnsupportedJdkException("method " + patch.method() + " is missing or has no bytecode", null);
+            throw new IllegalArgumentException("method " + patch.method() + " is missing or has no bytecode");
         }
         if (!insertion.inserted()) {
             String expected = patch.callee().isEmpty() ? "return an object" : "get an object from " + patch.callee();
-            throw new UnsupportedJdkException("method " + patch.method() + " does not " + expected, null);
+            throw new IllegalArgumentException("method " + patch.method() + " does not " + expected);
         }
     }
 }

@@ -1,9 +1,9 @@
 package io.dunlin.agent.patch.bytecode;
 
 /**
- * A place in the JDK at which a {@link Hook} is called. A method is written as its class, name and descriptor:
- * {@code java.net.InetAddress.getByName(Ljava/lang/String;)Ljava/net/InetAddress;}. Its class must be in
- * {@code java.base}, and it cannot be a constructor, native or abstract.
+ * A place in a method at which a {@link Hook} is called. A method is written as its class, name and descriptor:
+ * {@code java.net.InetAddress.getByName(Ljava/lang/String;)Ljava/net/InetAddress;}. It cannot
+ * be a constructor, native or abstract.
  *
  * @param method the method that is changed
  * @param position where in the method the hook is called

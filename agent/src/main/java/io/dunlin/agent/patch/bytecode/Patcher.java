@@ -1,11 +1,13 @@
 package io.dunlin.agent.patch.bytecode;
 
+import java.lang.classfile.ClassFile;
 import java.lang.constant.ClassDesc;
 import java.lang.instrument.ClassFileTransformer;
 import java.lang.instrument.Instrumentation;
 import java.lang.instrument.UnmodifiableClassException;
 import java.security.ProtectionDomain;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -14,7 +16,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies patches to the running JDK.
+ * Applies patches to the classes of {@code java.base} in the running JVM.
  *
  * <ol>
  *   <li>A {@link HookClass} is defined in a package that {@code java.base} does not export to applications.
@@ -31,6 +33,7 @@ public final class Patcher {
 
     private final List<Patch> patches;
     private final HookClass hookClass;
+    private final Map<Patch, Hook> hooks = new HashMap<>();
 
     private Patcher(List<Patch> patches, HookClass hookClass) {
         this.patches = patches;
@@ -53,17 +56,23 @@ public final class Patcher {
         return type.getName().equals(HOOK_CLASS_NAME);
     }
 
-    /** Makes the patched methods call their hooks. Every patch must have one. */
-    public void connect(Map<Patch, Hook> hooks) {
+    /** Makes the patched methods call these hooks, in addition to those connected earlier. Not thread-safe. */
+    public void connect(Map<Patch, Hook> more) {
+        hooks.putAll(more);
         List<Hook> ordered = new ArrayList<>();
         for (Patch patch : patches) {
-            Hook hook = hooks.get(patch);
-            if (hook == null) {
-                throw new IllegalArgumentException("no hook for " + patch);
-            }
-            ordered.add(hook);
+            ordered.add(hooks.getOrDefault(patch, values -> null));
         }
         hookClass.connect(ordered);
+    }
+
+    /** Checks that every patch has a hook. */
+    public void requireConnected() {
+        for (Patch patch : patches) {
+            if (!hooks.containsKey(patch)) {
+                throw new IllegalStateException("no hook for the patch of " + patch.method());
+            }
+        }
     }
 
     static void transform(Instrumentation instrumentation, List<Patch> patches) {
@@ -116,15 +125,11 @@ public final class Patcher {
             }
             String className = name.replace('/', '.');
             try {
-                byte[] result = ClassPatch.apply(className, classFile, patches, HOOK_CLASS);
+                byte[] result = ClassPatch.apply(ClassFile.of(), classFile, patches, HOOK_CLASS);
                 patched.add(name);
                 return result;
-            } catch (UnsupportedJdkException e) {
-                fail(className, e);
             } catch (RuntimeException | LinkageError e) {
-                fail(
-                        className,
-                        new UnsupportedJdkException("class " + className + " cannot be patched (" + e + ")", e));
+                fail(className, new UnsupportedJdkException(ClassPatch.describe(className, e), e));
             }
             return null;
         }
@@ -132,12 +137,8 @@ public final class Patcher {
         private void fail(String className, UnsupportedJdkException e) {
             failure = e;
             if (verified) {
-                System.getLogger(Patcher.class.getName())
-                        .log(
-                                System.Logger.Level.ERROR,
-                                "another agent or a debugger has changed " + className
-                                        + " so that it cannot be patched again, and it will bypass the overlay",
-                                e);
+                Warnings.print("another agent or a debugger has changed " + className
+                        + " so that it cannot be patched again, and it will bypass the overlay: " + e.getCause());
             }
         }
 

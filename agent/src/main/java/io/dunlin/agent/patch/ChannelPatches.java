@@ -1,0 +1,64 @@
+package io.dunlin.agent.patch;
+
+import io.dunlin.agent.patch.bytecode.Hook;
+import io.dunlin.agent.patch.bytecode.JavaBase;
+import io.dunlin.agent.patch.bytecode.Patch;
+import io.dunlin.nio.HostAccess;
+import io.dunlin.nio.OverlaySelectorProvider;
+import java.nio.channels.spi.SelectorProvider;
+import java.util.List;
+import java.util.Map;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Replaces the system-wide channel providers for the application. The provider that the JDK would have returned, which
+ * may be one that the user configured, opens the channels for the host, and is still the one that the node gets.
+ */
+final class ChannelPatches implements PatchGroup {
+    private static final Patch SELECTABLE =
+            Patch.after("java.nio.channels.spi.SelectorProvider.provider()Ljava/nio/channels/spi/SelectorProvider;");
+
+    @Override
+    public List<Patch> prepare(JavaBase javaBase) {
+        return List.of(SELECTABLE);
+    }
+
+    @Override
+    public Map<Patch, Hook> hooks(Overlay overlay) {
+        HostAccess access = HostAccess.except(overlay::contains).withWildcardOnHost(overlay.listensOnHost());
+        return Map.of(
+                SELECTABLE,
+                new Replacement(host ->
+                        OverlaySelectorProvider.of(overlay.sockets(), access.withProvider((SelectorProvider) host))));
+    }
+
+    /** Creates the overlay's provider on first use, so that a program can still configure the host's in {@code main}. */
+    private static final class Replacement implements Hook {
+        private final UnaryOperator<Object> factory;
+        private volatile @Nullable Object provider;
+
+        Replacement(UnaryOperator<Object> factory) {
+            this.factory = factory;
+        }
+
+        @Override
+        public @Nullable Object call(Object[] values) {
+            // The result is null if the constructor of a configured provider asks for the provider.
+            if (values[0] == null || Caller.isAgent()) {
+                return null;
+            }
+            Object created = provider;
+            return created != null ? created : create(values[0]);
+        }
+
+        private synchronized Object create(Object host) {
+            Object created = provider;
+            if (created == null) {
+                created = factory.apply(host);
+                provider = created;
+            }
+            return created;
+        }
+    }
+}

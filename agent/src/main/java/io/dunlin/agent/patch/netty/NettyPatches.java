@@ -1,0 +1,105 @@
+package io.dunlin.agent.patch.netty;
+
+import io.dunlin.agent.patch.bytecode.ClassPatch;
+import io.dunlin.agent.patch.bytecode.HookClass;
+import io.dunlin.agent.patch.bytecode.JavaBase;
+import io.dunlin.agent.patch.bytecode.Warnings;
+import java.lang.classfile.ClassFile;
+import java.lang.classfile.ClassHierarchyResolver;
+import java.lang.constant.ClassDesc;
+import java.lang.instrument.ClassFileTransformer;
+import java.lang.instrument.Instrumentation;
+import java.net.InetAddress;
+import java.security.ProtectionDomain;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Patches each copy of Netty as the application loads it. Classes are recognized by the end of their names, so shaded
+ * copies are included. A class that cannot be patched is left as it is, with a warning.
+ */
+public final class NettyPatches {
+    /** This class is in {@code java.net}, because every module and every class loader, even in OSGi, can reach that. */
+    private static final ClassDesc HOOK_CLASS = ClassDesc.of("java.net.DunlinNettyHooks");
+
+    private final HookClass hookClass;
+
+    private NettyPatches(HookClass hookClass) {
+        this.hookClass = hookClass;
+    }
+
+    /** Starts to watch for Netty's classes. Can be called once in a JVM. */
+    public static NettyPatches install(Instrumentation instrumentation, JavaBase javaBase) {
+        HookClass hookClass = HookClass.define(javaBase, InetAddress.class, HOOK_CLASS);
+        Transformer transformer = new Transformer(Warnings::print);
+        // This also loads the classes that the transformer needs for every class, which it could not do safely itself.
+        for (Class<?> loaded : instrumentation.getAllLoadedClasses()) {
+            if (isTarget(loaded.getClassLoader(), loaded.getName().replace('.', '/'))) {
+                Warnings.print(loaded.getName() + " was loaded before the agent started, and will bypass the overlay:"
+                        + " put this agent first on the command line");
+            }
+        }
+        instrumentation.addTransformer(transformer, true);
+        return new NettyPatches(hookClass);
+    }
+
+    /**
+     * Makes Netty's DNS clients answer for overlay names.
+     *
+     * @param names returns the addresses of an overlay name, which may be none, and is empty for any other name
+     */
+    public void activate(Function<String, Optional<List<InetAddress>>> names) {
+        hookClass.connect(new DnsClient(names).hooks());
+    }
+
+    private static boolean isTarget(@Nullable ClassLoader loader, String name) {
+        return (NativeTransport.matches(name) || DnsClient.matches(name))
+                && !NettyPatches.class.getClassLoader().equals(loader);
+    }
+
+    static final class Transformer implements ClassFileTransformer {
+        private final Consumer<String> warnings;
+
+        Transformer(Consumer<String> warnings) {
+            this.warnings = warnings;
+        }
+
+        @Override
+        public byte @Nullable [] transform(
+                @Nullable ClassLoader loader,
+                @Nullable String name,
+                @Nullable Class<?> redefined,
+                @Nullable ProtectionDomain domain,
+                byte[] classFile) {
+            if (name == null || !isTarget(loader, name)) {
+                return null;
+            }
+            boolean isTransport = NativeTransport.matches(name);
+            try {
+                ClassFile files = classFilesOf(loader);
+                return isTransport
+                        ? NativeTransport.patch(files, classFile)
+                        : DnsClient.patch(files, classFile, HOOK_CLASS);
+            } catch (RuntimeException | LinkageError e) {
+                warnings.accept(
+                        ClassPatch.describe(name.replace('/', '.'), e)
+                                + (isTransport
+                                        ? "; this transport cannot reach the overlay, so configure the program to use NIO"
+                                        : "; this DNS client cannot resolve overlay names, so configure the program to use the JDK's resolver"));
+                return null;
+            }
+        }
+
+        /** Stack maps need the class hierarchy, which is read from class files so that no class is loaded early. */
+        private static ClassFile classFilesOf(@Nullable ClassLoader loader) {
+            ClassHierarchyResolver hierarchy = ClassHierarchyResolver.defaultResolver();
+            if (loader != null) {
+                hierarchy = ClassHierarchyResolver.ofResourceParsing(loader).orElse(hierarchy);
+            }
+            return ClassFile.of(ClassFile.ClassHierarchyResolverOption.of(hierarchy));
+        }
+    }
+}
