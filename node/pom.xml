@@ -43,8 +43,10 @@
       <artifactId>tcp</artifactId>
     </dependency>
     <dependency>
+      <!-- The reference for the differential test of the PROXY protocol. -->
       <groupId>io.netty</groupId>
       <artifactId>netty-codec-haproxy</artifactId>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>io.dunlin</groupId>

@@ -5,9 +5,6 @@
 @SuppressWarnings("module") // the qualified export names io.dunlin.node, which is compiled later
 module io.dunlin.gossip {
     requires static transitive org.jspecify;
-    requires io.netty.buffer;
-    requires io.netty.common;
-    requires io.netty.transport;
     requires org.pcollections;
     requires org.slf4j;
 

@@ -7,10 +7,6 @@ module io.dunlin.node {
     requires transitive io.dunlin.lb;
     requires transitive io.dunlin.tcp;
     requires transitive io.dunlin.vxlan;
-    requires io.netty.buffer;
-    requires io.netty.codec;
-    requires io.netty.codec.haproxy;
-    requires io.netty.transport;
     requires jdk.jfr;
     requires jdk.net;
     requires static transitive org.jspecify;

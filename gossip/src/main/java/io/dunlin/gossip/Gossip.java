@@ -1,9 +1,10 @@
 package io.dunlin.gossip;
 
 import io.dunlin.gossip.log.PrintableLog;
-import io.dunlin.gossip.netty.NettyClock;
-import io.dunlin.gossip.netty.NettyTransport;
-import io.dunlin.gossip.netty.TransportCounters;
+import io.dunlin.gossip.loop.EventLoop;
+import io.dunlin.gossip.loop.LoopClock;
+import io.dunlin.gossip.sockets.SocketTransport;
+import io.dunlin.gossip.sockets.TransportCounters;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.gossip.transport.MemoryNetwork;
 import io.dunlin.gossip.transport.Transport;
@@ -12,7 +13,6 @@ import io.dunlin.gossip.wire.KeyRing;
 import io.dunlin.gossip.wire.PacketCodec;
 import io.dunlin.gossip.wire.StreamCodec;
 import io.dunlin.gossip.wire.TurningKeys;
-import io.netty.channel.EventLoop;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
@@ -104,7 +104,8 @@ public final class Gossip implements AutoCloseable {
      * background.
      *
      * @throws IllegalArgumentException if the configuration has no address at which other members can reach this one
-     * @throws IOException if the listen address does not belong to this host, or the port is in use
+     * @throws java.net.BindException if the port is in use, for UDP or for TCP
+     * @throws IOException if the listen address does not belong to this host, or cannot be bound for another reason
      */
     public static Gossip start(GossipConfig config, GossipListener listener) throws IOException {
         return start(config, listener, null);
@@ -141,7 +142,16 @@ public final class Gossip implements AutoCloseable {
                             + "): set a specific listen address, or an advertise address that other members can reach");
         }
         InetSocketAddress advertise = advertised == null ? null : resolve("advertised", advertised);
-        var gossip = new Gossip(config, listen, advertise, listener, threads, network);
+        GossipThreads used = threads == null ? GossipThreads.of(config.name()) : threads;
+        Gossip gossip;
+        try {
+            gossip = new Gossip(config, listen, advertise, listener, used, threads == null, network);
+        } catch (RuntimeException | Error e) {
+            if (threads == null) {
+                used.close();
+            }
+            throw e;
+        }
         try {
             gossip.onLoop(gossip.protocol::start);
         } catch (IOException | RuntimeException e) {
@@ -159,16 +169,17 @@ public final class Gossip implements AutoCloseable {
             InetSocketAddress listen,
             @Nullable InetSocketAddress advertise,
             GossipListener listener,
-            @Nullable GossipThreads shared,
+            GossipThreads threads,
+            boolean ownsThreads,
             @Nullable MemoryNetwork network) {
         this.config = config;
-        this.ownsThreads = shared == null;
-        this.threads = shared == null ? GossipThreads.of(config.name()) : shared;
+        this.ownsThreads = ownsThreads;
+        this.threads = threads;
         this.loop = threads.next();
-        var clock = new NettyClock(loop, System::nanoTime, System::currentTimeMillis);
+        var clock = new LoopClock(loop, System::currentTimeMillis);
         long maxHeap = Runtime.getRuntime().maxMemory();
         Transport transport = network == null
-                ? new NettyTransport(loop, listen, config.profile().streamTimeout(), counters, maxHeap)
+                ? new SocketTransport(loop, listen, config.profile().streamTimeout(), counters, maxHeap)
                 : network.transport(clock, listen);
         var dispatcher = new ListenerDispatcher(config.name(), listener, clock);
         this.messages = new UserMessages(dispatcher::message);
@@ -474,7 +485,15 @@ public final class Gossip implements AutoCloseable {
                 threads.shutdown();
             }
         } else {
-            loop.submit(end).awaitUninterruptibly();
+            var ended = new CompletableFuture<Boolean>();
+            loop.execute(() -> {
+                try {
+                    end.run();
+                } finally {
+                    ended.complete(true);
+                }
+            });
+            ended.join();
             if (ownsThreads) {
                 threads.close();
             }

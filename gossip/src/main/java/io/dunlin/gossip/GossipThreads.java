@@ -1,11 +1,9 @@
 package io.dunlin.gossip;
 
-import io.netty.channel.EventLoop;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.nio.NioIoHandler;
-import io.netty.util.concurrent.FastThreadLocalThread;
-import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.TimeUnit;
+import io.dunlin.gossip.loop.EventLoop;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
@@ -16,10 +14,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 public final class GossipThreads implements AutoCloseable {
     private static final int MAX_THREADS = 64;
 
-    private final MultiThreadIoEventLoopGroup loops;
+    private final List<EventLoop> loops;
+    private final AtomicInteger assigned = new AtomicInteger();
 
-    private GossipThreads(int count, ThreadFactory factory) {
-        this.loops = new MultiThreadIoEventLoopGroup(count, factory, NioIoHandler.newFactory());
+    private GossipThreads(List<EventLoop> loops) {
+        this.loops = List.copyOf(loops);
     }
 
     /** Starts a pool of daemon threads named {@code dunlin-gossip-<number>}. */
@@ -27,24 +26,33 @@ public final class GossipThreads implements AutoCloseable {
         if (count < 1 || count > MAX_THREADS) {
             throw new IllegalArgumentException("invalid thread count " + count + ": expected 1 to " + MAX_THREADS);
         }
-        var number = new AtomicInteger();
-        return new GossipThreads(count, task -> thread(task, Integer.toString(number.getAndIncrement())));
+        var loops = new ArrayList<EventLoop>();
+        try {
+            while (loops.size() < count) {
+                loops.add(startLoop(Integer.toString(loops.size())));
+            }
+            return new GossipThreads(loops);
+        } catch (IOException e) {
+            throw new IllegalStateException("cannot start " + count + " gossip threads: " + e.getMessage(), e);
+        } finally {
+            if (loops.size() < count) {
+                loops.forEach(EventLoop::shutdown);
+            }
+        }
     }
 
-    /** Creates a pool with one thread for a single member. */
-    static GossipThreads of(String member) {
-        return new GossipThreads(1, task -> thread(task, member));
+    /** Starts a pool with one thread for a single member. */
+    static GossipThreads of(String member) throws IOException {
+        return new GossipThreads(List.of(startLoop(member)));
     }
 
-    private static Thread thread(Runnable task, String name) {
-        var thread = new FastThreadLocalThread(task, "dunlin-gossip-" + name);
-        thread.setDaemon(true);
-        return thread;
+    private static EventLoop startLoop(String name) throws IOException {
+        return EventLoop.start("dunlin-gossip-" + name, System::nanoTime);
     }
 
     /** Returns the event loop to assign to the next member. */
     EventLoop next() {
-        return loops.next();
+        return loops.get(Math.floorMod(assigned.getAndIncrement(), loops.size()));
     }
 
     /**
@@ -53,12 +61,11 @@ public final class GossipThreads implements AutoCloseable {
     @Override
     public void close() {
         shutdown();
-        loops.terminationFuture().awaitUninterruptibly();
+        loops.forEach(EventLoop::awaitTermination);
     }
 
     /** Stops the threads after their pending tasks have run, without waiting for termination. */
-    @SuppressWarnings("FutureReturnValueIgnored") // close() waits on the termination future instead
     void shutdown() {
-        loops.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+        loops.forEach(EventLoop::shutdown);
     }
 }

@@ -1,8 +1,9 @@
 package io.dunlin.gossip;
 
-import io.dunlin.gossip.netty.NettyClock;
-import io.dunlin.gossip.netty.NettyTransport;
-import io.dunlin.gossip.netty.TransportCounters;
+import io.dunlin.gossip.loop.EventLoop;
+import io.dunlin.gossip.loop.LoopClock;
+import io.dunlin.gossip.sockets.SocketTransport;
+import io.dunlin.gossip.sockets.TransportCounters;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.gossip.transport.Transport;
 import io.dunlin.gossip.wire.Bytes;
@@ -11,7 +12,6 @@ import io.dunlin.gossip.wire.Message.Versions;
 import io.dunlin.gossip.wire.PacketCodec;
 import io.dunlin.gossip.wire.StreamCodec;
 import io.dunlin.gossip.wire.TurningKeys;
-import io.netty.channel.EventLoop;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -58,8 +58,8 @@ final class BareMember implements AutoCloseable {
                 usual.lifeguard(),
                 usual.interner(),
                 usual.maxHeap());
-        var clock = new NettyClock(loop, System::nanoTime, System::currentTimeMillis);
-        var transport = between.apply(new NettyTransport(
+        var clock = new LoopClock(loop, System::currentTimeMillis);
+        var transport = between.apply(new SocketTransport(
                 loop,
                 new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0),
                 usual.profile().streamTimeout(),
@@ -163,7 +163,7 @@ final class BareMember implements AutoCloseable {
 
     @Override
     public void close() {
-        loop.submit(protocol::stop).awaitUninterruptibly();
+        loop.execute(protocol::stop);
         threads.close();
     }
 }

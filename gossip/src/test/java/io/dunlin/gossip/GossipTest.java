@@ -9,6 +9,8 @@ import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.gossip.transport.TransportCounter;
 import io.dunlin.gossip.wire.Bytes;
 import java.io.IOException;
+import java.net.DatagramSocket;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -187,6 +189,21 @@ class GossipTest {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> GossipThreads.start(0))
                 .withMessageContaining("1 to 64");
+    }
+
+    @Test
+    void closeReleasesThePortOfAMemberOnASharedThread() throws Exception {
+        try (var threads = GossipThreads.start(1)) {
+            for (int i = 0; i < 50; i++) {
+                InetSocketAddress address;
+                try (var member = Gossip.start(CONFIG, GossipListener.NONE, threads)) {
+                    address = member.local().address();
+                }
+                try (var udp = new DatagramSocket(address)) {
+                    assertThat(udp.isBound()).isTrue();
+                }
+            }
+        }
     }
 
     @Test

@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-/** Tests tables over loopback with the Netty transport. */
+/** Tests tables over loopback with real sockets. */
 class TablesLoopbackTest {
     private static final int ROWS = 100_000;
 

@@ -1,4 +1,4 @@
-package io.dunlin.gossip.netty;
+package io.dunlin.gossip.sockets;
 
 import java.net.InetAddress;
 import java.util.ArrayList;
@@ -52,6 +52,9 @@ final class PeerStreams {
          * immediately.
          */
         void evict(boolean forMemory);
+
+        /** Closes the stream, releases its memory and removes it from the registry. Idempotent. */
+        void close();
     }
 
     /**
@@ -85,6 +88,10 @@ final class PeerStreams {
     /** Removes a stream, so that it does not count toward the connection limits. Idempotent. */
     void remove(Stream stream) {
         streams.remove(stream);
+    }
+
+    void closeAll() {
+        List.copyOf(streams).forEach(Stream::close);
     }
 
     boolean canEverHold(long bytes) {

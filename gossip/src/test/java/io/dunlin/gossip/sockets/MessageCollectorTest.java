@@ -1,11 +1,11 @@
-package io.dunlin.gossip.netty;
+package io.dunlin.gossip.sockets;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.dunlin.gossip.netty.MessageCollector.Progress;
+import io.dunlin.gossip.sockets.MessageCollector.Progress;
 import io.dunlin.gossip.transport.Transport.Framer;
-import io.netty.buffer.Unpooled;
+import java.nio.ByteBuffer;
 import org.junit.jupiter.api.Test;
 
 class MessageCollectorTest {
@@ -19,8 +19,7 @@ class MessageCollectorTest {
             throw new OutOfMemoryError("as asked for by a test");
         });
 
-        assertThatThrownBy(() -> collector.add(Unpooled.wrappedBuffer(new byte[100])))
-                .isInstanceOf(OutOfMemoryError.class);
+        assertThatThrownBy(() -> collector.add(ByteBuffer.wrap(new byte[100]))).isInstanceOf(OutOfMemoryError.class);
         collector.release();
 
         assertThat(budget.reserved()).isZero();
@@ -34,7 +33,7 @@ class MessageCollectorTest {
                 },
                 budget);
 
-        assertThatThrownBy(() -> collector.add(Unpooled.wrappedBuffer(new byte[5000])))
+        assertThatThrownBy(() -> collector.add(ByteBuffer.wrap(new byte[5000])))
                 .isInstanceOf(IllegalStateException.class);
         collector.release();
 
@@ -45,8 +44,8 @@ class MessageCollectorTest {
     void takesNoMoreThanAMessageOfKnownLengthNeeds() {
         var collector = new MessageCollector((bytes, length) -> 10_000, budget);
 
-        assertThat(collector.add(Unpooled.wrappedBuffer(new byte[6000]))).isEqualTo(Progress.INCOMPLETE);
-        assertThat(collector.add(Unpooled.wrappedBuffer(new byte[4000]))).isEqualTo(Progress.WHOLE);
+        assertThat(collector.add(ByteBuffer.wrap(new byte[6000]))).isEqualTo(Progress.INCOMPLETE);
+        assertThat(collector.add(ByteBuffer.wrap(new byte[4000]))).isEqualTo(Progress.WHOLE);
 
         assertThat(budget.reserved()).isEqualTo(10_000);
         assertThat(collector.message()).hasSize(10_000);
@@ -56,6 +55,6 @@ class MessageCollectorTest {
     void rejectsALengthThatCanNeverFit() {
         var collector = new MessageCollector((bytes, length) -> 100_001, budget);
 
-        assertThat(collector.add(Unpooled.wrappedBuffer(new byte[5]))).isEqualTo(Progress.NO_MEMORY);
+        assertThat(collector.add(ByteBuffer.wrap(new byte[5]))).isEqualTo(Progress.NO_MEMORY);
     }
 }

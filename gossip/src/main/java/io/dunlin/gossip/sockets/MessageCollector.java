@@ -1,7 +1,7 @@
-package io.dunlin.gossip.netty;
+package io.dunlin.gossip.sockets;
 
 import io.dunlin.gossip.transport.Transport.Framer;
-import io.netty.buffer.ByteBuf;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.function.IntFunction;
 
@@ -50,26 +50,26 @@ final class MessageCollector {
     }
 
     /**
-     * Appends the readable bytes of {@code input}. The caller remains responsible for releasing the buffer. The start
+     * Appends the remaining bytes of {@code input}. The start
      * of the message is processed first, because any length prefix determines how much memory is needed.
      */
-    Progress add(ByteBuf input) {
+    Progress add(ByteBuffer input) {
         Progress progress = Progress.INCOMPLETE;
-        while (progress == Progress.INCOMPLETE && input.isReadable()) {
-            int more = input.readableBytes();
+        while (progress == Progress.INCOMPLETE && input.hasRemaining()) {
+            int more = input.remaining();
             progress = append(input, length < INITIAL_CAPACITY ? Math.min(more, INITIAL_CAPACITY - length) : more);
         }
         return progress;
     }
 
-    private Progress append(ByteBuf input, int more) {
+    private Progress append(ByteBuffer input, int more) {
         if (more > MAX_MESSAGE - length) {
             return Progress.TOO_LONG;
         }
         if (!reserve(length + more)) {
             return Progress.NO_MEMORY;
         }
-        input.readBytes(bytes, length, more);
+        input.get(bytes, length, more);
         length += more;
         if (messageLength < 0) {
             messageLength = framer.messageLength(bytes, length);

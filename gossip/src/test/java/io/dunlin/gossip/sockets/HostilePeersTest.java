@@ -1,6 +1,6 @@
-package io.dunlin.gossip.netty;
+package io.dunlin.gossip.sockets;
 
-import static io.dunlin.gossip.netty.Stations.at;
+import static io.dunlin.gossip.sockets.Stations.at;
 import static io.dunlin.gossip.transport.TransportCounter.*;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -129,13 +129,13 @@ class HostilePeersTest {
         var other = stations.open("127.0.0.2");
         var flood = new ArrayList<Socket>();
         try {
-            for (int i = 0; i < NettyTransport.MAX_INBOUND_STREAMS; i++) {
+            for (int i = 0; i < SocketTransport.MAX_INBOUND_STREAMS; i++) {
                 flood.add(connect(a.address, "127.0.0.9"));
             }
             a.awaitCount(
                     STREAMS_REFUSED_TOO_MANY,
-                    NettyTransport.MAX_INBOUND_STREAMS - NettyTransport.MAX_STREAMS_PER_ADDRESS);
-            a.awaitStreams(NettyTransport.MAX_STREAMS_PER_ADDRESS);
+                    SocketTransport.MAX_INBOUND_STREAMS - SocketTransport.MAX_STREAMS_PER_ADDRESS);
+            a.awaitStreams(SocketTransport.MAX_STREAMS_PER_ADDRESS);
             assertThat(other.call(a.address, "room", true)).isEqualTo(Station.reply("re: room"));
         } finally {
             for (Socket client : flood) {
@@ -154,11 +154,11 @@ class HostilePeersTest {
         var a = stations.open("127.0.0.1");
         var flood = new ArrayList<Socket>();
         try {
-            for (int i = 0; i < NettyTransport.MAX_INBOUND_STREAMS + 40; i++) {
+            for (int i = 0; i < SocketTransport.MAX_INBOUND_STREAMS + 40; i++) {
                 flood.add(connect(a.address, "127.0.0." + (9 + i % 8)));
             }
             a.awaitCount(STREAMS_REFUSED_TOO_MANY, 40);
-            a.awaitStreams(NettyTransport.MAX_INBOUND_STREAMS);
+            a.awaitStreams(SocketTransport.MAX_INBOUND_STREAMS);
             assertThat(a.call(a.address, "room", true)).isEqualTo(Station.reply("re: room"));
         } finally {
             for (Socket client : flood) {

@@ -1,4 +1,4 @@
 @NullMarked
-package io.dunlin.gossip.netty;
+package io.dunlin.gossip.sockets;
 
 import org.jspecify.annotations.NullMarked;

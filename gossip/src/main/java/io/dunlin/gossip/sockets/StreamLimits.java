@@ -1,4 +1,4 @@
-package io.dunlin.gossip.netty;
+package io.dunlin.gossip.sockets;
 
 /**
  * The memory limits for a transport's TCP streams. A peer is unauthenticated until its message is complete, so

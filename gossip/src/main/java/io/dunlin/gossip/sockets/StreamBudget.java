@@ -1,4 +1,4 @@
-package io.dunlin.gossip.netty;
+package io.dunlin.gossip.sockets;
 
 /** A memory budget shared by several streams, on a first-come, first-served basis. Confined to the event loop. */
 final class StreamBudget implements StreamMemory {

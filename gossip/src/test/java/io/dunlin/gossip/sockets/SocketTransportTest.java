@@ -1,7 +1,7 @@
-package io.dunlin.gossip.netty;
+package io.dunlin.gossip.sockets;
 
-import static io.dunlin.gossip.netty.Stations.LONG;
-import static io.dunlin.gossip.netty.Stations.at;
+import static io.dunlin.gossip.sockets.Stations.LONG;
+import static io.dunlin.gossip.sockets.Stations.at;
 import static io.dunlin.gossip.transport.TransportCounter.*;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -10,11 +10,13 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.dunlin.gossip.transport.Transport.CallResult;
 import java.io.IOException;
+import java.net.BindException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.StandardSocketOptions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -27,7 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the transport's contract over loopback. */
 @Timeout(60)
-class NettyTransportTest {
+class SocketTransportTest {
     private static final Duration SHORT = Duration.ofMillis(300);
 
     private final Stations stations = new Stations();
@@ -134,7 +136,7 @@ class NettyTransportTest {
             assertThat(socket.isConnected()).isTrue();
         }
         assertThatThrownBy(() -> stations.open(a.address, LONG))
-                .isInstanceOf(IOException.class)
+                .isInstanceOf(BindException.class)
                 .hasMessageContaining("gossip cannot listen on 127.0.0.1:" + a.address.getPort())
                 .hasMessageContaining("choose a different one");
     }
@@ -144,7 +146,9 @@ class NettyTransportTest {
         try (var taken = new ServerSocket(0, 1, InetAddress.ofLiteral("127.0.0.1"))) {
             var address = at("127.0.0.1", taken.getLocalPort());
 
-            assertThatThrownBy(() -> stations.open(address, LONG)).hasMessageContaining("(TCP)");
+            assertThatThrownBy(() -> stations.open(address, LONG))
+                    .isInstanceOf(BindException.class)
+                    .hasMessageContaining("(TCP)");
 
             try (var udp = new DatagramSocket(address)) {
                 assertThat(udp.isBound()).isTrue();
@@ -153,9 +157,22 @@ class NettyTransportTest {
     }
 
     @Test
+    void aUdpPortIsNotSharedWithASocketThatAllowsIt() throws Exception {
+        try (var taken = new DatagramSocket(null)) {
+            taken.setOption(StandardSocketOptions.SO_REUSEADDR, true);
+            taken.setOption(StandardSocketOptions.SO_REUSEPORT, true);
+            taken.bind(at("127.0.0.1", 0));
+
+            assertThatThrownBy(() -> stations.open(at("127.0.0.1", taken.getLocalPort()), LONG))
+                    .isInstanceOf(BindException.class)
+                    .hasMessageContaining("(UDP)");
+        }
+    }
+
+    @Test
     void nonLocalAddressIsReported() {
         assertThatThrownBy(() -> stations.open("203.0.113.1"))
-                .isInstanceOf(IOException.class)
+                .isExactlyInstanceOf(IOException.class)
                 .hasMessageContaining("203.0.113.1")
                 .hasMessageContaining("must belong to this host");
     }
@@ -217,7 +234,7 @@ class NettyTransportTest {
         try (var silent = new ServerSocket(0, 200, InetAddress.ofLiteral("127.0.0.1"))) {
             var to = (InetSocketAddress) silent.getLocalSocketAddress();
             var waiting = new ArrayList<CompletableFuture<CallResult>>();
-            for (int i = 0; i < NettyTransport.MAX_OUTBOUND_CALLS; i++) {
+            for (int i = 0; i < SocketTransport.MAX_OUTBOUND_CALLS; i++) {
                 waiting.add(a.begin(to, "hello", true, LONG));
             }
 

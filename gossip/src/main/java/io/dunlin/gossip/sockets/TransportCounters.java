@@ -1,4 +1,4 @@
-package io.dunlin.gossip.netty;
+package io.dunlin.gossip.sockets;
 
 import io.dunlin.gossip.transport.TransportCounter;
 import java.lang.invoke.MethodHandles;

@@ -1,4 +1,4 @@
-package io.dunlin.gossip.netty;
+package io.dunlin.gossip.sockets;
 
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

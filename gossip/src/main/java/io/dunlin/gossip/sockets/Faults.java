@@ -1,9 +1,11 @@
-package io.dunlin.gossip.netty;
+package io.dunlin.gossip.sockets;
 
 import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.gossip.transport.TransportCounter;
-import io.netty.util.concurrent.Ticker;
+import java.io.IOException;
+import java.nio.channels.Channel;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 
 /**
  * Reports unexpected exceptions thrown while handling received data. Every exception is counted, but at most one per
@@ -11,22 +13,31 @@ import java.util.concurrent.TimeUnit;
  * loop.
  */
 final class Faults {
-    private static final PrintableLog LOG = PrintableLog.of(NettyTransport.class.getName());
+    private static final PrintableLog LOG = PrintableLog.of(SocketTransport.class.getName());
     private static final long LOG_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private final TransportCounters counters;
-    private final Ticker ticker;
+    private final LongSupplier nanoTime;
     private long nextLogNanos;
 
-    Faults(TransportCounters counters, Ticker ticker) {
+    Faults(TransportCounters counters, LongSupplier nanoTime) {
         this.counters = counters;
-        this.ticker = ticker;
-        this.nextLogNanos = ticker.nanoTime();
+        this.nanoTime = nanoTime;
+        this.nextLogNanos = nanoTime.getAsLong();
+    }
+
+    /** Closes a socket. A failure leaves nothing to undo, so it is only logged. */
+    void close(Channel channel) {
+        try {
+            channel.close();
+        } catch (IOException e) {
+            LOG.debug("gossip could not close a socket", e);
+        }
     }
 
     void report(String what, Throwable failure) {
         counters.increment(TransportCounter.FAULTS);
-        long now = ticker.nanoTime();
+        long now = nanoTime.getAsLong();
         if (now - nextLogNanos >= 0) {
             nextLogNanos = now + LOG_INTERVAL_NANOS;
             LOG.error("gossip failed while handling {} from a peer: please report this bug", what, failure);

@@ -1,16 +1,13 @@
-package io.dunlin.gossip.netty;
+package io.dunlin.gossip.sockets;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dunlin.gossip.loop.EventLoop;
 import io.dunlin.gossip.transport.Transport;
 import io.dunlin.gossip.transport.Transport.CallResult;
 import io.dunlin.gossip.transport.TransportCounter;
 import io.dunlin.gossip.wire.Bytes;
-import io.netty.channel.EventLoop;
-import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.nio.NioIoHandler;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -20,6 +17,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -38,19 +36,19 @@ final class Station implements AutoCloseable {
 
     final InetSocketAddress address;
 
-    private final EventLoopGroup threads = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
-    private final EventLoop loop = threads.next();
+    private final EventLoop loop = EventLoop.start("station", System::nanoTime);
     private final TransportCounters counters = new TransportCounters();
-    private final NettyTransport transport;
+    private final SocketTransport transport;
     private final BlockingQueue<Packet> packets = new LinkedBlockingQueue<>();
     private final BlockingQueue<String> calls = new LinkedBlockingQueue<>();
     private final Set<Thread> threadsSeen = ConcurrentHashMap.newKeySet();
     private final AtomicInteger toldTwice = new AtomicInteger();
+    private boolean isEnded;
 
     record Packet(InetSocketAddress from, String text) {}
 
     Station(InetSocketAddress listen, Duration streamTimeout, long maxHeap) throws IOException {
-        transport = new NettyTransport(loop, listen, streamTimeout, counters, maxHeap);
+        transport = new SocketTransport(loop, listen, streamTimeout, counters, maxHeap);
         try {
             address = loop.submit(() -> transport.start(new Messages())).get();
         } catch (ExecutionException e) {
@@ -128,7 +126,7 @@ final class Station implements AutoCloseable {
                 toldTwice.incrementAndGet();
             }
         });
-        if (loop.isShuttingDown()) {
+        if (isEnded) {
             call.run();
         } else {
             onLoop(call);
@@ -138,7 +136,7 @@ final class Station implements AutoCloseable {
 
     private void onLoop(Runnable task) {
         try {
-            loop.submit(task).get();
+            loop.submit(Executors.callable(task)).get();
         } catch (InterruptedException | ExecutionException e) {
             throw new IllegalStateException(e);
         }
@@ -170,6 +168,14 @@ final class Station implements AutoCloseable {
         var held = new CompletableFuture<Long>();
         onLoop(() -> held.complete(transport.bytesHeld()));
         return held.join();
+    }
+
+    void releaseClosedSockets() throws InterruptedException, ExecutionException {
+        loop.submit(() -> {
+                    loop.releaseClosedChannels();
+                    return true;
+                })
+                .get();
     }
 
     void awaitNoStreams() {
@@ -218,7 +224,7 @@ final class Station implements AutoCloseable {
 
     @Override
     public void close() {
-        if (!loop.isShuttingDown()) {
+        if (!isEnded) {
             onLoop(transport::close);
             onLoop(transport::close);
             end();
@@ -226,6 +232,8 @@ final class Station implements AutoCloseable {
     }
 
     private void end() {
-        threads.shutdownGracefully(0, 5, TimeUnit.SECONDS).syncUninterruptibly();
+        isEnded = true;
+        loop.shutdown();
+        loop.awaitTermination();
     }
 }

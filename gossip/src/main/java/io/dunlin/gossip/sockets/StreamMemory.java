@@ -1,4 +1,4 @@
-package io.dunlin.gossip.netty;
+package io.dunlin.gossip.sockets;
 
 /** The budget from which a stream reserves memory for its message. Confined to the event loop. */
 interface StreamMemory {

@@ -1,4 +1,4 @@
-package io.dunlin.gossip.netty;
+package io.dunlin.gossip.sockets;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -61,6 +61,11 @@ class PeerStreamsTest {
             streams.release(held);
             held = 0;
             closed.add(this);
+        }
+
+        @Override
+        public void close() {
+            streams.remove(this);
         }
     }
 

@@ -1,0 +1,172 @@
+package io.dunlin.gossip.loop;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.Pipe;
+import java.nio.channels.SelectionKey;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Tests the loop on a clock that moves only when a test advances it, and that overflows when it does. */
+@Timeout(60)
+class EventLoopTest {
+    private static final long HOUR = TimeUnit.HOURS.toNanos(1);
+
+    private final AtomicLong now = new AtomicLong(Long.MAX_VALUE - 5);
+    private final EventLoop loop = EventLoop.start("loop", now::get);
+    private final Pipe pipe = Pipe.open();
+    private final List<String> events = new CopyOnWriteArrayList<>();
+    private final CompletableFuture<Boolean> done = new CompletableFuture<>();
+
+    EventLoopTest() throws IOException {}
+
+    @AfterEach
+    void close() throws IOException {
+        loop.shutdown();
+        loop.awaitTermination();
+        pipe.sink().close();
+        pipe.source().close();
+    }
+
+    /** Registers a channel that stays readable. */
+    private SelectionKey registerReadable(EventLoop.Handler handler) throws IOException {
+        pipe.sink().write(ByteBuffer.allocate(1));
+        return loop.register(pipe.source(), SelectionKey.OP_READ, handler);
+    }
+
+    @Test
+    void timersRunByDeadlineThenByArrivalUnlessCanceled() throws Exception {
+        loop.schedule(Long.MAX_VALUE, () -> events.add("never"));
+        loop.schedule(3 * HOUR + 1, () -> events.add("not yet"));
+        loop.schedule(3 * HOUR, () -> done.complete(true));
+        loop.schedule(2 * HOUR, () -> events.add("second"));
+        loop.schedule(2 * HOUR, () -> events.add("third"));
+        loop.schedule(2 * HOUR, () -> events.add("canceled")).cancel();
+        var dueAsWell = loop.schedule(2 * HOUR, () -> events.add("canceled by a timer"));
+        loop.schedule(HOUR, () -> {
+            events.add("first");
+            dueAsWell.cancel();
+        });
+        loop.execute(() -> now.addAndGet(3 * HOUR));
+
+        done.get();
+        assertThat(loop.submit(() -> List.copyOf(events)).get()).containsExactly("first", "second", "third");
+    }
+
+    @Test
+    void afterAPauseChannelsAreServedBeforeTimers() throws Exception {
+        loop.submit(() -> {
+                    loop.schedule(HOUR, () -> done.complete(events.add("timeout")));
+                    now.addAndGet(2 * HOUR);
+                    return registerReadable(key -> {
+                        events.add("acknowledgment");
+                        key.cancel();
+                    });
+                })
+                .get();
+
+        done.get();
+        assertThat(events).containsExactly("acknowledgment", "timeout");
+    }
+
+    @Test
+    void endlessTasksAndABusyChannelStarveNothing() throws Exception {
+        var served = new CompletableFuture<Boolean>();
+        loop.execute(new Runnable() {
+            @Override
+            public void run() {
+                var _ = loop.offer(this);
+            }
+        });
+        loop.submit(() -> registerReadable(_ -> served.complete(true))).get();
+        served.get();
+        loop.schedule(0, () -> done.complete(true));
+
+        assertThat(done.get()).isTrue();
+    }
+
+    @Test
+    void failuresAndInterruptsDoNotEndTheLoop() throws Exception {
+        loop.execute(() -> {
+            throw new AssertionError("as asked for by a test");
+        });
+        loop.submit(() -> registerReadable(key -> {
+                    key.cancel();
+                    loop.schedule(0, () -> {
+                        Thread.currentThread().interrupt();
+                        loop.schedule(
+                                1, () -> done.complete(Thread.currentThread().isInterrupted()));
+                        now.incrementAndGet();
+                        throw new IllegalStateException("as asked for by a test");
+                    });
+                    throw new OutOfMemoryError("as asked for by a test");
+                }))
+                .get();
+
+        assertThat(done.get()).as("still interrupted").isFalse();
+    }
+
+    @Test
+    void everyTaskIsEitherRunOrRejectedDuringShutdown() throws Exception {
+        var accepted = new AtomicInteger();
+        var run = new AtomicInteger();
+        var submitters = new ArrayList<Thread>();
+        for (int i = 0; i < 4; i++) {
+            submitters.add(Thread.ofPlatform().start(() -> {
+                Runnable task = () -> {
+                    if (run.incrementAndGet() == 1000) {
+                        loop.shutdown();
+                    }
+                };
+                for (int n = 0; n < 100_000 && loop.offer(task); n++) {
+                    accepted.incrementAndGet();
+                }
+            }));
+        }
+        for (Thread submitter : submitters) {
+            submitter.join();
+        }
+        loop.awaitTermination();
+
+        assertThat(run).hasValue(accepted.get());
+        assertThatThrownBy(() -> loop.execute(() -> {})).isInstanceOf(RejectedExecutionException.class);
+    }
+
+    @Test
+    void shutdownClosesChannelsEvenIfItsWakeUpWasConsumed() throws Exception {
+        loop.submit(() -> {
+                    loop.register(pipe.source(), SelectionKey.OP_READ, _ -> {});
+                    loop.shutdown();
+                    loop.releaseClosedChannels();
+                    return true;
+                })
+                .get();
+        Thread.currentThread().interrupt();
+        loop.awaitTermination();
+
+        assertThat(Thread.interrupted()).isTrue();
+        assertThat(pipe.source().isOpen()).isFalse();
+    }
+
+    @Test
+    void theLoopCannotWaitForItself() {
+        var waited = loop.submit(() -> {
+            loop.awaitTermination();
+            return true;
+        });
+
+        assertThatThrownBy(waited::get).hasMessageContaining("thread loop cannot wait for itself");
+    }
+}

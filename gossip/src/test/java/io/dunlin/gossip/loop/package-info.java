@@ -1,0 +1,4 @@
+@NullMarked
+package io.dunlin.gossip.loop;
+
+import org.jspecify.annotations.NullMarked;
