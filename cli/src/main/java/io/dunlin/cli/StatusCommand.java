@@ -98,6 +98,9 @@ final class StatusCommand extends ClientCommand {
 
     static List<String> lines(StatusReply status) {
         var lines = new ArrayList<>(health(status));
+        if (status.gossip() != null) {
+            lines.add("gossip on " + status.gossip());
+        }
         addPeers(lines, status.peers());
         status.networks().forEach(network -> addNetwork(lines, network));
         addServices(lines, status.services());

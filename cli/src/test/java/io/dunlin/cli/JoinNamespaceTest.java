@@ -177,7 +177,7 @@ class JoinNamespaceTest {
         await(() -> read(log), () -> fetch("http://127.0.0.1:8080/index.html").equals(SERVED));
         assertThat(runCommand(2, "status")).contains("192.168.39.3");
 
-        // A second forwarder needs its own address, because the first one has bound the data path port.
+        // A second forwarder runs on another address of the same host.
         lab.ip("laptop", "address", "add", "192.168.39.4/24", "dev", NamespaceLab.UNDERLAY);
         Path names = directory.resolve("udp.log");
         start("laptop", names, asNobody("forward", "--data-path-addr", "192.168.39.4", "--udp", "5353", "dns:53"));
@@ -197,22 +197,24 @@ class JoinNamespaceTest {
                         .output()
                         .contains("192.0.2.42"));
 
-        assertThat(lab.run("laptop", asNobody("connect", "web:80").toArray(String[]::new)))
-                .satisfies(refused -> assertThat(refused.status()).isEqualTo(2))
-                .satisfies(refused -> assertThat(refused.output())
-                        .startsWith("the cluster's data path needs UDP port 4789 on 192.168.39.3"));
+        // The first forwarder has the default ports on this address, so this command uses free ones.
+        assertThat(fetchWithConnect()).startsWith("HTTP/1.1 200 OK").endsWith(SERVED);
 
         forward.destroy(); // SIGTERM
         assertThat(forward.waitFor()).isEqualTo(128 + 15);
         await(() -> runCommand(2, "status"), () -> !runCommand(2, "status").contains("192.168.39.3"));
-        assertThat(runCommand(1, "ipam", "ls")).contains("3 of 253 granted, 1 in quarantine");
+        assertThat(runCommand(1, "ipam", "ls")).contains("3 of 253 granted, 2 in quarantine");
 
+        assertThat(fetchWithConnect()).startsWith("HTTP/1.1 200 OK").endsWith(SERVED);
+    }
+
+    private String fetchWithConnect() {
         Path answer = directory.resolve("answer");
         var connect = new ArrayList<>(
                 List.of("bash", "-c", "printf 'GET /index.html HTTP/1.0\\r\\n\\r\\n' | \"$@\" > " + answer, "bash"));
         connect.addAll(asNobody("connect", "--network", "backend", "web:80"));
         lab.run("laptop", connect.toArray(String[]::new)).orFail();
-        assertThat(read(answer)).startsWith("HTTP/1.1 200 OK").endsWith(SERVED);
+        return read(answer);
     }
 
     private String fetch(String url) {

@@ -41,6 +41,7 @@ class StatusCommandTest {
         var status = new StatusReply(
                 "host1",
                 "192.168.39.1 port 4789",
+                "192.168.39.1:7946",
                 List.of(
                         new StatusReply.Peer("host2", "alive", "192.168.39.2", "open", "2026-01-31T11:00:00Z", 1),
                         new StatusReply.Peer("long-name", "failed", "192.168.39.30", "unknown", null, 0)),
@@ -56,6 +57,7 @@ class StatusCommandTest {
                 node host1, data path 192.168.39.1 port 4789, 2 problems
                   endpoint web.2 of backend: process 7 does not run
                   node long-name: down
+                gossip on 192.168.39.1:7946
                 PEER        STATE    DATA PATH       PACKETS   LAST CONTACT           ENDPOINTS
                 host2       alive    192.168.39.2    open      2026-01-31T11:00:00Z   1
                 long-name   failed   192.168.39.30   unknown   never                  0
@@ -74,7 +76,8 @@ class StatusCommandTest {
                 .mapToObj(i -> new StatusReply.EndpointLocation("e" + i, "host1", List.of(), "in memory"))
                 .toList();
         var network = new StatusReply.Network("n", 1, List.of(), 1450, false, false, many);
-        var status = new StatusReply("host1", "", List.of(), List.of(network), List.of(), null, List.of(), List.of());
+        var status =
+                new StatusReply("host1", "", null, List.of(), List.of(network), List.of(), null, List.of(), List.of());
 
         assertThat(StatusCommand.lines(status))
                 .hasSize(25)

@@ -142,8 +142,7 @@ final class NodeMeters {
                 "Datagrams that the kernel dropped because the data path's socket buffers were full.",
                 NONE,
                 (snapshot, series) -> SocketDrops.of(
-                                snapshot.node().dataPath(),
-                                snapshot.node().config().port())
+                                snapshot.node().dataPath(), snapshot.node().dataPathPort())
                         .ifPresent(series::add)));
         return meters;
     }

@@ -2,7 +2,9 @@ package io.dunlin.node;
 
 import static io.dunlin.node.background.NodeLog.LOG;
 
+import io.dunlin.gossip.Gossip;
 import io.dunlin.gossip.GossipConfig;
+import io.dunlin.gossip.GossipListener;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.node.addresses.AddressCluster;
@@ -12,7 +14,9 @@ import io.dunlin.node.keys.ClusterKeys;
 import io.dunlin.node.managers.CheckedGossip;
 import io.dunlin.node.managers.Managers;
 import io.dunlin.node.peers.ClusterMember;
+import io.dunlin.node.peers.NameProbe;
 import io.dunlin.node.peers.OpenGossip;
+import io.dunlin.node.platform.PortSearch;
 import io.dunlin.node.records.NodeRecord;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -67,7 +71,7 @@ final class NodeCluster {
      *
      * @param onUpdates the callback that receives gossip updates from other nodes, on the gossip thread
      */
-    void start(Consumer<List<ClusterMember.Update>> onUpdates) throws IOException {
+    void start(PortPolicy ports, Consumer<List<ClusterMember.Update>> onUpdates) throws IOException {
         NodeConfig config = context.config();
         context.prober()
                 .watch(
@@ -79,24 +83,60 @@ final class NodeCluster {
             startAddresses(config, AddressCluster.STANDALONE);
             return;
         }
-        var self = new NodeRecord(
-                config.port(), List.of(context.reachedAt()), context.prober().discriminator());
+        var self = NodeRecord.of(
+                config.port(),
+                context.reachedAt(),
+                context.dataPaths().port(),
+                context.prober().discriminator());
         GossipConfig withListenAddress = withListenAddress(gossip);
         ClusterMember member = ClusterMember.start(
-                context.platform()::startGossip,
+                (complete, listener) -> startGossip(complete, listener, ports),
                 withListenAddress,
                 self,
                 withAllocationCheck(onUpdates),
                 this::onMessage);
         shutdown.add(ShutdownSequence.Component.GOSSIP, member::close);
         context.join(member);
-        OpenGossip.risk(withListenAddress).ifPresent(risk -> LOG.warn("node {}: {}", config.name(), risk));
+        OpenGossip.risk(member.config()).ifPresent(risk -> LOG.warn("node {}: {}", config.name(), risk));
         startAddresses(config, new MemberAddresses(member));
         if (member.isEncrypted()) {
             startKeys(config, member);
         }
         context.prober()
                 .start(new NodeProbeAdapter(context, member), gossip.profile().probeInterval());
+    }
+
+    /** Starts gossip on the first port that the policy allows and that is not in use. */
+    private Gossip startGossip(GossipConfig config, GossipListener listener, PortPolicy ports) throws IOException {
+        HostPort listen = config.listen();
+        HostPort advertise = config.advertise();
+        boolean isFixed = listen.port() == 0 || advertise != null && advertise.port() != 0;
+        PortPolicy policy = isFixed ? PortPolicy.FIXED : ports;
+        Gossip gossip = PortSearch.gossip(config.name(), policy, listen.port(), GossipConfig.DEFAULT_PORT)
+                .bind(port -> startOnce(config.listen(new HostPort(listen.host(), port).toString()), listener));
+        if (!gossip.config().listen().equals(listen)) {
+            LOG.info(
+                    "node {}: gossip on {} (a free port instead of {})",
+                    config.name(),
+                    gossip.config().listen(),
+                    listen.port());
+        }
+        return gossip;
+    }
+
+    /** Starts gossip on the configured port. If that port belongs to a node with the same name, the search must end. */
+    private Gossip startOnce(GossipConfig config, GossipListener listener) throws IOException {
+        try {
+            return context.platform().startGossip(config, listener);
+        } catch (IOException e) {
+            if (PortSearch.isInUse(e) && NameProbe.isRunning(config, entropy)) {
+                var running = new IOException("a node named \"" + config.name() + "\" is already running on "
+                        + config.listen() + ": stop it, or give this node another name");
+                running.addSuppressed(e);
+                throw running;
+            }
+            throw e;
+        }
     }
 
     /**

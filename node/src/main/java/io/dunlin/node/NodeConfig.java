@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
  * @param name the node's name: 1 to 63 letters, digits, dots, underscores and hyphens
  * @param dataPath the node's IPv4 or IPv6 address on the underlay, which other VTEPs send to and see as the source
  *     address. It must be set before the node is started
- * @param port the UDP port of the data path on all VTEPs, 1 to 65,535; RFC 7348 assigns {@value #VXLAN_PORT}
+ * @param port the UDP port of the data path on all VTEPs, 1 to 65,535; RFC 7348 assigns {@value #VXLAN_PORT}. If it is
+ *     in use, a node with gossip may listen on a {@linkplain PortPolicy free port} instead
  * @param underlayMtu the MTU of the underlay in bytes, 1,280 to 65,535, or 0 to use the MTU of the interface that has
  *     the data-path address
  * @param socket the socket implementation of the data path
@@ -28,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  *     them only for comparisons or to inspect individual packets
  * @param aead the AES-GCM implementation for encrypted networks, which is loaded on first use
  * @param gossip the gossip settings for discovering other nodes and their endpoints, or null to use only static
- *     configuration. The member name must equal the node's name, and all nodes must use the same data-path port. Static
+ *     configuration. The member name must equal the node's name, and all nodes must configure the same data-path port. Static
  *     entries take precedence over gossiped ones. The table limits default to
  *     {@link io.dunlin.gossip.TableLimits#DEFAULT}. With a wildcard listen address and no advertised address, gossip
  *     listens on the data-path address

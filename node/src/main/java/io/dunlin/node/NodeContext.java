@@ -9,9 +9,12 @@ import io.dunlin.node.host.HostSockets;
 import io.dunlin.node.names.NodeDns;
 import io.dunlin.node.path.ExternalClients;
 import io.dunlin.node.path.ServiceFlows;
+import io.dunlin.node.path.StandIns;
 import io.dunlin.node.peers.ClusterMember;
 import io.dunlin.node.peers.GossipedPeers;
+import io.dunlin.node.peers.PeerVteps;
 import io.dunlin.node.platform.Platform;
+import io.dunlin.node.platform.PortSearch;
 import io.dunlin.node.probes.PathProber;
 import io.dunlin.node.services.KnownServices;
 import io.dunlin.node.workers.DataPaths;
@@ -67,6 +70,7 @@ final class NodeContext {
     private final Devices devices;
 
     private final ExternalClients clients;
+    private final StandIns standIns = new StandIns();
 
     /**
      * The local gossip member, or null if gossip is not configured. Assigned once, before the node is attached to any
@@ -101,6 +105,7 @@ final class NodeContext {
             NodeConfig config,
             IpAddress dataPath,
             IpAddress reachedAt,
+            PortPolicy ports,
             GatewayRules gatewayRules,
             BufferBudget bufferBudget,
             int underlayMtu,
@@ -124,19 +129,24 @@ final class NodeContext {
         var refusals = new RejectionLog(config.name());
         this.services =
                 new KnownServices(config.name(), nanoClock, refusals, errors, this::sweepFlows, onServicesChanged);
-        this.peers = new GossipedPeers(config.name(), dataPath, reachedAt, config.port(), refusals, services);
         this.names = new NodeDns(config, services.directory()::getAcquire, entropy, nanoClock, errors);
         shutdown.add(ShutdownSequence.Component.NAMES, names::close);
         var flows = new FlowTable(config.maxFlows(), entropy);
         this.clients = new ExternalClients(entropy.nextLong());
         var shared = new ServiceFlows(flows, services.table(), services.served(), clients);
-        this.prober = new PathProber(config.name(), dataPath, config.port(), entropy, nanoClock, wallClock, errors);
+        this.prober = new PathProber(
+                config.name(), dataPath, () -> dataPaths().port(), standIns, entropy, nanoClock, wallClock, errors);
         shutdown.add(ShutdownSequence.Component.PROBES, prober::stop);
-        this.dataPaths =
-                DataPaths.start(config, dataPath, reachedAt, platform, table, shared, names, prober, nanoClock, errors);
+        PortPolicy policy = config.gossip() == null ? PortPolicy.FIXED : ports;
+        var search = PortSearch.dataPath(config.name(), policy, config.port(), NodeConfig.VXLAN_PORT);
+        this.dataPaths = DataPaths.start(
+                config, dataPath, reachedAt, search, platform, table, standIns, shared, names, prober, nanoClock,
+                errors);
         shutdown.add(ShutdownSequence.Component.WORKERS, dataPaths::close);
+        var vteps = new PeerVteps(dataPath, reachedAt, config.port(), dataPaths.port(), refusals);
+        this.peers = new GossipedPeers(config.name(), vteps, refusals, services);
         this.devices = new Devices(platform, dataPaths.all(), config.offloads());
-        this.gateway = new NodeGateway(gatewayRules, platform::ping, nanoClock, entropy);
+        this.gateway = new NodeGateway(gatewayRules, this::isFreeGossipPort, platform::ping, nanoClock, entropy);
         shutdown.add(ShutdownSequence.Component.HOST_SOCKETS, this::closeHostSockets);
     }
 
@@ -216,6 +226,7 @@ final class NodeContext {
      * Publishes the current routes, so that the data path uses them for its next batch. The caller must hold the lock.
      */
     void publishRoutes() {
+        peers.vteps().publish(standIns::replace);
         if (pendingRouteEdits.isEmpty() && !peers.hasChanges()) {
             return;
         }
@@ -224,6 +235,12 @@ final class NodeContext {
             peers.writeRoutes(edit);
         }));
         pendingRouteEdits.clear();
+    }
+
+    /** Returns whether a member listens for gossip on this free port. Like the configured port, it is closed to egress. */
+    private boolean isFreeGossipPort(int port) {
+        ClusterMember current = member;
+        return PortSearch.isInFreeRange(port) && current != null && current.isMemberPort(port);
     }
 
     private void sweepFlows() {
@@ -285,6 +302,10 @@ final class NodeContext {
 
     ErrorLog errors() {
         return errors;
+    }
+
+    StandIns standIns() {
+        return standIns;
     }
 
     PathProber prober() {

@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class NodeOptions {
     /** The defaults: no advertised address, the default gateway rules, and a drain timeout of 5 seconds. */
-    public static final NodeOptions DEFAULT = new NodeOptions(null, GatewayRules.DEFAULT, Duration.ofSeconds(5), 0);
+    public static final NodeOptions DEFAULT =
+            new NodeOptions(null, GatewayRules.DEFAULT, Duration.ofSeconds(5), 0, PortPolicy.AUTO);
 
     private final @Nullable IpAddress advertise;
     private final GatewayRules gateway;
@@ -23,7 +24,15 @@ public final class NodeOptions {
     /** The TCP buffer memory limit in bytes; 0 selects the default. */
     private final long bufferLimit;
 
-    private NodeOptions(@Nullable IpAddress advertise, GatewayRules gateway, Duration drainTimeout, long bufferLimit) {
+    private final PortPolicy ports;
+
+    private NodeOptions(
+            @Nullable IpAddress advertise,
+            GatewayRules gateway,
+            Duration drainTimeout,
+            long bufferLimit,
+            PortPolicy ports) {
+        this.ports = ports;
         this.advertise = advertise;
         this.gateway = gateway;
         this.drainTimeout = drainTimeout;
@@ -35,7 +44,7 @@ public final class NodeOptions {
      * {@linkplain EndpointOptions#gateway egress gateway}.
      */
     public NodeOptions gateway(GatewayRules rules) {
-        return new NodeOptions(advertise, rules, drainTimeout, bufferLimit);
+        return new NodeOptions(advertise, rules, drainTimeout, bufferLimit, ports);
     }
 
     /** Returns the egress rules of the node's gateways. */
@@ -56,7 +65,7 @@ public final class NodeOptions {
         if (timeout.isNegative()) {
             throw new IllegalArgumentException("drain timeout must not be negative: " + timeout);
         }
-        return new NodeOptions(advertise, gateway, timeout, bufferLimit);
+        return new NodeOptions(advertise, gateway, timeout, bufferLimit, ports);
     }
 
     /**
@@ -76,7 +85,17 @@ public final class NodeOptions {
      * @throws IllegalArgumentException if the value is outside that range
      */
     public NodeOptions bufferLimit(long bytes) {
-        return new NodeOptions(advertise, gateway, drainTimeout, new BufferBudget(bytes).limit());
+        return new NodeOptions(advertise, gateway, drainTimeout, new BufferBudget(bytes).limit(), ports);
+    }
+
+    /** Sets whether the node may listen on free ports. The default is {@link PortPolicy#AUTO}. */
+    public NodeOptions ports(PortPolicy policy) {
+        return new NodeOptions(advertise, gateway, drainTimeout, bufferLimit, Objects.requireNonNull(policy));
+    }
+
+    /** Returns whether the node may listen on free ports. */
+    public PortPolicy ports() {
+        return ports;
     }
 
     BufferBudget newBufferBudget() {
@@ -94,7 +113,7 @@ public final class NodeOptions {
             throw new IllegalArgumentException("cannot advertise " + parsed
                     + " as the data-path address: expected the unicast address of one host");
         }
-        return new NodeOptions(parsed, gateway, drainTimeout, bufferLimit);
+        return new NodeOptions(parsed, gateway, drainTimeout, bufferLimit, ports);
     }
 
     /** Returns the gateway rules with the node's data-path and gossip ports blocked. */
@@ -152,17 +171,19 @@ public final class NodeOptions {
                 && Objects.equals(advertise, that.advertise)
                 && gateway.equals(that.gateway)
                 && drainTimeout.equals(that.drainTimeout)
-                && bufferLimit == that.bufferLimit;
+                && bufferLimit == that.bufferLimit
+                && ports == that.ports;
     }
 
     @Override
     public int hashCode() {
-        return Objects.hash(advertise, gateway, drainTimeout, bufferLimit);
+        return Objects.hash(advertise, gateway, drainTimeout, bufferLimit, ports);
     }
 
     @Override
     public String toString() {
         return "advertise " + (advertise == null ? "none" : advertise) + ", gateway " + gateway + ", drain timeout "
-                + drainTimeout + (bufferLimit == 0 ? "" : ", buffer limit " + bufferLimit);
+                + drainTimeout + (bufferLimit == 0 ? "" : ", buffer limit " + bufferLimit)
+                + (ports == PortPolicy.AUTO ? "" : ", ports " + ports);
     }
 }

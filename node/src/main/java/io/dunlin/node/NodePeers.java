@@ -2,11 +2,14 @@ package io.dunlin.node;
 
 import io.dunlin.gossip.Member;
 import io.dunlin.node.peers.ClusterMember;
+import io.dunlin.node.peers.GossipedPeers;
 import io.dunlin.vxlan.wire.IpAddress;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 
 /** A view of the other nodes in the cluster. Obtained from {@link OverlayNode#peers}. Thread-safe. */
@@ -29,7 +32,7 @@ public final class NodePeers {
                     .map(peer -> new PeerStatus(
                             peer.name(),
                             peer.hasFailed() ? PeerStatus.State.FAILED : state(states.get(peer.name())),
-                            path(paths.get(peer.name()), peer.vtep()),
+                            path(paths.get(peer.name()), peer),
                             peer.endpoints()))
                     .toList();
         }
@@ -38,6 +41,17 @@ public final class NodePeers {
     /** Returns the node with the given name, if it is known. */
     public Optional<PeerStatus> find(String name) {
         return all().stream().filter(peer -> peer.name().equals(name)).findAny();
+    }
+
+    /**
+     * Returns the data-path port of a node that has taken a {@linkplain PortPolicy free port}. Returns empty if the
+     * node listens on the cluster's port, or is unknown.
+     */
+    public OptionalInt freePort(String name) {
+        synchronized (node.lock()) {
+            InetSocketAddress free = node.peers().vteps().freePortOf(name);
+            return free == null ? OptionalInt.empty() : OptionalInt.of(free.getPort());
+        }
     }
 
     /**
@@ -64,10 +78,13 @@ public final class NodePeers {
         return member != null && member.isAlive(name) && node.peers().vtepOf(name) != null;
     }
 
-    private static PeerPath path(@Nullable PeerPath probed, IpAddress vtep) {
-        return probed != null && probed.vtep().equals(vtep)
-                ? probed
-                : new PeerPath(vtep, PeerPath.State.UNKNOWN, probed == null ? null : probed.lastContact());
+    /** Returns the path to a peer, with its underlay address in place of a stand-in address. */
+    private PeerPath path(@Nullable PeerPath probed, GossipedPeers.KnownNode peer) {
+        InetSocketAddress free = node.peers().vteps().freePortOf(peer.name());
+        return new PeerPath(
+                free == null ? peer.vtep() : IpAddress.of(free.getAddress()),
+                probed != null && probed.vtep().equals(peer.vtep()) ? probed.state() : PeerPath.State.UNKNOWN,
+                probed == null ? null : probed.lastContact());
     }
 
     private Map<String, Member.State> states() {

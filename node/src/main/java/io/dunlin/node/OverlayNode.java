@@ -1,5 +1,6 @@
 package io.dunlin.node;
 
+import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.ipsec.SecurityAssociations;
 import io.dunlin.ipsec.aead.AeadEngine;
 import io.dunlin.node.addresses.AddressAuthority;
@@ -35,8 +36,8 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p>One or more worker threads run the data path ({@code OutboundPath} and {@code InboundPath}); API calls run on the
- * caller's thread. This class is thread-safe. Several nodes can run in one JVM if each has its own data-path address or
- * port. {@link #close} stops everything that the node started, in reverse order.
+ * caller's thread. This class is thread-safe. Several nodes can run in one JVM or on one host. Nodes that use gossip
+ * can even share an address; see {@link PortPolicy}. {@link #close} stops everything that the node started, in reverse order.
  */
 public final class OverlayNode implements AutoCloseable {
     private static final int MAX_PACKET_SIZE = 65_535;
@@ -139,6 +140,7 @@ public final class OverlayNode implements AutoCloseable {
                     config,
                     dataPath,
                     reachedAt,
+                    options.ports(),
                     options.gatewayOf(config),
                     options.newBufferBudget(),
                     underlayMtu,
@@ -162,7 +164,8 @@ public final class OverlayNode implements AutoCloseable {
                     context.bufferBudget(),
                     managers == null ? _ -> false : managers::isRemoved,
                     System::currentTimeMillis));
-            cluster.start(this::learn);
+            report.include(new FreePortProblems(this, context));
+            cluster.start(options.ports(), this::learn);
         } catch (IOException | RuntimeException e) {
             shutdown.run();
             throw e;
@@ -222,6 +225,24 @@ public final class OverlayNode implements AutoCloseable {
     /** Returns the node's own address on the underlay. */
     public IpAddress dataPath() {
         return context.dataPath();
+    }
+
+    /**
+     * Returns the UDP port on which the data path listens. It differs from the configured port if the node has taken a
+     * {@linkplain PortPolicy free port}.
+     */
+    public int dataPathPort() {
+        return context.dataPaths().port();
+    }
+
+    /**
+     * Returns the address and port that other nodes pass to {@link NodeConfig#join} to join through this node, or empty
+     * if gossip is not configured.
+     */
+    public Optional<HostPort> gossipAddress() {
+        return Optional.ofNullable(context.member())
+                .map(ClusterMember::address)
+                .map(address -> new HostPort(IpAddress.of(address.getAddress()).toString(), address.getPort()));
     }
 
     /** Returns the MTU of the underlay, in bytes. */
@@ -319,7 +340,7 @@ public final class OverlayNode implements AutoCloseable {
     public List<String> revealAssociations() {
         synchronized (context.lock()) { // prevents keys from being wiped concurrently
             requireOpen();
-            return networks.encryption().reveal(dataPath());
+            return networks.encryption().reveal(dataPath(), context.standIns()::addressOf);
         }
     }
 

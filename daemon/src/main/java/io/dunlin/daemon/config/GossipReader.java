@@ -21,16 +21,7 @@ final class GossipReader {
     private GossipReader() {}
 
     static GossipConfig read(MappingReader top, String node, IpAddress dataPath, PathResolver files) {
-        var from = top.mapping(
-                "gossip",
-                "{join: [192.168.39.2]}",
-                "listen",
-                "advertise",
-                "join",
-                "keyFile",
-                "profile",
-                "label",
-                "compression");
+        var from = section(top);
         var listen = from.optional("listen", "192.168.39.1:7946", GossipReader::listenAddress)
                 .orElseGet(() -> new HostPort(dataPath.toString(), GossipConfig.DEFAULT_PORT));
         var advertise = from.optional("advertise", "203.0.113.1:7946", text -> TypedAddress.parse(text, 0));
@@ -59,6 +50,27 @@ final class GossipReader {
                         Bytes.EMPTY,
                         GossipConfig.DEFAULT_PROTOCOL,
                         TableLimits.DEFAULT));
+    }
+
+    private static MappingReader section(MappingReader top) {
+        return top.mapping(
+                "gossip",
+                "{join: [192.168.39.2]}",
+                "listen",
+                "advertise",
+                "join",
+                "keyFile",
+                "profile",
+                "label",
+                "compression");
+    }
+
+    /** Returns whether the listen address explicitly includes the default port. */
+    static boolean namesDefaultPort(MappingReader top) {
+        return section(top)
+                .optional("listen", "192.168.39.1:7946", text -> TypedAddress.parse(text, 0))
+                .filter(listen -> listen.port() == GossipConfig.DEFAULT_PORT)
+                .isPresent();
     }
 
     private static HostPort listenAddress(String text) {

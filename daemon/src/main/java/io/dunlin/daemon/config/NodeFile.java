@@ -10,6 +10,7 @@ import io.dunlin.node.KeysConfig;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.NodeConfig;
 import io.dunlin.node.NodeOptions;
+import io.dunlin.node.PortPolicy;
 import io.dunlin.node.RemoteSpec;
 import io.dunlin.node.reconcile.DesiredNetwork;
 import io.dunlin.node.reconcile.Origin;
@@ -163,7 +164,7 @@ public final class NodeFile {
                 "address",
                 "192.168.39.1",
                 text -> InterfaceAddress.isName(text) ? interfaces.apply(text) : IpAddress.parse(text));
-        var options = path.optional("advertise", "203.0.113.1", NodeOptions.DEFAULT::advertise)
+        var advertised = path.optional("advertise", "203.0.113.1", NodeOptions.DEFAULT::advertise)
                 .orElse(NodeOptions.DEFAULT)
                 .gateway(GatewayReader.read(top));
         int port = path.integer("port", NodeConfig.VXLAN_PORT, NodeConfig.VXLAN_PORT, named::port);
@@ -175,6 +176,10 @@ public final class NodeFile {
         var aead = path.optional("aead", "auto", NodeFile::engine).orElse(NodeConfig.Engine.AUTO);
         int maxFlows = path.integer("maxFlows", 65_536, FlowTable.DEFAULT_MAX_FLOWS, named::maxFlows);
         var gossip = top.has("gossip") ? GossipReader.read(top, name, address, files) : null;
+        // A default port that the file spells out was chosen by the user, like any other port.
+        boolean isFixed = path.has("port") && port == NodeConfig.VXLAN_PORT
+                || gossip != null && GossipReader.namesDefaultPort(top);
+        var options = isFixed ? advertised.ports(PortPolicy.FIXED) : advertised;
         var keys = keys(top, gossip, files);
         var pools = PoolsReader.read(top, files);
         var names = NamesReader.read(top);

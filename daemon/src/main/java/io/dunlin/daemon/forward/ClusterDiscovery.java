@@ -8,10 +8,8 @@ import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.node.records.NodeRecord;
 import java.io.IOException;
 import java.net.BindException;
-import java.net.DatagramSocket;
 import java.net.InetSocketAddress;
 import java.net.Socket;
-import java.net.SocketException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -43,7 +41,7 @@ record ClusterDiscovery(GossipConfig gossip, int dataPathPort) {
      *
      * @param gossip the gossip configuration of the new node, including its seeds
      * @param progress receives a progress message if no member responds at first
-     * @throws BadInput if the cluster rejects this node, or its data-path port is not available on this host
+     * @throws BadInput if the cluster rejects this node
      */
     static ClusterDiscovery find(GossipConfig gossip, Consumer<String> progress)
             throws IOException, InterruptedException {
@@ -53,7 +51,6 @@ record ClusterDiscovery(GossipConfig gossip, int dataPathPort) {
                 join(member, gossip.seeds(), progress);
                 int port = dataPathPort(member, gossip.seeds());
                 String host = gossip.listen().host();
-                requireFree(host, port);
                 isFound = true;
                 int own = member.local().address().getPort();
                 return new ClusterDiscovery(gossip.listen(new HostPort(host, own).toString()), port);
@@ -134,18 +131,6 @@ record ClusterDiscovery(GossipConfig gossip, int dataPathPort) {
         throw new BadInput(
                 "the cluster at " + seeds
                         + " has no node with a data path: start one with \"overlay-node run\" (\"overlay-node gossip\" has none)");
-    }
-
-    private static void requireFree(String host, int port) throws IOException {
-        try (var _ = new DatagramSocket(new InetSocketAddress(host, port))) {
-            // only test that the port is free; the node binds it when it starts
-        } catch (SocketException e) {
-            throw new BadInput(
-                    "the cluster's data path needs UDP port " + port + " on " + host + ", which is not available ("
-                            + e.getMessage()
-                            + "): omit --join to use the node that runs on this host, or pass another local address with --data-path-addr",
-                    e);
-        }
     }
 
     private static void leave(Gossip member) {

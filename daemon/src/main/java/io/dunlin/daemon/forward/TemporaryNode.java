@@ -7,11 +7,13 @@ import io.dunlin.node.Endpoint;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.NodeConfig;
+import io.dunlin.node.NodeOptions;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.PeerPath;
 import io.dunlin.node.PeerStatus;
 import io.dunlin.node.PoolsStatus;
+import io.dunlin.node.PortPolicy;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.util.HashSet;
@@ -63,11 +65,13 @@ public final class TemporaryNode implements ForwardingNode {
             GossipConfig gossip, @Nullable String network, Readiness readiness, Consumer<String> progress)
             throws IOException, InterruptedException {
         ClusterDiscovery discovery = ClusterDiscovery.find(gossip, progress);
-        var started = new TemporaryNode(OverlayNode.start(NodeConfig.named(gossip.name())
-                .dataPath(gossip.listen().host())
-                .port(discovery.dataPathPort())
-                .workers(1)
-                .gossip(discovery.gossip())));
+        var started = new TemporaryNode(OverlayNode.start(
+                NodeConfig.named(gossip.name())
+                        .dataPath(gossip.listen().host())
+                        .port(discovery.dataPathPort())
+                        .workers(1)
+                        .gossip(discovery.gossip()),
+                NodeOptions.DEFAULT.ports(PortPolicy.PREFERRED)));
         try {
             readiness.await(started.node);
             started.attach(network, started.networks());
@@ -169,11 +173,16 @@ public final class TemporaryNode implements ForwardingNode {
             for (PeerStatus peer : node.peers().all()) {
                 if (peer.path().state() == PeerPath.State.BLOCKED && reported.add(peer.name())) {
                     errors.accept("data path traffic is blocked between this host and node " + peer.name() + " at "
-                            + peer.path().vtep() + ": allow UDP port "
-                            + node.config().port() + " in both directions");
+                            + peer.path().vtep() + ": allow " + ports(peer) + " in both directions");
                 }
             }
         }
+    }
+
+    private String ports(PeerStatus peer) {
+        int own = node.dataPathPort();
+        int other = node.peers().freePort(peer.name()).orElse(node.config().port());
+        return own == other ? "UDP port " + own : "UDP ports " + own + " and " + other;
     }
 
     /**

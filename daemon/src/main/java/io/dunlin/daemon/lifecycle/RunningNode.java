@@ -8,6 +8,8 @@ import io.dunlin.daemon.desired.FileReload;
 import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.daemon.handlers.Routes;
 import io.dunlin.daemon.swarm.ClusterMode;
+import io.dunlin.gossip.GossipConfig;
+import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.ipsec.SecurityAssociations;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.reconcile.RejectedStateException;
@@ -114,11 +116,20 @@ public final class RunningNode implements AutoCloseable {
         return node.warmUp();
     }
 
+    /** Returns the gossip listen address, with the port that the node has taken if that is not the configured one. */
+    private HostPort listenAddress(GossipConfig gossip) {
+        HostPort advertise = gossip.advertise();
+        return advertise != null && advertise.port() != 0
+                ? gossip.listen()
+                : new HostPort(
+                        gossip.listen().host(),
+                        node.gossipAddress().orElseThrow().port());
+    }
+
     private void startComponents(NodePlan plan, ClusterMode mode, ControlSocket controlSocket, boolean mayRevealKeys) {
-        log.accept(
-                "data path " + plan.node().dataPath() + " port " + plan.node().port() + ": " + node.socketKind());
+        log.accept("data path " + plan.node().dataPath() + " port " + node.dataPathPort() + ": " + node.socketKind());
         mode.gossip(plan)
-                .ifPresent(gossip -> log.accept("gossip on " + gossip.listen()
+                .ifPresent(gossip -> log.accept("gossip on " + listenAddress(gossip)
                         + (gossip.seeds().isEmpty()
                                 ? ", waiting for other nodes to join"
                                 : ", joining " + gossip.seeds())));

@@ -6,6 +6,7 @@ import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.ipsec.SecurityAssociations;
 import io.dunlin.node.NodeConfig;
 import io.dunlin.node.NodeOptions;
+import io.dunlin.node.PortPolicy;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.util.List;
 import java.util.Map;
@@ -36,7 +37,7 @@ final class SwarmPlan {
                 "",
                 Map.of("dataPath.address", dataPathSetting),
                 NodeConfig.named(name).dataPath(address).port(port),
-                NodeOptions.DEFAULT,
+                NodeOptions.DEFAULT.ports(given != 0 ? PortPolicy.FIXED : PortPolicy.PREFERRED),
                 Optional.empty(),
                 SecurityAssociations.NONE,
                 List.of(),

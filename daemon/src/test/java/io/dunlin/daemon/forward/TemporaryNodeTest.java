@@ -16,8 +16,6 @@ import io.dunlin.node.NodeConfig;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.PeerStatus;
 import java.io.IOException;
-import java.net.DatagramSocket;
-import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.concurrent.BlockingQueue;
@@ -148,11 +146,22 @@ class TemporaryNodeTest {
         assertThatThrownBy(() -> join(1, "back"))
                 .isInstanceOf(BadInput.class)
                 .hasMessage("the cluster has no network \"back\": expected one of backend, frontend");
-        try (var _ = new DatagramSocket(new InetSocketAddress(LOCAL_ADDRESS, DATA_PATH_PORT))) {
-            assertThatThrownBy(() -> join(1, "backend"))
-                    .isInstanceOf(BadInput.class)
-                    .hasMessageStartingWith(
-                            "the cluster's data path needs UDP port " + DATA_PATH_PORT + " on " + LOCAL_ADDRESS);
+    }
+
+    @Test
+    void sharesItsAddressWithANodeOfTheCluster() throws Exception {
+        OverlayNode there = start(NetworkSpec.named("backend").encrypted());
+        GossipConfig beside = gossip("laptop", CLUSTER_ADDRESS, 1).join(CLUSTER_ADDRESS);
+        try (TemporaryNode laptop = TemporaryNode.join(beside, null, READINESS, lines::add)) {
+            Thread.ofVirtual().start(() -> {
+                try {
+                    laptop.forward("0", "web:80", false, (at, _) -> lines.add(at), lines::add);
+                } catch (IOException e) {
+                    lines.add("failed");
+                }
+            });
+            assertThat(echo(HostPort.parse(lines.take(), 0))).isEqualTo("there and back");
+            assertThat(there.peers().freePort("laptop")).isPresent();
         }
     }
 }

@@ -11,6 +11,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.IntPredicate;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +36,8 @@ final class EgressPolicy {
      * change.
      */
     private volatile Cidr[] overlays = {};
+
+    private volatile IntPredicate isClusterPort = _ -> false;
 
     private final HostAddresses hostAddresses;
     private final LongSupplier nanoClock;
@@ -83,6 +86,11 @@ final class EgressPolicy {
         return List.of(cidrs).stream().map(Cidr::parse).toArray(Cidr[]::new);
     }
 
+    /** Blocks egress to the ports that match the predicate, in addition to those in the rules. */
+    void closePorts(IntPredicate ports) {
+        isClusterPort = ports;
+    }
+
     void opened(Vni network, List<Cidr> subnets) {
         networks.put(network, List.copyOf(subnets));
         publish();
@@ -118,7 +126,10 @@ final class EgressPolicy {
 
     /** Returns whether the policy allows egress to the given external address and TCP or UDP port. */
     boolean allows(long high, long low, int port) {
-        return !rules.isClosed(port) && allows(high, low) && !(rules.isClosedOnHost(port) && mayBeHost(high, low));
+        return !rules.isClosed(port)
+                && !isClusterPort.test(port)
+                && allows(high, low)
+                && !(rules.isClosedOnHost(port) && mayBeHost(high, low));
     }
 
     /**

@@ -6,6 +6,7 @@ import io.dunlin.tcp.BufferBudget;
 import io.dunlin.vxlan.wire.Cidr;
 import io.dunlin.vxlan.wire.Vni;
 import java.util.List;
+import java.util.function.IntPredicate;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
@@ -23,12 +24,15 @@ public final class NodeGateway {
      * Creates the shared state, without opening any socket.
      *
      * @param rules the egress rules, including all blocked ports
+     * @param isClusterPort tests for additional ports to block, which change as nodes join. Called by the workers
      * @param echo forwards the workloads' echo requests
      * @param nanoClock a monotonic clock
      * @param random an unpredictable random source
      */
-    public NodeGateway(GatewayRules rules, Echo echo, LongSupplier nanoClock, RandomGenerator random) {
+    public NodeGateway(
+            GatewayRules rules, IntPredicate isClusterPort, Echo echo, LongSupplier nanoClock, RandomGenerator random) {
         this.policy = new EgressPolicy(rules, nanoClock);
+        policy.closePorts(isClusterPort);
         this.pings = new Pings(echo);
         this.nanoClock = nanoClock;
         this.random = random;

@@ -30,6 +30,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -118,6 +119,7 @@ public final class ClusterKeys {
 
     // Confined to the agent's thread.
     private final Set<String> known = new HashSet<>();
+    private final Map<String, Long> generations = new HashMap<>();
     private List<Member> members = List.of();
     private AssociationTable table = AssociationTable.EMPTY;
     private SecurityAssociations installed = SecurityAssociations.NONE;
@@ -270,9 +272,11 @@ public final class ClusterKeys {
 
     private void updateMembers() {
         var liveMembers = new ArrayList<Member>();
+        generations.clear();
         for (Row row : node.nodes()) {
             if (row.key().equals(row.owner())) {
                 liveMembers.add(new Member(row.owner(), row.generation()));
+                generations.put(row.owner(), row.generation());
             }
         }
         liveMembers.sort(Comparator.comparing(Member::name));
@@ -298,7 +302,7 @@ public final class ClusterKeys {
      */
     private void installAssociations() {
         Map<IpAddress, SecurityAssociations.Outbound> outbound = new LinkedHashMap<>();
-        for (Map.Entry<String, OutboundSa> each : sorted(table.outbound())) {
+        for (Map.Entry<String, OutboundSa> each : newestFirst(table.outbound())) {
             IpAddress vtep = node.vtepOf(each.getKey());
             if (vtep != null) {
                 outbound.putIfAbsent(vtep, new SecurityAssociations.Outbound(vtep, 0, each.getValue()));
@@ -348,9 +352,15 @@ public final class ClusterKeys {
         keys.forEach(key -> Arrays.fill(key, (byte) 0));
     }
 
-    private static List<Map.Entry<String, OutboundSa>> sorted(Map<String, OutboundSa> associations) {
+    /**
+     * Orders associations by their peer: live peers before failed ones, and the most recently started first. If a node
+     * has taken over the address and port of a crashed node, its association is therefore the one for that VTEP.
+     */
+    private List<Map.Entry<String, OutboundSa>> newestFirst(Map<String, OutboundSa> associations) {
+        Comparator<Map.Entry<String, OutboundSa>> byGeneration =
+                Comparator.comparingLong(each -> generations.getOrDefault(each.getKey(), Long.MIN_VALUE));
         return associations.entrySet().stream()
-                .sorted(Map.Entry.comparingByKey())
+                .sorted(byGeneration.reversed().thenComparing(Map.Entry.comparingByKey()))
                 .toList();
     }
 

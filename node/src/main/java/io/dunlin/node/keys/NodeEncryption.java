@@ -11,6 +11,8 @@ import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -77,9 +79,22 @@ public final class NodeEncryption {
 
     /**
      * Returns the active security associations, including their keys, formatted as rows of Wireshark's ESP SA table.
+     *
+     * @param underlayAddress returns the address that a VTEP has in captured packets
      */
-    public List<String> reveal(IpAddress dataPath) {
-        return EspTable.lines(dataPath, associations());
+    public List<String> reveal(IpAddress dataPath, UnaryOperator<IpAddress> underlayAddress) {
+        // Format each association separately, because several VTEPs can have the same underlay address.
+        SecurityAssociations all = associations();
+        Stream<SecurityAssociations> outbound = all.outbound().stream()
+                .map(each ->
+                        new SecurityAssociations.Outbound(underlayAddress.apply(each.vtep()), each.port(), each.sa()))
+                .map(each -> new SecurityAssociations(List.of(each), List.of()));
+        Stream<SecurityAssociations> inbound = all.inbound().stream()
+                .map(each -> new SecurityAssociations.Inbound(underlayAddress.apply(each.vtep()), each.sa()))
+                .map(each -> new SecurityAssociations(List.of(), List.of(each)));
+        return Stream.concat(outbound, inbound)
+                .flatMap(each -> EspTable.lines(dataPath, each).stream())
+                .toList();
     }
 
     /** Returns the AES-GCM engine, or null if it has not been loaded yet. */

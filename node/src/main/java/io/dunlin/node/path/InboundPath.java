@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  * The path of a packet from the underlay to a workload. Each stage processes a batch:
  * <ol>
  *   <li>{@link UdpBatchSocket#receive} reads datagrams from other VTEPs.
+ *   <li>{@link StandInSocket} attributes packets from a node on a free port to its stand-in address.
  *   <li>{@link EspInbound} decrypts ESP packets.
  *   <li>{@link HeaderRun} detects a packet that repeats the previous packet's headers, which then skips ahead to the
  *       coalescer.

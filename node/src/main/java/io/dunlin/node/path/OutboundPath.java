@@ -22,7 +22,9 @@ import io.dunlin.vxlan.packet.DropReason;
 import io.dunlin.vxlan.packet.PacketBatch;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.MacAddress;
+import io.dunlin.vxlan.wire.StandInAddress;
 import java.io.IOException;
+import java.net.Inet4Address;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +46,7 @@ import org.jspecify.annotations.Nullable;
  *       available.
  *   <li>{@link Egress} sends the packet to the underlay, or to a local device if it is for a local endpoint or is the
  *       node's own reply.
+ *   <li>{@link StandInSocket} replaces the stand-in address of a node on a free port with its address and port.
  * </ol>
  *
  * <p>Runs on the worker's thread, and allocates only for DNS queries that are forwarded upstream.
@@ -66,6 +69,7 @@ public final class OutboundPath {
     private final Counters counters;
     private final IcmpErrorLimit icmpErrors;
     private final PathMtus mtus;
+    private final boolean isUnderlayIpv4;
     private final @Nullable GatewayDns names;
 
     /** Whether the current batch belongs to a network with services. */
@@ -98,6 +102,7 @@ public final class OutboundPath {
         this.counters = counters;
         this.icmpErrors = icmpErrors;
         this.mtus = mtus;
+        this.isUnderlayIpv4 = underlay.localAddress().getAddress() instanceof Inet4Address;
         this.names = names;
         this.egress = new Egress(worker, underlay, new EspOutbound(esp, counters), counters, batch.capacity());
     }
@@ -421,11 +426,16 @@ public final class OutboundPath {
         }
     }
 
+    /** Returns whether packets to the VTEP travel over IPv4. A stand-in address says nothing about that. */
+    private boolean isIpv4(IpAddress vtep) {
+        return StandInAddress.is(vtep.high()) ? isUnderlayIpv4 : vtep.isIpv4();
+    }
+
     private int mtuTo(IpAddress vtep, ForwardingTable.Network network) {
         int path = mtus.mtuTo(vtep.high(), vtep.low());
         return path == PathMtus.UNLIMITED
                 ? network.mtu()
-                : Math.min(network.mtu(), InnerMtu.of(path, vtep.isIpv4(), network.isEncrypted()));
+                : Math.min(network.mtu(), InnerMtu.of(path, isIpv4(vtep), network.isEncrypted()));
     }
 
     private boolean fits(int i, Route.Local own, ForwardingTable.Network network, long nowNanos) {

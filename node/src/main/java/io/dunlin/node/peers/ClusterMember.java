@@ -206,6 +206,11 @@ public final class ClusterMember implements AutoCloseable {
         put(table(NetworkRecord.TABLE), network, record.encode());
     }
 
+    /** Returns the gossip configuration, with the port that the member listens on unless that was left to the system. */
+    public GossipConfig config() {
+        return gossip.config();
+    }
+
     /** Returns whether all gossip traffic is encrypted. */
     public boolean isEncrypted() {
         return gossip.keyRing().isPresent();
@@ -291,6 +296,17 @@ public final class ClusterMember implements AutoCloseable {
     /** Returns the state of each member by name, including this one. */
     public Map<String, Member.State> states() {
         return gossip.members().stream().collect(toMap(Member::name, Member::state));
+    }
+
+    /** Returns whether any known member, including this one, listens on the given port. */
+    public boolean isMemberPort(int port) {
+        List<Member> members = gossip.members();
+        for (int i = 0; i < members.size(); i++) {
+            if (members.get(i).address().getPort() == port) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Returns the address at which other members reach this one. */

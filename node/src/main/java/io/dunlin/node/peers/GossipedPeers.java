@@ -13,7 +13,6 @@ import io.dunlin.vxlan.ForwardingTable;
 import io.dunlin.vxlan.Route;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Vni;
-import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -40,9 +39,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class GossipedPeers implements RowConsumer {
     private final String localName;
-    private final IpAddress dataPath;
-    private final IpAddress reachedAt;
-    private final int port;
+    private final PeerVteps vteps;
     private final EndpointWatcher watcher;
 
     private final Map<String, Peer> peers = new HashMap<>();
@@ -94,24 +91,13 @@ public final class GossipedPeers implements RowConsumer {
      * Creates an empty view of the other nodes.
      *
      * @param localName this node's name; its own announcements are ignored
-     * @param dataPath this node's address on the underlay
-     * @param reachedAt the address at which other nodes reach this node, which differs from {@code dataPath} behind NAT
-     * @param port the data-path port
      */
-    public GossipedPeers(
-            String localName,
-            IpAddress dataPath,
-            IpAddress reachedAt,
-            int port,
-            RejectionLog rejections,
-            EndpointWatcher watcher) {
+    public GossipedPeers(String localName, PeerVteps vteps, RejectionLog rejections, EndpointWatcher watcher) {
         this.rejections = rejections;
         this.watcher = watcher;
         this.localName = localName;
         this.membershipLog = new MembershipLog(localName);
-        this.dataPath = dataPath;
-        this.reachedAt = reachedAt;
-        this.port = port;
+        this.vteps = vteps;
     }
 
     // Changes from the gossip tables.
@@ -129,7 +115,7 @@ public final class GossipedPeers implements RowConsumer {
                 boolean wasHeld = peer.hasFailed;
                 boolean wasKnown = peer.vtep != null;
                 peer.hasFailed = false;
-                setVtep(peer, vtepIn(row));
+                setVtep(peer, vteps.announced(row));
                 if (peer.vtep != null && (wasHeld || !wasKnown)) {
                     membershipLog.add(wasHeld ? MembershipLog.Event.RETURNED : MembershipLog.Event.JOINED, row.owner());
                 }
@@ -149,6 +135,7 @@ public final class GossipedPeers implements RowConsumer {
     public void remove(Row row, boolean hasFailed) {
         Peer peer = peers.get(row.owner());
         if (peer == null) {
+            vteps.forget(row.owner()); // Its node record was rejected, and it has no endpoints.
             return;
         }
         if (!row.table().equals(NodeRecord.TABLE)) {
@@ -157,7 +144,10 @@ public final class GossipedPeers implements RowConsumer {
         } else if (row.key().equals(row.owner())) {
             peer.hasFailed = hasFailed;
             membershipLog.add(hasFailed ? MembershipLog.Event.FAILED : MembershipLog.Event.LEFT, row.owner());
-            if (!hasFailed) {
+            if (hasFailed) {
+                vteps.failed(row.owner());
+            } else {
+                vteps.forget(row.owner());
                 setVtep(peer, null);
             }
         }
@@ -178,6 +168,7 @@ public final class GossipedPeers implements RowConsumer {
             }
         } else if (peer.hasFailed) {
             peer.hasFailed = false;
+            vteps.forget(owner);
             setVtep(peer, null);
         }
         removeIfEmpty(owner, peer);
@@ -190,45 +181,15 @@ public final class GossipedPeers implements RowConsumer {
         return peer == null ? null : peer.vtep;
     }
 
+    /** Returns the state that determines the peers' VTEP addresses. */
+    public PeerVteps vteps() {
+        return vteps;
+    }
+
     private void removeIfEmpty(String owner, Peer peer) {
         if (peer.vtep == null && peer.endpoints.isEmpty()) {
             peers.remove(owner);
         }
-    }
-
-    private @Nullable IpAddress vtepIn(Row row) {
-        NodeRecord node = rejections.decode(row, "node", NodeRecord::decode);
-        if (node == null) {
-            return null;
-        }
-        if (node.port() != port) {
-            rejections.reject(
-                    ClusterStats.Refusal.PORT,
-                    row.owner(),
-                    "data-path port mismatch: that node uses port " + node.port() + ", but this node uses port " + port
-                            + "; all nodes must use the same port");
-            return null;
-        }
-        for (IpAddress vtep : node.vteps()) {
-            if (isReachable(vtep)) {
-                return vtep;
-            }
-        }
-        rejections.reject(
-                ClusterStats.Refusal.VTEP,
-                row.owner(),
-                "none of its VTEPs " + node.vteps() + " is usable from " + dataPath);
-        return null;
-    }
-
-    private boolean isReachable(IpAddress vtep) {
-        InetAddress address = vtep.toInetAddress();
-        return vtep.isIpv4() == dataPath.isIpv4()
-                && !vtep.equals(dataPath)
-                && !vtep.equals(reachedAt)
-                && !address.isAnyLocalAddress()
-                && !address.isMulticastAddress()
-                && address.isLoopbackAddress() == dataPath.toInetAddress().isLoopbackAddress();
     }
 
     private @Nullable Claim claimIn(Row row) {

@@ -8,6 +8,7 @@ import io.dunlin.node.background.Agent;
 import io.dunlin.node.background.ErrorLog;
 import io.dunlin.node.path.PathMtus;
 import io.dunlin.node.path.ProbeStage;
+import io.dunlin.node.path.StandIns;
 import io.dunlin.node.peers.MembershipLog;
 import io.dunlin.node.records.NodeRecord;
 import io.dunlin.vxlan.wire.IpAddress;
@@ -18,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -58,7 +60,8 @@ public final class PathProber implements ProbeStage.Prober {
 
     private final String name;
     private final IpAddress localAddress;
-    private final int port;
+    private final IntSupplier port;
+    private final StandIns standIns;
     private final RandomGenerator random;
     private final LongSupplier nanoClock;
     private final LongSupplier wallClock;
@@ -81,13 +84,14 @@ public final class PathProber implements ProbeStage.Prober {
      *
      * @param name the node's name
      * @param localAddress the node's address on the underlay
-     * @param port the data-path port
+     * @param port returns the port on which the data path listens, which is known before {@link #start}
      * @param random an unpredictable random source
      */
     public PathProber(
             String name,
             IpAddress localAddress,
-            int port,
+            IntSupplier port,
+            StandIns standIns,
             RandomGenerator random,
             LongSupplier nanoClock,
             LongSupplier wallClock,
@@ -95,6 +99,7 @@ public final class PathProber implements ProbeStage.Prober {
         this.name = name;
         this.localAddress = localAddress;
         this.port = port;
+        this.standIns = standIns;
         this.random = random;
         this.nanoClock = nanoClock;
         this.wallClock = wallClock;
@@ -121,7 +126,12 @@ public final class PathProber implements ProbeStage.Prober {
     public void watch(UnderlayWatch.Underlay underlay, Routes routes, int expectedMtu) {
         agent.execute(() -> {
             interfaceMtu = expectedMtu;
-            sizes = new PathSizes(expectedMtu, routes, mtus, change -> PEERS.info("node {}: {}", name, change));
+            sizes = new PathSizes(
+                    expectedMtu,
+                    vtep -> routes.mtuTo(standIns.addressOf(vtep)),
+                    mtus,
+                    standIns::describe,
+                    change -> PEERS.info("node {}: {}", name, change));
         });
         mtus.onRejected(() -> agent.execute(() -> known().onPacketsTooBig(mtus.drainRejected())));
         agent.repeat(PathSizes.POLL_INTERVAL, () -> known().poll());
@@ -218,7 +228,7 @@ public final class PathProber implements ProbeStage.Prober {
                     "node {}: UDP port {} is blocked between {} and {}, although gossip gets through: workloads cannot reach each other; check the"
                             + " firewalls on and between these hosts",
                     name,
-                    port,
+                    port.getAsInt(),
                     localAddress,
                     formatPeers(blocked));
         }
@@ -227,15 +237,15 @@ public final class PathProber implements ProbeStage.Prober {
             PEERS.info(
                     "node {}: UDP port {} is open again between {} and {}",
                     name,
-                    port,
+                    port.getAsInt(),
                     localAddress,
                     formatPeers(recovered));
         }
     }
 
-    private static String formatPeers(List<PeerPaths.Peer> peers) {
+    private String formatPeers(List<PeerPaths.Peer> peers) {
         return MembershipLog.names(peers.stream()
-                .map(peer -> peer.name() + " (" + peer.vtep() + ")")
+                .map(peer -> peer.name() + " (" + standIns.describe(peer.vtep()) + ")")
                 .toList());
     }
 

@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * Tracks the path MTU to each VTEP and publishes it to the workers. Two sources are combined: the path MTU that the
@@ -23,6 +24,7 @@ final class PathSizes {
     private final int interfaceMtu;
     private final PathProber.Routes routes;
     private final PathMtus published;
+    private final Function<IpAddress, String> label;
     private final Consumer<String> log;
     private final Map<IpAddress, Integer> kernelMtus = new HashMap<>();
     private final Map<IpAddress, Integer> found = new HashMap<>();
@@ -31,9 +33,16 @@ final class PathSizes {
      * Creates a tracker with no reduced path MTUs.
      *
      * @param interfaceMtu the size of the largest packet that this host sends
+     * @param label describes a VTEP in log messages
      * @param log receives a log message for each change
      */
-    PathSizes(int interfaceMtu, PathProber.Routes routes, PathMtus published, Consumer<String> log) {
+    PathSizes(
+            int interfaceMtu,
+            PathProber.Routes routes,
+            PathMtus published,
+            Function<IpAddress, String> label,
+            Consumer<String> log) {
+        this.label = label;
         this.interfaceMtu = interfaceMtu;
         this.routes = routes;
         this.published = published;
@@ -89,10 +98,10 @@ final class PathSizes {
     private void logChange(IpAddress vtep, int before) {
         int current = mtuTo(vtep);
         if (current < before) {
-            log.accept("the path MTU to " + vtep + " is " + current + " bytes, below the underlay MTU of "
+            log.accept("the path MTU to " + label.apply(vtep) + " is " + current + " bytes, below the underlay MTU of "
                     + interfaceMtu + ": workloads are told to send smaller packets");
         } else if (current > before) {
-            log.accept("the path MTU to " + vtep + " has increased to " + current + " bytes");
+            log.accept("the path MTU to " + label.apply(vtep) + " has increased to " + current + " bytes");
         }
     }
 

@@ -13,6 +13,7 @@ import io.dunlin.node.path.PacketTrace;
 import io.dunlin.node.path.ProbeStage;
 import io.dunlin.node.path.ServiceFlows;
 import io.dunlin.node.path.ServiceStage;
+import io.dunlin.node.path.StandInSocket;
 import io.dunlin.vxlan.ForwardingTable;
 import io.dunlin.vxlan.io.PacketDevice;
 import io.dunlin.vxlan.io.Poller;
@@ -91,6 +92,7 @@ public final class DataPath implements AutoCloseable {
      *
      * @param number the worker's index within the node, starting at 0
      * @param underlay the socket, which this object takes ownership of
+     * @param translated the same socket, as the packet paths use it
      * @param poller the poller, which this object takes ownership of
      * @param table the forwarding table, published with release semantics and read with acquire semantics once per
      *     batch
@@ -100,6 +102,7 @@ public final class DataPath implements AutoCloseable {
             String node,
             int number,
             UdpBatchSocket underlay,
+            StandInSocket translated,
             Poller poller,
             AtomicReference<ForwardingTable> table,
             ServiceFlows services,
@@ -122,9 +125,9 @@ public final class DataPath implements AutoCloseable {
         var stage = new ServiceStage(services, counters, icmpErrors);
         GatewayDns gatewayNames = names.forWorker(counters, this::postDnsResponse);
         this.outbound = new OutboundPath(
-                outboundBatch, number, underlay, esp, stage, counters, icmpErrors, prober.mtus(), gatewayNames);
+                outboundBatch, number, translated, esp, stage, counters, icmpErrors, prober.mtus(), gatewayNames);
         var probes = new ProbeStage(IpAddress.of(underlay.localAddress().getAddress()), prober);
-        var inbound = new InboundPath(inboundBatch, number, underlay, esp, stage, counters, icmpErrors, probes);
+        var inbound = new InboundPath(inboundBatch, number, translated, esp, stage, counters, icmpErrors, probes);
         var alarms = new ArrayList<Worker.Alarm>(List.of(new HeldPacketsAlarm()));
         if (number == 0) {
             alarms.add(new SweepAlarm(services, outbound, BATCH, table, nanoClock.getAsLong()));

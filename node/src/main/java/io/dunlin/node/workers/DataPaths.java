@@ -12,7 +12,10 @@ import io.dunlin.node.names.NodeDns;
 import io.dunlin.node.path.PacketTrace;
 import io.dunlin.node.path.ProbeStage;
 import io.dunlin.node.path.ServiceFlows;
+import io.dunlin.node.path.StandInSocket;
+import io.dunlin.node.path.StandIns;
 import io.dunlin.node.platform.Platform;
+import io.dunlin.node.platform.PortSearch;
 import io.dunlin.vxlan.ForwardingTable;
 import io.dunlin.vxlan.io.UdpBatchSocket;
 import io.dunlin.vxlan.packet.Counter;
@@ -36,8 +39,10 @@ public final class DataPaths implements AutoCloseable {
     private final List<DataPath> all;
     private final FlowTable flows;
     private final String socketKind;
+    private final int port;
 
-    private DataPaths(List<DataPath> all, FlowTable flows, String remark) {
+    private DataPaths(List<DataPath> all, FlowTable flows, int port, String remark) {
+        this.port = port;
         this.all = all;
         this.flows = flows;
         String kind = all.getFirst().socketKind();
@@ -55,8 +60,10 @@ public final class DataPaths implements AutoCloseable {
             NodeConfig config,
             IpAddress address,
             IpAddress advertisedAddress,
+            PortSearch ports,
             Platform platform,
             AtomicReference<ForwardingTable> table,
+            StandIns standIns,
             ServiceFlows services,
             NodeDns names,
             ProbeStage.Prober prober,
@@ -64,8 +71,9 @@ public final class DataPaths implements AutoCloseable {
             ErrorLog errors)
             throws IOException {
         int workers = config.workers() == 0 ? platform.workers() : config.workers();
-        var sockets = new ArrayDeque<UdpBatchSocket>(
-                platform.openSockets(address, config.port(), workers, config.offloads()));
+        var sockets = new ArrayDeque<UdpBatchSocket>(ports.<List<? extends UdpBatchSocket>>bind(
+                each -> platform.openSockets(address, each, workers, config.offloads())));
+        int port = sockets.getFirst().localAddress().getPort();
         var started = new ArrayList<DataPath>(workers);
         try {
             while (!sockets.isEmpty()) {
@@ -73,6 +81,7 @@ public final class DataPaths implements AutoCloseable {
                         config.name(),
                         started.size(),
                         sockets.getFirst(),
+                        new StandInSocket(sockets.getFirst(), standIns, config.port()),
                         platform.openPoller(),
                         table,
                         services,
@@ -87,13 +96,14 @@ public final class DataPaths implements AutoCloseable {
             sockets.forEach(UdpBatchSocket::close);
             throw e;
         }
-        var paths = new DataPaths(List.copyOf(started), services.flows(), platform.remark());
+        var paths = new DataPaths(List.copyOf(started), services.flows(), port, platform.remark());
         LOG.info(
-                "node {}: data path on {}{} port {}, {}, workers: {}",
+                "node {}: data path on {}{} port {}{}, {}, workers: {}",
                 config.name(),
                 address,
                 address.equals(advertisedAddress) ? "" : ", advertised as " + advertisedAddress + ",",
-                config.port(),
+                port,
+                port == config.port() ? "" : " (a free port instead of " + config.port() + ")",
                 paths.socketKind(),
                 workers);
         return paths;
@@ -102,6 +112,11 @@ public final class DataPaths implements AutoCloseable {
     /** Returns the data path of each worker. */
     public List<DataPath> all() {
         return all;
+    }
+
+    /** Returns the port on which the workers receive. */
+    public int port() {
+        return port;
     }
 
     /** Returns a description of the underlay socket implementation, as reported by {@code OverlayNode.socketKind}. */

@@ -12,6 +12,8 @@ import io.dunlin.node.path.InboundPath;
 import io.dunlin.node.path.OutboundPath;
 import io.dunlin.node.path.PathMtus;
 import io.dunlin.node.path.ProbeStage;
+import io.dunlin.node.path.StandInSocket;
+import io.dunlin.node.path.StandIns;
 import io.dunlin.node.platform.Platform;
 import io.dunlin.vxlan.ForwardingTable;
 import io.dunlin.vxlan.Route;
@@ -96,7 +98,9 @@ public final class WarmUp implements AutoCloseable {
 
     /** Creates a warm-up that takes ownership of the given loopback socket and devices. */
     public WarmUp(Platform.Loop loop) {
-        this.socket = loop.socket();
+        // Wrap the socket as a worker does, so that the compiled code sees the same types.
+        this.socket = new StandInSocket(
+                loop.socket(), new StandIns(), loop.socket().localAddress().getPort());
         this.device = loop.device();
         this.workload = loop.workload();
         this.isCompiling = loop.isCompiling();

@@ -11,6 +11,7 @@ import io.dunlin.node.background.RejectionLog;
 import io.dunlin.node.peers.Claim;
 import io.dunlin.node.peers.ClusterMember.Update;
 import io.dunlin.node.peers.GossipedPeers;
+import io.dunlin.node.peers.PeerVteps;
 import io.dunlin.node.records.EndpointRecord;
 import io.dunlin.node.records.NodeRecord;
 import io.dunlin.node.records.RowKey;
@@ -35,9 +36,7 @@ class AllocationFilterTest {
     private final RejectionLog refusals = new RejectionLog("me");
     private final GossipedPeers peers = new GossipedPeers(
             "me",
-            SELF,
-            SELF,
-            4789,
+            new PeerVteps(SELF, SELF, 4789, 4789, refusals),
             refusals,
             new KnownServices("me", () -> 0, refusals, new ErrorLog("me"), () -> {}, () -> {}));
     private final AllocationFilter filter = new AllocationFilter("me", new Allocated(Map.of(), Set.of()));

@@ -44,12 +44,11 @@ class GossipedPeersPropertyTest {
     /** The latest version of a row; {@code held} is true if its owner has failed. */
     private record Seen(Row row, boolean held) {}
 
+    private final RejectionLog refusals = new RejectionLog("me");
     private final GossipedPeers peers = new GossipedPeers(
             "me",
-            IpAddress.parse("192.0.2.1"),
-            IpAddress.parse("192.0.2.1"),
-            4789,
-            new RejectionLog("me"),
+            new PeerVteps(IpAddress.parse("192.0.2.1"), IpAddress.parse("192.0.2.1"), 4789, 4789, refusals),
+            refusals,
             new KnownServices("me", () -> 0, new RejectionLog("me"), new ErrorLog("me"), () -> {}, () -> {}));
     private ForwardingTable table = ForwardingTable.empty();
 

@@ -38,12 +38,11 @@ class GossipedPeersTest {
     private static final int PORT = 4789;
     private static final Cidr SUBNET = Cidr.parse("10.0.0.0/24");
 
+    private final RejectionLog refusals = new RejectionLog("me");
     private GossipedPeers peers = new GossipedPeers(
             "me",
-            IpAddress.parse("192.0.2.1"),
-            IpAddress.parse("192.0.2.1"),
-            PORT,
-            new RejectionLog("me"),
+            new PeerVteps(IpAddress.parse("192.0.2.1"), IpAddress.parse("192.0.2.1"), PORT, PORT, refusals),
+            refusals,
             new KnownServices("me", () -> 0, new RejectionLog("me"), new ErrorLog("me"), () -> {}, () -> {}));
     private ForwardingTable table = ForwardingTable.empty();
     private final Set<IpAddress> taken = new HashSet<>();
@@ -254,10 +253,8 @@ class GossipedPeersTest {
     void aNodeOnTheLoopbackKnowsOthersThereAndNobodyElse() {
         peers = new GossipedPeers(
                 "me",
-                IpAddress.parse("127.0.0.1"),
-                IpAddress.parse("127.0.0.1"),
-                PORT,
-                new RejectionLog("me"),
+                new PeerVteps(IpAddress.parse("127.0.0.1"), IpAddress.parse("127.0.0.1"), PORT, PORT, refusals),
+                refusals,
                 new KnownServices("me", () -> 0, new RejectionLog("me"), new ErrorLog("me"), () -> {}, () -> {}));
         open();
         added(node("a", PORT, "127.0.0.2"), endpoint("a", 1, "web", "10.0.0.2"));

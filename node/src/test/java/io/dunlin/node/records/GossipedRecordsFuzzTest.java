@@ -18,6 +18,8 @@ class GossipedRecordsFuzzTest {
         NodeRecord.decode(bytes)
                 .filter(_ -> isThisVersion)
                 .ifPresent(node -> assertThat(node.encode()).isEqualTo(bytes));
+        NodeRecord.decode(bytes)
+                .ifPresent(node -> assertThat(NodeRecord.decode(node.encode())).contains(node));
         EndpointRecord.decode(bytes)
                 .filter(_ -> isKnownVersion)
                 .ifPresent(endpoint -> assertThat(endpoint.encode()).isEqualTo(bytes));

@@ -34,6 +34,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 class GossipedRecordsTest {
     private static final String NODE = "01" + "12b5" + "02" + "04c0a82701" + "06fd000000000000000000000000000001";
     private static final String PROBED_NODE = "02" + NODE.substring(2) + "7fcafe01";
+    private static final String ORDINARY_NODE = "03" + "12b5" + "01" + "04c0a82701" + "7fcafe01" + "01";
+    private static final String FREE_PORT_NODE =
+            "03" + "12b5" + "01" + "0400000000" + "7fcafe01" + "03" + "b3b0" + "01" + "04c0a82701";
     private static final String ENDPOINT =
             "01" + "001000" + "02420a000002" + "02" + "040a000002" + "06fd00000a000000000000000000000002";
 
@@ -54,6 +57,8 @@ class GossipedRecordsTest {
     private static final NodeRecord NODE_RECORD =
             new NodeRecord(4789, List.of(IpAddress.parse("192.168.39.1"), IpAddress.parse("fd00::1")));
     private static final NodeRecord PROBED_NODE_RECORD = new NodeRecord(4789, NODE_RECORD.vteps(), 0x7fcafe01);
+    private static final NodeRecord FREE_PORT_NODE_RECORD =
+            NodeRecord.of(4789, IpAddress.parse("192.168.39.1"), 46_000, 0x7fcafe01);
     private static final EndpointRecord ENDPOINT_RECORD = new EndpointRecord(
             new Vni(4096),
             MacAddress.parse("02:42:0a:00:00:02").bits(),
@@ -137,9 +142,29 @@ class GossipedRecordsTest {
     }
 
     @Test
+    void aNodeRecordSaysWhetherTheNodeIsOnAFreePort() {
+        var ordinary = NodeRecord.of(4789, IpAddress.parse("192.168.39.1"), 4789, 0x7fcafe01);
+        assertThat(ordinary.encode()).isEqualTo(bytes(ORDINARY_NODE));
+        assertThat(NodeRecord.decode(bytes(ORDINARY_NODE))).contains(ordinary);
+        assertThat(FREE_PORT_NODE_RECORD.encode()).isEqualTo(bytes(FREE_PORT_NODE));
+        assertThat(NodeRecord.decode(bytes(FREE_PORT_NODE))).contains(FREE_PORT_NODE_RECORD);
+
+        for (int length = 0; length < FREE_PORT_NODE.length(); length += 2) {
+            assertThat(NodeRecord.decode(bytes(FREE_PORT_NODE.substring(0, length))))
+                    .isEmpty();
+        }
+        assertThat(NodeRecord.decode(bytes(FREE_PORT_NODE + "00"))).isEmpty();
+        assertThat(NodeRecord.decode(bytes(FREE_PORT_NODE.replace("b3b0", "0000"))))
+                .isEmpty();
+        assertThat(NodeRecord.decode(bytes(FREE_PORT_NODE.replace("b3b0", "12b5"))))
+                .as("the cluster's port")
+                .isEmpty();
+    }
+
+    @Test
     void readsTheKnownPrefixOfALaterVersion() {
-        assertThat(NodeRecord.decode(bytes("03" + PROBED_NODE.substring(2) + "cafe")))
-                .contains(PROBED_NODE_RECORD);
+        assertThat(NodeRecord.decode(bytes("04" + FREE_PORT_NODE.substring(2) + "cafe")))
+                .contains(FREE_PORT_NODE_RECORD);
         assertThat(EndpointRecord.decode(bytes("ff" + CONTAINER.substring(2) + "cafe")))
                 .contains(CONTAINER_RECORD);
         assertThat(ServiceRecord.decode(bytes("02" + SERVICE.substring(2) + "cafe")))

@@ -13,6 +13,7 @@ import io.dunlin.ipam.IpamConfig;
 import io.dunlin.node.NodeConfig;
 import io.dunlin.node.NodeOptions;
 import io.dunlin.node.OverlayNode;
+import io.dunlin.node.PortPolicy;
 import io.dunlin.node.reconcile.NetworkReconciler;
 import io.dunlin.swarm.manage.Ingress;
 import io.dunlin.swarm.overlay.SwarmGossip;
@@ -201,9 +202,12 @@ public final class SwarmMembership implements Closeable {
             complete = complete.keys(
                     complete.keys().ringFile(SwarmSettings.usableRing(settings.directory(), settings.log())));
         }
+        // A manager must have the default gossip port, because the other nodes join gossip through the managers.
+        PortPolicy ports = status().isManager() ? PortPolicy.FIXED : options.ports();
         return OverlayNode.start(
                 complete,
-                options.gateway(options.gateway().closePort(settings.listen().port())),
+                options.gateway(options.gateway().closePort(settings.listen().port()))
+                        .ports(ports),
                 new SwarmManagers(membership, host));
     }
 

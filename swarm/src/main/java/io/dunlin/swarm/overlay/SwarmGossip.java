@@ -59,6 +59,7 @@ public final class SwarmGossip implements AutoCloseable {
      */
     public GossipConfig config(String dataPath, String advertise) throws IOException {
         Assignments assignments = membership.assignments().orElseThrow();
+        boolean isManager = assignments.view().raftId() > 0;
         boolean isLocal = isLocalAddress(advertise);
         GossipConfig config = GossipConfig.named(assignments.view().name())
                 .label(assignments.view().swarm())
@@ -66,7 +67,8 @@ public final class SwarmGossip implements AutoCloseable {
                 .encrypted(keys)
                 .seeds(membership.managers().stream()
                         .map(InetSocketAddress::getHostString)
-                        .filter(host -> !host.equals(advertise))
+                        // A worker can share its address with a manager, which then has the default port.
+                        .filter(host -> !isManager || !host.equals(advertise))
                         .limit(GossipConfig.MAX_SEEDS)
                         .map(host -> new HostPort(host, GossipConfig.DEFAULT_PORT))
                         .toList());

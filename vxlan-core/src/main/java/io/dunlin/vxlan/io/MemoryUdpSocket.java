@@ -22,6 +22,7 @@ final class MemoryUdpSocket implements UdpBatchSocket {
 
     private record Datagram(
             IpAddress from,
+            int port,
             @SuppressWarnings("ArrayRecordComponent") byte[] bytes) {}
 
     MemoryUdpSocket(MemoryUnderlay underlay, IpAddress address, InetSocketAddress local) {
@@ -60,8 +61,8 @@ final class MemoryUdpSocket implements UdpBatchSocket {
     }
 
     /** Queues a datagram and returns false if the queue is full. Called on the sender's thread. */
-    boolean offer(IpAddress from, byte[] bytes) {
-        boolean isTaken = queue.offer(new Datagram(from, bytes));
+    boolean offer(IpAddress from, int port, byte[] bytes) {
+        boolean isTaken = queue.offer(new Datagram(from, port, bytes));
         worker.raise();
         return isTaken;
     }
@@ -81,6 +82,7 @@ final class MemoryUdpSocket implements UdpBatchSocket {
                 batch.drop(index, DropReason.DATAGRAM_TRUNCATED);
             }
             batch.setPeer(index, datagram.from().high(), datagram.from().low());
+            batch.setSourcePort(index, datagram.port());
             count++;
         }
         return count;

@@ -46,7 +46,7 @@ public final class MemoryUnderlay {
         MemoryUdpSocket receiver = sockets.get(to);
         return receiver == null
                 || !passes.test(from.localAddress().getAddress(), to.getAddress())
-                || receiver.offer(from.address(), datagram);
+                || receiver.offer(from.address(), from.localAddress().getPort(), datagram);
     }
 
     void closed(MemoryUdpSocket socket) {

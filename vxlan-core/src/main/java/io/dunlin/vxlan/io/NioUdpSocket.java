@@ -37,14 +37,20 @@ public final class NioUdpSocket implements UdpBatchSocket {
     private final DatagramGatherer datagrams = new DatagramGatherer();
 
     /** An LRU cache of peer socket addresses, which avoids allocation when sending. */
-    private final Map<IpAddress, InetSocketAddress> peers = new LinkedHashMap<>(64, 0.75f, true) {
+    private final Map<Peer, InetSocketAddress> peers = new LinkedHashMap<>(64, 0.75f, true) {
         @Override
-        protected boolean removeEldestEntry(Map.Entry<IpAddress, InetSocketAddress> eldest) {
+        protected boolean removeEldestEntry(Map.Entry<Peer, InetSocketAddress> eldest) {
             return size() > MAX_CACHED_PEERS;
         }
     };
 
     private boolean mayHaveMore;
+
+    private record Peer(long high, long low, int port) {
+        InetSocketAddress toSocketAddress() {
+            return new InetSocketAddress(new IpAddress(high, low).toInetAddress(), port);
+        }
+    }
 
     private NioUdpSocket(DatagramChannel channel, InetSocketAddress local) {
         this.channel = channel;
@@ -151,6 +157,7 @@ public final class NioUdpSocket implements UdpBatchSocket {
         }
         IpAddress address = IpAddress.of(sender.getAddress());
         batch.setPeer(index, address.high(), address.low());
+        batch.setSourcePort(index, sender.getPort());
     }
 
     @Override
@@ -167,13 +174,9 @@ public final class NioUdpSocket implements UdpBatchSocket {
             batch.drop(i, DropReason.UNDERLAY_UNREACHABLE);
             return;
         }
-        var address = new IpAddress(batch.peerHigh(i), batch.peerLow(i));
         int to = batch.peerPort(i) == 0 ? port : batch.peerPort(i);
         InetSocketAddress peer =
-                peers.computeIfAbsent(address, absent -> new InetSocketAddress(absent.toInetAddress(), port));
-        if (peer.getPort() != to) {
-            peer = new InetSocketAddress(peer.getAddress(), to);
-        }
+                peers.computeIfAbsent(new Peer(batch.peerHigh(i), batch.peerLow(i), to), Peer::toSocketAddress);
         try {
             for (int k = 0; k < batch.segments(i); k++) {
                 if (channel.send(datagrams.gather(batch, i, k), peer) == 0) {

@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 
 /**
- * A node's underlay socket, which sends and receives UDP datagrams between VTEPs on a single destination port. Confined
+ * A node's underlay socket, which sends and receives UDP datagrams between VTEPs. Confined
  * to the worker thread; never blocks.
  */
 public interface UdpBatchSocket extends Pollable, AutoCloseable {
@@ -17,7 +17,7 @@ public interface UdpBatchSocket extends Pollable, AutoCloseable {
 
     /**
      * Appends received datagrams to the batch until none are left or the batch is full. Each sender is recorded as the
-     * packet's {@linkplain PacketBatch#peerHigh peer}. A datagram that exceeds the batch's receive buffer size is
+     * packet's {@linkplain PacketBatch#peerHigh peer} and {@linkplain PacketBatch#sourcePort source port}. A datagram that exceeds the batch's receive buffer size is
      * appended and marked as dropped ({@code DATAGRAM_TRUNCATED}).
      *
      * @return the number of datagrams appended

@@ -105,6 +105,7 @@ public final class PacketBatch implements AutoCloseable {
     private final long[] peerHigh;
     private final long[] peerLow;
     private final int[] peerPort;
+    private final int[] sourcePort;
     /**
      * Each packet's ECN bits and its "was decrypted" flag ({@link #DECRYPTED}). They are packed into one byte so that the
      * fast path can compare both at once.
@@ -189,6 +190,7 @@ public final class PacketBatch implements AutoCloseable {
         this.peerHigh = new long[capacity];
         this.peerLow = new long[capacity];
         this.peerPort = new int[capacity];
+        this.sourcePort = new int[capacity];
         this.arrival = new byte[capacity];
         this.dropped = new DropReason[capacity];
         this.segmentSize = new int[capacity];
@@ -503,6 +505,16 @@ public final class PacketBatch implements AutoCloseable {
 
     public void setPeerPort(int index, int port) {
         peerPort[index] = port;
+    }
+
+    /** Returns the outer UDP source port of a packet that a socket has received. Undefined for other packets. */
+    public int sourcePort(int index) {
+        return sourcePort[index];
+    }
+
+    /** Sets the {@linkplain #sourcePort source port} of a received packet. */
+    public void setSourcePort(int index, int port) {
+        sourcePort[index] = port;
     }
 
     /** Returns the two ECN bits of the outer IP header, as received or to be sent (RFC 3168). */

@@ -12,6 +12,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Locale;
+import java.util.OptionalInt;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param node the node's name
  * @param dataPath the address and port on which the data path listens
+ * @param gossip the address and port through which other nodes can join, or null if the node does not use gossip
  * @param peers the other nodes that are known through gossip
  * @param networks the networks that the node is attached to
  * @param services the services in those networks
@@ -30,6 +32,7 @@ import org.jspecify.annotations.Nullable;
 public record StatusReply(
         String node,
         String dataPath,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String gossip,
         List<Peer> peers,
         List<Network> networks,
         List<ServicesReply.Service> services,
@@ -49,6 +52,7 @@ public record StatusReply(
      * The status of a peer node.
      *
      * @param state {@code alive}, {@code suspect} or {@code failed}
+     * @param dataPath the peer's address, followed by its port if that is not the cluster's port
      * @param packets the round-trip reachability of the peer's data path: {@code open}, {@code blocked} or
      *     {@code unknown}
      * @param lastContact the time at which the peer's data path last responded (RFC 3339), or null if it never has
@@ -64,11 +68,11 @@ public record StatusReply(
             String lastContact,
 
             int endpoints) {
-        static Peer of(PeerStatus peer) {
+        static Peer of(PeerStatus peer, OptionalInt freePort) {
             return new Peer(
                     peer.name(),
                     peer.state().name().toLowerCase(Locale.ROOT),
-                    peer.path().vtep().toString(),
+                    peer.path().vtep() + (freePort.isPresent() ? " port " + freePort.getAsInt() : ""),
                     peer.path().state().name().toLowerCase(Locale.ROOT),
                     time(peer.path().lastContact()),
                     peer.endpoints());
@@ -157,8 +161,11 @@ public record StatusReply(
         List<OverlayNetwork> networks = node.networks();
         return new StatusReply(
                 node.name(),
-                node.dataPath() + " port " + node.config().port(),
-                node.peers().all().stream().map(Peer::of).toList(),
+                node.dataPath() + " port " + node.dataPathPort(),
+                node.gossipAddress().map(Object::toString).orElse(null),
+                node.peers().all().stream()
+                        .map(each -> Peer.of(each, node.peers().freePort(each.name())))
+                        .toList(),
                 networks.stream().map(each -> Network.of(node.name(), each)).toList(),
                 services,
                 node.keys().map(KeysReply::of).orElse(null),

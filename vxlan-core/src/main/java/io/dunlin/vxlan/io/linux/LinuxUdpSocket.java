@@ -272,8 +272,10 @@ public final class LinuxUdpSocket implements UdpBatchSocket {
         int ecn = incoming.receivedEcn(message);
         long high = incoming.peerHigh(message);
         long low = incoming.peerLow(message);
+        int port = incoming.peerPort(message);
         for (int i = first; i < end; i++) {
             batch.setPeer(i, high, low);
+            batch.setSourcePort(i, port);
             batch.setEcn(i, ecn);
         }
         if (incoming.isTruncated(message)) {

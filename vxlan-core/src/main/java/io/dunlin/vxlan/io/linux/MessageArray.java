@@ -164,6 +164,10 @@ final class MessageArray {
         return Sockaddr.low(memory, name(index), family);
     }
 
+    int peerPort(int index) {
+        return Sockaddr.port(memory, name(index));
+    }
+
     /** Returns the number of bytes received into message {@code index}, at most the size of its buffer. */
     int received(int index) {
         return memory.hostI32(index * HEADER_SIZE + LENGTH);

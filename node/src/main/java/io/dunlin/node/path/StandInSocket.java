@@ -1,0 +1,146 @@
+package io.dunlin.node.path;
+
+import io.dunlin.vxlan.io.Signal;
+import io.dunlin.vxlan.io.UdpBatchSocket;
+import io.dunlin.vxlan.packet.DropReason;
+import io.dunlin.vxlan.packet.PacketBatch;
+import io.dunlin.vxlan.wire.StandInAddress;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+
+/**
+ * The first inbound and last outbound stage, which translates between {@linkplain StandIns stand-in addresses} and the
+ * underlay. All other stages identify a peer by one address, even if several peers share a host address.
+ * <ul>
+ *   <li>A packet to a stand-in address is sent to the peer's address and port.
+ *   <li>A packet from such an address and port is attributed to the stand-in address.
+ *   <li>Packets to and from a node on a free port leave from the sender's listening port, so the source port identifies
+ *       the sender. A node on a free port drops packets from all other ports.
+ * </ul>
+ *
+ * <p>If this node and all its peers listen on the cluster's port, the stage does not look at the packets. Confined to
+ * the worker's thread. Does not allocate.
+ */
+public final class StandInSocket implements UdpBatchSocket {
+    private final UdpBatchSocket socket;
+    private final StandIns standIns;
+    private final int clusterPort;
+    private final boolean isOnFreePort;
+
+    /**
+     * Wraps a worker's socket.
+     *
+     * @param clusterPort the data-path port of ordinary nodes
+     */
+    public StandInSocket(UdpBatchSocket socket, StandIns standIns, int clusterPort) {
+        this.socket = socket;
+        this.standIns = standIns;
+        this.clusterPort = clusterPort;
+        this.isOnFreePort = socket.localAddress().getPort() != clusterPort;
+    }
+
+    @Override
+    public int receive(PacketBatch batch) throws IOException {
+        int from = batch.count();
+        int received = socket.receive(batch);
+        StandIns.Snapshot snapshot = standIns.snapshot();
+        if (snapshot != null || isOnFreePort) {
+            identifySenders(batch, from, snapshot == null ? StandIns.Snapshot.EMPTY : snapshot);
+        }
+        return received;
+    }
+
+    private void identifySenders(PacketBatch batch, int from, StandIns.Snapshot snapshot) {
+        // Datagrams arrive in runs from one sender, and a run needs only one lookup.
+        StandIns.Entry sender = null;
+        long high = 0;
+        long low = 0;
+        int port = -1;
+        for (int i = from; i < batch.count(); i++) {
+            if (batch.sourcePort(i) != port || batch.peerLow(i) != low || batch.peerHigh(i) != high) {
+                high = batch.peerHigh(i);
+                low = batch.peerLow(i);
+                port = batch.sourcePort(i);
+                sender = snapshot.ofListener(high, low, port);
+            }
+            if (sender != null) {
+                batch.setPeer(i, sender.standIn().high(), sender.standIn().low());
+            } else if (isOnFreePort && port != clusterPort || StandInAddress.is(high)) {
+                batch.drop(i, DropReason.UNKNOWN_VTEP);
+            }
+        }
+    }
+
+    @Override
+    public void send(PacketBatch batch, int from, int to) {
+        StandIns.Snapshot snapshot = standIns.snapshot();
+        if (snapshot != null || isOnFreePort) {
+            sendTranslated(batch, from, to, snapshot == null ? StandIns.Snapshot.EMPTY : snapshot);
+        } else {
+            socket.send(batch, from, to);
+        }
+    }
+
+    private void sendTranslated(PacketBatch batch, int from, int to, StandIns.Snapshot snapshot) {
+        for (int i = from; i < to; i++) {
+            if (!batch.isDropped(i)) {
+                address(batch, i, snapshot);
+            }
+        }
+        socket.send(batch, from, to);
+        for (int i = from; i < to; i++) {
+            // The path MTU is recorded under the stand-in address, so restore that address for the report.
+            if (batch.dropReason(i) == DropReason.UNDERLAY_TOO_BIG) {
+                StandIns.Entry peer = snapshot.ofListener(batch.peerHigh(i), batch.peerLow(i), batch.peerPort(i));
+                if (peer != null) {
+                    batch.setPeer(i, peer.standIn().high(), peer.standIn().low());
+                }
+            }
+        }
+    }
+
+    /** Sets the packet's underlay destination. An explicit port makes the socket send from its listening port. */
+    private void address(PacketBatch batch, int i, StandIns.Snapshot snapshot) {
+        if (StandInAddress.is(batch.peerHigh(i))) {
+            StandIns.Entry peer = snapshot.ofStandIn(batch.peerHigh(i), batch.peerLow(i));
+            if (peer == null) {
+                batch.drop(i, DropReason.UNDERLAY_UNREACHABLE);
+            } else {
+                batch.setPeer(i, peer.address().high(), peer.address().low());
+                batch.setPeerPort(i, peer.port());
+            }
+        } else if (isOnFreePort && batch.peerPort(i) == 0) {
+            batch.setPeerPort(i, clusterPort);
+        }
+    }
+
+    @Override
+    public InetSocketAddress localAddress() {
+        return socket.localAddress();
+    }
+
+    @Override
+    public String kind() {
+        return socket.kind();
+    }
+
+    @Override
+    public int descriptor() {
+        return socket.descriptor();
+    }
+
+    @Override
+    public boolean isReady() {
+        return socket.isReady();
+    }
+
+    @Override
+    public void signalTo(Signal signal) {
+        socket.signalTo(signal);
+    }
+
+    @Override
+    public void close() {
+        socket.close();
+    }
+}

@@ -1,0 +1,74 @@
+package io.dunlin.node.path;
+
+import io.dunlin.vxlan.AddressMap;
+import io.dunlin.vxlan.wire.IpAddress;
+import java.net.InetSocketAddress;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Maps the {@linkplain io.dunlin.vxlan.wire.StandInAddress stand-in address} of each peer that listens on a free port
+ * to its underlay address and port, and back. One thread at a time replaces the mapping; workers read an immutable
+ * snapshot once per batch.
+ */
+public final class StandIns {
+    /** The current mapping, or null if it is empty. */
+    private volatile @Nullable Snapshot snapshot;
+
+    /** A peer's stand-in address, and the underlay address and port on which the peer listens. */
+    record Entry(IpAddress standIn, IpAddress address, int port) {}
+
+    /** An immutable mapping. Lookups do not allocate. */
+    record Snapshot(AddressMap<Entry> byStandIn, AddressMap<Entry> byListener) {
+        static final Snapshot EMPTY = new Snapshot(AddressMap.empty(), AddressMap.empty());
+
+        @Nullable
+        Entry ofStandIn(long high, long low) {
+            return byStandIn.get(0, high, low);
+        }
+
+        @Nullable
+        Entry ofListener(long high, long low, int port) {
+            return byListener.get(port, high, low);
+        }
+    }
+
+    /** Returns the current mapping, or null if it is empty. */
+    @Nullable
+    Snapshot snapshot() {
+        return snapshot;
+    }
+
+    /**
+     * Replaces the mapping.
+     *
+     * @param listeners the address and port of each stand-in address, all distinct
+     */
+    public void replace(Map<IpAddress, InetSocketAddress> listeners) {
+        AddressMap.Edit<Entry> byStandIn = Snapshot.EMPTY.byStandIn().edit();
+        AddressMap.Edit<Entry> byListener = Snapshot.EMPTY.byListener().edit();
+        listeners.forEach((standIn, listener) -> {
+            var entry = new Entry(standIn, IpAddress.of(listener.getAddress()), listener.getPort());
+            byStandIn.put(0, standIn.high(), standIn.low(), entry);
+            byListener.put(entry.port(), entry.address().high(), entry.address().low(), entry);
+        });
+        snapshot = listeners.isEmpty() ? null : new Snapshot(byStandIn.commit(), byListener.commit());
+    }
+
+    /** Returns the underlay address of a VTEP, which is the VTEP's own address unless that is a known stand-in. */
+    public IpAddress addressOf(IpAddress vtep) {
+        Entry entry = find(vtep);
+        return entry == null ? vtep : entry.address();
+    }
+
+    /** Describes a VTEP for the log, as {@code 192.0.2.1} or, for a stand-in, as {@code 192.0.2.1 port 46000}. */
+    public String describe(IpAddress vtep) {
+        Entry entry = find(vtep);
+        return entry == null ? vtep.toString() : entry.address() + " port " + entry.port();
+    }
+
+    private @Nullable Entry find(IpAddress vtep) {
+        Snapshot current = snapshot;
+        return current == null ? null : current.ofStandIn(vtep.high(), vtep.low());
+    }
+}

@@ -1,0 +1,166 @@
+package io.dunlin.node.peers;
+
+import io.dunlin.gossip.Row;
+import io.dunlin.node.ClusterStats;
+import io.dunlin.node.background.RejectionLog;
+import io.dunlin.node.records.NodeRecord;
+import io.dunlin.vxlan.wire.IpAddress;
+import io.dunlin.vxlan.wire.StandInAddress;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Chooses the VTEP address by which this node knows each peer. An ordinary peer is known by an underlay address from its
+ * node record. A peer on a free port may share its underlay address with other nodes, and is known by its
+ * {@link StandInAddress}. Guarded by the node's lock.
+ */
+public final class PeerVteps {
+    /**
+     * The order of precedence among peers that announce the same address and port. Only one process can listen there,
+     * so all others have stopped, even if gossip has not noticed yet.
+     */
+    private static final Comparator<Listener> PRECEDENCE = Comparator.comparing(Listener::hasFailed)
+            .thenComparing(Comparator.comparingLong(Listener::generation).reversed())
+            .thenComparing(Listener::standIn);
+
+    private final IpAddress dataPath;
+    private final IpAddress reachedAt;
+    private final int clusterPort;
+    private final boolean isOnFreePort;
+    private final RejectionLog rejections;
+
+    /** The peers on free ports, by name. */
+    private final Map<String, Listener> listeners = new HashMap<>();
+
+    private final Set<String> outdated = new TreeSet<>();
+    private boolean hasChanged;
+
+    private record Listener(IpAddress standIn, InetSocketAddress address, long generation, boolean hasFailed) {}
+
+    /**
+     * Creates an instance that knows no peers.
+     *
+     * @param dataPath this node's address on the underlay
+     * @param reachedAt the address at which other nodes reach this node, which differs from {@code dataPath} behind NAT
+     * @param clusterPort the data-path port of ordinary nodes
+     * @param ownPort the port on which this node's data path listens
+     */
+    public PeerVteps(IpAddress dataPath, IpAddress reachedAt, int clusterPort, int ownPort, RejectionLog rejections) {
+        this.dataPath = dataPath;
+        this.reachedAt = reachedAt;
+        this.clusterPort = clusterPort;
+        this.isOnFreePort = ownPort != clusterPort;
+        this.rejections = rejections;
+    }
+
+    /** Processes a peer's node record, and returns the peer's VTEP address, or null if the record is rejected. */
+    @Nullable
+    IpAddress announced(Row row) {
+        String owner = row.owner();
+        forget(owner);
+        NodeRecord node = rejections.decode(row, "node", NodeRecord::decode);
+        if (node == null || !isCompatible(owner, node)) {
+            return null;
+        }
+        NodeRecord.FreePort free = node.freePort();
+        List<IpAddress> candidates = free == null ? node.vteps() : free.addresses();
+        for (IpAddress address : candidates) {
+            if (!isUsable(address, free != null)) {
+                continue;
+            }
+            if (free == null) {
+                return address;
+            }
+            IpAddress standIn = StandInAddress.of(owner);
+            var listener = new InetSocketAddress(address.toInetAddress(), free.port());
+            listeners.put(owner, new Listener(standIn, listener, row.generation(), false));
+            hasChanged = true;
+            return standIn;
+        }
+        rejections.reject(
+                ClusterStats.Refusal.VTEP, owner, "none of its VTEPs " + candidates + " is usable from " + dataPath);
+        return null;
+    }
+
+    private boolean isCompatible(String owner, NodeRecord node) {
+        if (node.port() != clusterPort) {
+            rejections.reject(
+                    ClusterStats.Refusal.PORT,
+                    owner,
+                    "data-path port mismatch: that node uses port " + node.port() + ", but this node uses port "
+                            + clusterPort + "; all nodes must use the same port");
+            return false;
+        }
+        if (isOnFreePort && !node.reachesFreePorts()) {
+            // Send nothing to such a peer. It would attribute the packets to the node that has the cluster's port on
+            // this host, and send its replies there.
+            outdated.add(owner);
+            rejections.reject(
+                    ClusterStats.Refusal.PORT,
+                    owner,
+                    "its version can only reach nodes on port " + clusterPort + ", and this node uses a free port");
+            return false;
+        }
+        return true;
+    }
+
+    private boolean isUsable(IpAddress vtep, boolean isPeerOnFreePort) {
+        InetAddress address = vtep.toInetAddress();
+        boolean isOwn = vtep.equals(dataPath) || vtep.equals(reachedAt);
+        return vtep.isIpv4() == dataPath.isIpv4()
+                && (!isOwn || isOnFreePort || isPeerOnFreePort)
+                && !StandInAddress.is(vtep.high())
+                && !address.isAnyLocalAddress()
+                && !address.isMulticastAddress()
+                && address.isLoopbackAddress() == dataPath.toInetAddress().isLoopbackAddress();
+    }
+
+    /** Records that a peer has failed. It keeps its port until another peer announces that port. */
+    void failed(String owner) {
+        outdated.remove(owner);
+        Listener before = listeners.get(owner);
+        if (before != null) {
+            listeners.put(owner, new Listener(before.standIn(), before.address(), before.generation(), true));
+            hasChanged = true;
+        }
+    }
+
+    void forget(String owner) {
+        outdated.remove(owner);
+        hasChanged |= listeners.remove(owner) != null;
+    }
+
+    /** Returns the address and port of a peer that listens on a free port, or null for any other peer. */
+    public @Nullable InetSocketAddress freePortOf(String owner) {
+        Listener listener = listeners.get(owner);
+        return listener == null ? null : listener.address();
+    }
+
+    /** Returns the live members that cannot reach this node, because their version does not support free ports. */
+    public List<String> outdated() {
+        return List.copyOf(outdated);
+    }
+
+    /** Passes the address and port of each stand-in address to the data path, if they have changed since the last call. */
+    public void publish(Consumer<Map<IpAddress, InetSocketAddress>> dataPath) {
+        if (!hasChanged) {
+            return;
+        }
+        hasChanged = false;
+        var owners = new HashMap<InetSocketAddress, IpAddress>();
+        listeners.values().stream()
+                .sorted(PRECEDENCE)
+                .forEach(listener -> owners.putIfAbsent(listener.address(), listener.standIn()));
+        var standIns = new HashMap<IpAddress, InetSocketAddress>();
+        owners.forEach((address, standIn) -> standIns.put(standIn, address));
+        dataPath.accept(standIns);
+    }
+}

@@ -1,0 +1,32 @@
+package io.dunlin.vxlan.wire;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+
+/**
+ * Stand-in addresses, which identify VTEPs that have no underlay address of their own. A stand-in address consists of
+ * the discard-only prefix {@code 100::/64} (RFC 6666), which no host uses, and 64 bits of a hash of the node's name. It
+ * is used only in a node's tables, and never appears in a packet.
+ */
+public final class StandInAddress {
+    private static final long PREFIX = 0x0100_0000_0000_0000L;
+
+    private StandInAddress() {}
+
+    /** Returns the stand-in address of the node with the given name. */
+    public static IpAddress of(String node) {
+        try {
+            byte[] hash = MessageDigest.getInstance("SHA-256").digest(node.getBytes(StandardCharsets.UTF_8));
+            return new IpAddress(PREFIX, ByteBuffer.wrap(hash).getLong());
+        } catch (NoSuchAlgorithmException e) {
+            throw new AssertionError("every Java platform supports SHA-256", e);
+        }
+    }
+
+    /** Returns whether an address with the given {@linkplain IpAddress#high high 64 bits} is a stand-in address. */
+    public static boolean is(long high) {
+        return high == PREFIX;
+    }
+}
