@@ -1,5 +1,6 @@
 package io.dunlin.nio;
 
+import io.dunlin.nio.datagram.OverlayDatagramChannel;
 import io.dunlin.nio.routing.Routing;
 import io.dunlin.nio.select.OverlaySelector;
 import io.dunlin.tcp.sockets.SocketHost;
@@ -12,6 +13,7 @@ import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.channels.spi.AbstractSelector;
 import java.nio.channels.spi.SelectorProvider;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -64,11 +66,11 @@ public final class OverlaySelectorProvider extends SelectorProvider {
 
     @Override
     public DatagramChannel openDatagramChannel() throws IOException {
-        throw new UnsupportedOperationException("datagram channels");
+        return new OverlayDatagramChannel(this, routing, null);
     }
 
     @Override
     public DatagramChannel openDatagramChannel(ProtocolFamily family) throws IOException {
-        throw new UnsupportedOperationException("datagram channels");
+        return new OverlayDatagramChannel(this, routing, Objects.requireNonNull(family, "family"));
     }
 }

@@ -1,0 +1,310 @@
+package io.dunlin.nio.datagram;
+
+import static java.net.StandardSocketOptions.SO_RCVBUF;
+import static java.net.StandardSocketOptions.SO_REUSEADDR;
+
+import io.dunlin.nio.routing.Routing;
+import io.dunlin.nio.select.Readiness;
+import io.dunlin.tcp.Loopback;
+import io.dunlin.tcp.sockets.UdpSocket;
+import io.dunlin.vxlan.wire.IpAddress;
+import java.io.IOException;
+import java.net.BindException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.SocketException;
+import java.nio.channels.AlreadyBoundException;
+import java.nio.channels.ClosedChannelException;
+import java.nio.channels.DatagramChannel;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The ports of one datagram channel: at most one on the overlay, and at most one on the host. Thread-safe.
+ *
+ * <p>Binding opens the ports on which the channel listens. A port on the other network is opened by the first datagram
+ * to that network, and accepts only {@linkplain KnownPeers replies} unless the channel is a client, which is one that
+ * has specified neither a local address nor a port.
+ */
+final class DatagramBinding {
+    private static final InetAddress ANY_IPV4 = InetAddress.ofLiteral("0.0.0.0");
+    private static final int MAX_BIND_ATTEMPTS = 16;
+
+    private final Routing routing;
+    private final DatagramChannel host;
+    private final boolean isIpv4Only;
+    private final Readiness readiness;
+    private final Runnable changed;
+
+    // Written while holding this object's monitor.
+    private volatile @Nullable InetSocketAddress local;
+    private volatile @Nullable UdpSocket overlay;
+    private volatile boolean isOnHost;
+    private volatile @Nullable KnownPeers overlayPeers;
+    private volatile @Nullable KnownPeers hostPeers;
+    private boolean isClient;
+    private boolean hasJoinedGroup;
+    private boolean isClosed;
+
+    /**
+     * Creates an unbound binding.
+     *
+     * @param host an unbound, non-blocking channel of the JDK, which also stores the options
+     * @param changed called when a port is opened, and when the state of the overlay port changes
+     */
+    DatagramBinding(Routing routing, DatagramChannel host, boolean isIpv4Only, Readiness readiness, Runnable changed) {
+        this.routing = routing;
+        this.host = host;
+        this.isIpv4Only = isIpv4Only;
+        this.readiness = readiness;
+        this.changed = changed;
+    }
+
+    /** Returns the bound address, or null if the channel is not bound. */
+    @Nullable
+    InetSocketAddress local() {
+        return local;
+    }
+
+    /** Returns the overlay port, or null if there is none. */
+    @Nullable
+    UdpSocket overlay() {
+        return overlay;
+    }
+
+    boolean isOnHost() {
+        return isOnHost;
+    }
+
+    /** Returns whether a datagram that arrived on the given network may be delivered. */
+    boolean accepts(boolean isFromOverlay, InetAddress sender) {
+        KnownPeers peers = isFromOverlay ? overlayPeers : hostPeers;
+        return peers == null || peers.accepts(sender);
+    }
+
+    /** Returns whether a datagram to the given destination uses the overlay. */
+    boolean routesToOverlay(InetSocketAddress remote) {
+        InetAddress address = remote.getAddress();
+        if (routing.isOverlay(address)) {
+            return true;
+        }
+        // A wildcard socket that is kept off the host remains reachable over loopback from the same endpoint.
+        return !routing.listensOnHost()
+                && (address.isAnyLocalAddress() || (address.isLoopbackAddress() && Loopback.is(IpAddress.of(address))))
+                && routing.sockets().udpSockets().isBound(remote);
+    }
+
+    // ------------------------------------------------------------------ binding
+
+    /** Binds the given address, or the wildcard address and a free port if it is null. */
+    synchronized void bind(@Nullable InetSocketAddress address) throws IOException {
+        requireOpen();
+        if (local != null) {
+            throw new AlreadyBoundException();
+        }
+        InetSocketAddress wanted = address == null ? wildcard(0) : address;
+        boolean isWildcard = wanted.getAddress().isAnyLocalAddress();
+        isClient = isWildcard && wanted.getPort() == 0;
+        Routing.Side side =
+                isWildcard && hasJoinedGroup ? Routing.Side.BOTH : routing.listenerSide(wanted.getAddress());
+        boolean isOverlayDown = routing.hasHost() && routing.sockets().isClosed();
+        if (side == Routing.Side.HOST || (isOverlayDown && (side == Routing.Side.BOTH || isClient))) {
+            local = bindHost(wanted, side == Routing.Side.OVERLAY);
+        } else if (side == Routing.Side.OVERLAY) {
+            UdpSocket opened = openOverlay(wanted);
+            local = new InetSocketAddress(wanted.getAddress(), opened.localPort());
+            use(opened);
+        } else {
+            local = isClient ? bindBothToFreePort() : bindBoth(wanted);
+        }
+    }
+
+    private InetSocketAddress bindBoth(InetSocketAddress wanted) throws IOException {
+        UdpSocket opened = openOverlay(wanted);
+        try {
+            InetSocketAddress bound = bindHost(wanted, false);
+            use(opened);
+            return bound;
+        } catch (IOException | RuntimeException e) {
+            opened.close();
+            if (e instanceof BindException refused) {
+                throw Routing.hostRefused(refused, wanted.getPort());
+            }
+            throw e;
+        }
+    }
+
+    /**
+     * Binds a port that the kernel chooses. A JDK channel cannot be bound twice, so a temporary channel asks the kernel
+     * until it offers a port that is also free on the overlay.
+     */
+    private InetSocketAddress bindBothToFreePort() throws IOException {
+        for (int attempt = 1; ; attempt++) {
+            int port;
+            try (DatagramChannel probe = routing.host().openDatagramChannel()) {
+                port = probe.bind(null).socket().getLocalPort();
+            }
+            try {
+                return bindBoth(wildcard(port));
+            } catch (SocketException e) {
+                if (attempt == MAX_BIND_ATTEMPTS) {
+                    return bindHost(wildcard(0), false); // A client of the host must not fail because of the overlay.
+                }
+            }
+        }
+    }
+
+    private InetSocketAddress wildcard(int port) {
+        return isIpv4Only ? new InetSocketAddress(ANY_IPV4, port) : new InetSocketAddress(port);
+    }
+
+    private InetSocketAddress bindHost(InetSocketAddress address, boolean isForRepliesOnly) throws IOException {
+        host.bind(address);
+        hostPeers = isForRepliesOnly ? new KnownPeers() : null;
+        isOnHost = true;
+        readiness.attachHost(host);
+        changed.run();
+        return hostAddress();
+    }
+
+    /** Returns the current local address of the port on the host, which must be bound. */
+    InetSocketAddress hostAddress() throws IOException {
+        return (InetSocketAddress) Objects.requireNonNull(host.getLocalAddress());
+    }
+
+    private UdpSocket openOverlay(InetSocketAddress address) throws IOException {
+        // As in the JDK, the IPv4 wildcard includes IPv6 unless the channel was opened for IPv4 only.
+        InetAddress own = address.getAddress().isAnyLocalAddress() && !isIpv4Only ? null : address.getAddress();
+        int receiveBufferSize = receiveBufferSize();
+        UdpSocket opened =
+                routing.sockets().udpSockets().bind(own, address.getPort(), host.getOption(SO_REUSEADDR), changed);
+        opened.setReceiveBufferSize(receiveBufferSize);
+        return opened;
+    }
+
+    private void use(UdpSocket opened) {
+        overlay = opened;
+        changed.run();
+    }
+
+    /** Linux reserves twice the size that the JDK reports, to allow for its overhead per datagram. */
+    private int receiveBufferSize() throws IOException {
+        return Math.clamp(2L * host.getOption(SO_RCVBUF), 0, 1 << 26);
+    }
+
+    /** Applies the current value of SO_RCVBUF to the overlay port. */
+    synchronized void updateReceiveBufferSize() throws IOException {
+        UdpSocket current = overlay;
+        if (current != null) {
+            current.setReceiveBufferSize(receiveBufferSize());
+        }
+    }
+
+    /** Binds the wildcard address and a free port, unless the channel is already bound. */
+    void bindIfUnbound() throws IOException {
+        if (local == null) {
+            synchronized (this) {
+                if (local == null) {
+                    bind(null);
+                }
+            }
+        }
+    }
+
+    // ------------------------------------------------------------------ ports for sending
+
+    /** Returns the overlay port, which is opened if necessary, and lets it accept replies from the destination. */
+    UdpSocket prepareOverlay(InetAddress destination) throws IOException {
+        UdpSocket current = overlay;
+        if (current == null) {
+            current = addOverlayPort();
+        }
+        KnownPeers peers = overlayPeers;
+        if (peers != null) {
+            peers.add(destination);
+        }
+        return current;
+    }
+
+    private synchronized UdpSocket addOverlayPort() throws IOException {
+        bindIfUnbound();
+        requireOpen();
+        UdpSocket current = overlay;
+        if (current == null) {
+            try {
+                current = openOverlay(
+                        wildcard(isClient ? Objects.requireNonNull(local).getPort() : 0));
+            } catch (BindException taken) {
+                current = openOverlay(wildcard(0));
+            }
+            overlayPeers = isClient ? null : new KnownPeers();
+            use(current);
+        }
+        return current;
+    }
+
+    /** Binds the port on the host if necessary, and lets it accept replies from the destination. */
+    void prepareHost(InetAddress destination) throws IOException {
+        if (!isOnHost) {
+            addHostPort();
+        }
+        KnownPeers peers = hostPeers;
+        if (peers != null) {
+            peers.add(destination);
+        }
+    }
+
+    private synchronized void addHostPort() throws IOException {
+        requireOpen();
+        InetSocketAddress bound = local;
+        if (bound == null) {
+            isClient = true;
+            local = bindHost(wildcard(0), false);
+        } else if (!isOnHost) {
+            // A fixed port is not taken from other programs on the host, unless the channel is willing to share it.
+            boolean keepsPort = isClient || host.getOption(SO_REUSEADDR);
+            try {
+                bindHost(wildcard(keepsPort ? bound.getPort() : 0), !isClient);
+            } catch (BindException taken) {
+                bindHost(wildcard(0), !isClient);
+            }
+        }
+    }
+
+    /**
+     * Makes a wildcard channel listen on the host, now or when it is bound, because it has joined a multicast group
+     * there.
+     */
+    synchronized void prepareForGroup() throws IOException {
+        requireOpen();
+        hasJoinedGroup = true;
+        InetSocketAddress bound = local;
+        if (bound == null || !bound.getAddress().isAnyLocalAddress()) {
+            return;
+        }
+        if (!isOnHost) {
+            bindHost(bound, false);
+        } else if (hostAddress().getPort() != bound.getPort()) {
+            throw new SocketException("Cannot receive multicast on port " + bound.getPort()
+                    + ": this socket already sends from port " + hostAddress().getPort()
+                    + " of the host. Join the group before sending, or set SO_REUSEADDR");
+        }
+        hostPeers = null;
+    }
+
+    private void requireOpen() throws ClosedChannelException {
+        if (isClosed) {
+            throw new ClosedChannelException();
+        }
+    }
+
+    /** Closes both ports. */
+    synchronized void close() throws IOException {
+        isClosed = true;
+        UdpSocket current = overlay;
+        if (current != null) {
+            current.close();
+        }
+        host.close();
+    }
+}
