@@ -42,14 +42,17 @@
     <module>node</module>
     <module>metrics</module>
     <module>netty</module>
+    <module>nio</module>
     <module>swarm</module>
     <module>docker</module>
     <module>runners</module>
     <module>daemon</module>
+    <module>agent</module>
     <module>cli</module>
     <module>examples</module>
     <module>benchmarks</module>
     <module>compatibility</module>
+    <module>interop</module>
   </modules>
 
   <properties>

@@ -20,6 +20,7 @@
           <java>
             <includes>
               <include>*/src/*/java/**/*.java</include>
+              <include>interop/*/*/src/*/java/**/*.java</include>
             </includes>
             <palantirJavaFormat>
               <version>2.103.0</version>

@@ -106,7 +106,8 @@ class ArchitectureTest {
                         "io.dunlin.docker",
                         "io.dunlin.runners.programs",
                         "io.dunlin.gossip",
-                        "io.dunlin.gossip.netty",
+                        "io.dunlin.gossip.loop",
+                        "io.dunlin.gossip.sockets",
                         "io.dunlin.gossip.transport",
                         "io.dunlin.gossip.wire",
                         "io.dunlin.ipam",
@@ -116,6 +117,7 @@ class ArchitectureTest {
                         "io.dunlin.lb",
                         "io.dunlin.metrics",
                         "io.dunlin.netty",
+                        "io.dunlin.nio",
                         "io.dunlin.node",
                         "io.dunlin.swarm",
                         "io.dunlin.swarm.manage",
@@ -148,10 +150,30 @@ class ArchitectureTest {
                 .check(CLASSES);
         noClasses()
                 .that(resideInAPackage("io.dunlin.gossip.."))
-                .and(not(resideInAPackage("io.dunlin.gossip.netty..")))
+                .and(not(resideInAnyPackage("io.dunlin.gossip.loop..", "io.dunlin.gossip.sockets..")))
                 .and(not(nameMatching("io\\.dunlin\\.gossip\\.Gossip(Threads)?(\\$.*)?"))) // the assembly
                 .should()
+                .dependOnClassesThat(resideInAnyPackage("io.dunlin.gossip.loop..", "io.dunlin.gossip.sockets.."))
+                .check(CLASSES);
+    }
+
+    @Test
+    void onlyTheNettyModuleUsesNetty() {
+        noClasses()
+                .that(not(resideInAPackage("io.dunlin.netty..")))
+                .should()
                 .dependOnClassesThat(resideInAPackage("io.netty.."))
+                .check(CLASSES);
+    }
+
+    @Test
+    void nioChannelsNeedOnlyTcp() {
+        classes()
+                .that(resideInAPackage("io.dunlin.nio.."))
+                .should()
+                .onlyDependOnClassesThat(
+                        resideInAnyPackage("io.dunlin.nio..", "io.dunlin.tcp..", "io.dunlin.vxlan.wire")
+                                .or(JDK_AND_ANNOTATIONS))
                 .check(CLASSES);
     }
 
@@ -438,6 +460,7 @@ class ArchitectureTest {
                         "io.dunlin.lb..",
                         "io.dunlin.metrics..",
                         "io.dunlin.netty..",
+                        "io.dunlin.nio..",
                         "io.dunlin.node..",
                         "io.dunlin.swarm..",
                         "io.dunlin.tcp.."))

@@ -46,10 +46,10 @@ class LaunchTest {
 
         assertThat(process.waitFor()).as(said).isZero();
         assertThat(said).contains("io.dunlin.cli.RunCommand", "the configuration of node host1 is valid");
-        assertThat(said).doesNotContain("io.netty.");
+        assertThat(said).doesNotContain("io.dunlin.gossip.sockets.");
     }
 
-    /** A running node without gossip does not load the gossip libraries either. */
+    /** A running node without gossip does not load the gossip transport either. */
     @Test
     void aNodeWithoutGossipRunsWithoutNetty(@TempDir Path directory) throws IOException, InterruptedException {
         Path file = Files.writeString(
@@ -71,7 +71,7 @@ class LaunchTest {
                 assertThat(line).as(() -> String.join("\n", said)).isNotNull();
             }
             assertThat(said).anyMatch(line -> line.contains("io.dunlin.node.peers.GossipedPeers"));
-            assertThat(said).noneMatch(line -> line.contains("io.netty."));
+            assertThat(said).noneMatch(line -> line.contains("io.dunlin.gossip.sockets."));
         } finally {
             process.destroyForcibly().waitFor();
         }
