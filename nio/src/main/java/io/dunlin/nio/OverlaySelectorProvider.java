@@ -3,9 +3,12 @@ package io.dunlin.nio;
 import io.dunlin.nio.datagram.OverlayDatagramChannel;
 import io.dunlin.nio.routing.Routing;
 import io.dunlin.nio.select.OverlaySelector;
+import io.dunlin.nio.stream.OverlayServerSocketChannel;
+import io.dunlin.nio.stream.OverlaySocketChannel;
 import io.dunlin.tcp.sockets.SocketHost;
 import java.io.IOException;
 import java.net.ProtocolFamily;
+import java.net.StandardProtocolFamily;
 import java.nio.channels.Channel;
 import java.nio.channels.DatagramChannel;
 import java.nio.channels.Pipe;
@@ -46,12 +49,26 @@ public final class OverlaySelectorProvider extends SelectorProvider {
 
     @Override
     public SocketChannel openSocketChannel() throws IOException {
-        throw new UnsupportedOperationException("socket channels");
+        return new OverlaySocketChannel(this, routing, null);
+    }
+
+    @Override
+    public SocketChannel openSocketChannel(ProtocolFamily family) throws IOException {
+        return family.equals(StandardProtocolFamily.UNIX)
+                ? routing.host().openSocketChannel(family)
+                : new OverlaySocketChannel(this, routing, family);
     }
 
     @Override
     public ServerSocketChannel openServerSocketChannel() throws IOException {
-        throw new UnsupportedOperationException("server socket channels");
+        return new OverlayServerSocketChannel(this, routing, null);
+    }
+
+    @Override
+    public ServerSocketChannel openServerSocketChannel(ProtocolFamily family) throws IOException {
+        return family.equals(StandardProtocolFamily.UNIX)
+                ? routing.host().openServerSocketChannel(family)
+                : new OverlayServerSocketChannel(this, routing, family);
     }
 
     @Override

@@ -13,6 +13,11 @@ import java.util.concurrent.TimeUnit;
  * </ol>
  */
 final class ConnectionMemory {
+    /** The idle time after which a connection releases its empty buffers. */
+    private static final long IDLE = TimeUnit.SECONDS.toNanos(1);
+
+    private static final long IDLE_UNDER_PRESSURE = TimeUnit.MILLISECONDS.toNanos(100);
+
     /**
      * The heap memory used by a connection's objects and table entries, in bytes. {@code IdleConnectionTest} verifies
      * that this value is an upper bound.
@@ -92,7 +97,7 @@ final class ConnectionMemory {
     }
 
     /** Returns whether the connection holds buffers above the minimum size while the node is under memory pressure. */
-    boolean holdsBulkUnderPressure() {
+    private boolean holdsBulkUnderPressure() {
         return bulk > 0 && budget.isUnderPressure();
     }
 
@@ -223,5 +228,20 @@ final class ConnectionMemory {
             budget.countEvicted();
         }
         return !isEvicted;
+    }
+
+    /** Returns when the empty buffers of an idle connection are released, given the arrival of its last segment. */
+    long idleReleaseDue(long lastReceived) {
+        boolean hasSpare = sender.hasReleasableMemory() || receiver.buffer().isReleasable();
+        return hasSpare ? lastReceived + (holdsBulkUnderPressure() ? IDLE_UNDER_PRESSURE : IDLE) : NEVER;
+    }
+
+    void releaseIdleBuffers() {
+        if (sender.hasReleasableMemory()) {
+            sender.releaseMemory();
+        }
+        if (receiver.buffer().isReleasable()) {
+            receiver.buffer().truncate(0);
+        }
     }
 }

@@ -1,5 +1,6 @@
 package io.dunlin.tcp;
 
+import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -85,6 +86,16 @@ final class ReceiveBuffer {
             int untilEnd = Math.min(copied, ring.length - first);
             System.arraycopy(ring, first, into, at, untilEnd);
             System.arraycopy(ring, 0, into, at + untilEnd, copied - untilEnd);
+        }
+        return copied;
+    }
+
+    /** Copies as many bytes as fit into a buffer without removing them, and returns the number copied. */
+    int peek(ByteBuffer into) {
+        int copied = Math.min(into.remaining(), size);
+        if (copied > 0) {
+            int untilEnd = Math.min(copied, ring.length - first);
+            into.put(ring, first, untilEnd).put(ring, 0, copied - untilEnd);
         }
         return copied;
     }

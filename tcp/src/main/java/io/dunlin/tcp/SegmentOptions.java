@@ -8,6 +8,8 @@ import io.dunlin.vxlan.wire.TcpHeader;
  * SACK (RFC 2018). Mutable, and reused for every segment.
  */
 final class SegmentOptions {
+    private static final int DEFAULT_MSS = 536; // RFC 9293 section 3.7.1
+
     static final int WINDOW_SCALE = 3;
     static final int SACK_PERMITTED = 4;
     static final int SACK = 5;
@@ -92,5 +94,9 @@ final class SegmentOptions {
                 // Unknown options are ignored (RFC 9293 section 3.2).
             }
         }
+    }
+
+    int maximumSegmentOrDefault() {
+        return maximumSegment == 0 ? DEFAULT_MSS : maximumSegment;
     }
 }

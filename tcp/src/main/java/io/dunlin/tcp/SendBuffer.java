@@ -1,6 +1,7 @@
 package io.dunlin.tcp;
 
 import io.dunlin.vxlan.wire.Memory;
+import java.nio.ByteBuffer;
 
 /**
  * The send buffer of a connection, which holds unsent and unacknowledged bytes. It starts empty and grows on demand.
@@ -32,17 +33,33 @@ final class SendBuffer {
     int write(byte[] from, int at, int bytes) {
         int accepted = Math.min(bytes, remaining());
         if (accepted > 0) {
-            if (size + accepted > ring.length) {
-                resize(Rings.capacityFor(size + accepted));
-            }
-            int mask = ring.length - 1;
-            int start = first + size & mask;
+            int start = reserve(accepted);
             int untilEnd = Math.min(accepted, ring.length - start);
             System.arraycopy(from, at, ring, start, untilEnd);
             System.arraycopy(from, at + untilEnd, ring, 0, accepted - untilEnd);
             size += accepted;
         }
         return accepted;
+    }
+
+    /** Appends up to {@code bytes} of a buffer's remaining bytes, advances its position, and returns their number. */
+    int write(ByteBuffer from, int bytes) {
+        int accepted = Math.min(Math.min(bytes, from.remaining()), remaining());
+        if (accepted > 0) {
+            int start = reserve(accepted);
+            int untilEnd = Math.min(accepted, ring.length - start);
+            from.get(ring, start, untilEnd).get(ring, 0, accepted - untilEnd);
+            size += accepted;
+        }
+        return accepted;
+    }
+
+    /** Grows the ring buffer if necessary, and returns the index at which the given number of bytes are appended. */
+    private int reserve(int bytes) {
+        if (size + bytes > ring.length) {
+            resize(Rings.capacityFor(size + bytes));
+        }
+        return first + size & ring.length - 1;
     }
 
     int capacity() {

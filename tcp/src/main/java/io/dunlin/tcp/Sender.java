@@ -549,4 +549,15 @@ final class Sender {
         timer.clear();
         isAwaitingOutlet = false;
     }
+
+    /**
+     * Returns the sequence number for a segment without payload. This is SND.NXT, clamped to the right edge of the
+     * peer's receive window. The clamp is needed because the peer may shrink its window so that SND.NXT falls outside
+     * it (RFC 9293 section 3.8.6). The peer would ignore out-of-window segments, including their ACK fields, and the
+     * connection would deadlock.
+     */
+    int sequenceWithoutData() {
+        int end = unacknowledged() + window().bytes();
+        return Sequence.isAfter(next(), end) ? end : next();
+    }
 }

@@ -2,6 +2,7 @@ package io.dunlin.tcp;
 
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.TcpHeader;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -17,13 +18,7 @@ public final class TcpConnection {
      */
     private static final long TIME_WAIT_NANOS = TimeUnit.SECONDS.toNanos(60);
 
-    /** The idle time after which a connection releases its empty buffers. */
-    private static final long IDLE = TimeUnit.SECONDS.toNanos(1);
-
-    private static final long IDLE_UNDER_PRESSURE = TimeUnit.MILLISECONDS.toNanos(100);
-
     private static final long NEVER = Long.MAX_VALUE;
-    private static final int DEFAULT_MSS = 536; // RFC 9293 section 3.7.1
     private static final int MIN_MSS = 88; // As on Linux; a smaller segment would consist mostly of headers.
     private static final int MAX_CHALLENGE_ACKS = 10; // The rate limit, in challenge ACKs per second.
 
@@ -47,6 +42,7 @@ public final class TcpConnection {
     private boolean isFinQueued;
     private boolean isFinReceived;
     private boolean isInputClosed;
+    private boolean isAbandoned;
     private int segment;
 
     /** The connection's index in the heap of {@link Timers}, or -1 if it has no timer. */
@@ -177,6 +173,13 @@ public final class TcpConnection {
         return addGranted(from, at, Math.min(bytes, room()));
     }
 
+    /** Buffers bytes like {@link #add(byte[], int, int)} from a heap or direct buffer, and advances its position. */
+    public int add(ByteBuffer from) {
+        int count = sender.buffer().write(from, isFinQueued ? 0 : room());
+        updateBookkeeping();
+        return count;
+    }
+
     /**
      * Appends bytes to the send buffer like {@link #add}, but without rechecking the memory budget. The caller must
      * have obtained the free space from an earlier call to {@link #room}. The bytes are accepted even if memory
@@ -220,13 +223,25 @@ public final class TcpConnection {
         return count;
     }
 
+    /** Reads like {@link #read(byte[], int, int)} into a heap or direct buffer, and advances its position. */
+    public int read(ByteBuffer into) {
+        int count = orEndOfStream(receiver.buffer().peek(into));
+        if (count > 0) {
+            skip(count);
+        }
+        return count;
+    }
+
     /**
      * Copies received data like {@link #read}, but leaves it in the receive buffer. If any data was returned, the
      * caller must call {@link #skip} promptly, with a count of 0 if it consumed nothing.
      */
     public int peek(byte[] into, int at, int bytes) {
-        int copied = receiver.peek(into, at, bytes);
-        return isFinReceived && receiver.available() == 0 ? -1 : copied;
+        return orEndOfStream(receiver.peek(into, at, bytes));
+    }
+
+    private int orEndOfStream(int copied) {
+        return isFinReceived && receiver.available() == 0 && !isAbandoned ? -1 : copied;
     }
 
     /** Consumes bytes that {@link #peek} has returned, removing them from the receive buffer. */
@@ -311,10 +326,19 @@ public final class TcpConnection {
         updateBookkeeping();
     }
 
+    /** Sends the buffered data and a FIN, and discards all input. To the application, the connection has failed. */
+    void abandon() {
+        isAbandoned = true;
+        failure = TcpFailure.RESET;
+        skip(Integer.MAX_VALUE);
+        end();
+        changed.run();
+    }
+
     /** Aborts the connection: sends a RST to the peer and discards unread data. */
     public void abort() {
         if (state != TcpState.CLOSED && state != TcpState.TIME_WAIT && state != TcpState.SYN_SENT) {
-            stack.reset(tuple, sequenceWithoutData(), receiver.committed());
+            stack.reset(tuple, sender.sequenceWithoutData(), receiver.committed());
         }
         if (receiver.available() > 0) {
             // Discard the FIN too, so that the application does not mistake the truncated stream for a complete one.
@@ -341,10 +365,9 @@ public final class TcpConnection {
     }
 
     private void onSyn(Segment syn) {
-        SegmentOptions options = syn.options;
-        negotiatedOptions.onSyn(options, stack.now());
+        negotiatedOptions.onSyn(syn.options, stack.now());
         ecnState.onSyn(syn);
-        int offered = options.maximumSegment == 0 ? DEFAULT_MSS : options.maximumSegment;
+        int offered = syn.options.maximumSegmentOrDefault();
         segment = Math.max(MIN_MSS, Math.min(offered, stack.segment(tuple))) - negotiatedOptions.bytes();
         receiver.begin(syn.sequence + 1, negotiatedOptions.windowShift(), segment);
         sender.window().begin(syn);
@@ -540,11 +563,14 @@ public final class TcpConnection {
     private void onData(Segment segment) {
         boolean isOpen = state == TcpState.ESTABLISHED || state == TcpState.FIN_WAIT_1 || state == TcpState.FIN_WAIT_2;
         if (segment.dataLength > 0 && isOpen) {
-            if (isInputClosed) {
+            if (isInputClosed && !isAbandoned) {
                 abort(); // The application has closed the connection and will not read the data.
                 return;
             }
             receiver.receive(segment, stack.now());
+            if (isAbandoned) {
+                receiver.skip(Integer.MAX_VALUE, stack.now());
+            }
         }
         if (segment.has(TcpHeader.FLAG_FIN)) {
             hasFin = true;
@@ -614,29 +640,14 @@ public final class TcpConnection {
         if (isFinDue()) {
             return 0;
         }
-        long housekeeping = Math.min(Math.min(closeDeadline, keepAliveDue()), Math.min(idleReleaseDue(), memory.due()));
+        long housekeeping = Math.min(
+                Math.min(closeDeadline, keepAliveDue()),
+                Math.min(memory.idleReleaseDue(keepAlive.lastReceived()), memory.due()));
         return Math.min(housekeeping, Math.min(sender.due(), receiver.due()));
     }
 
-    private long idleReleaseDue() {
-        boolean hasSpare = sender.hasReleasableMemory() || receiver.buffer().isReleasable();
-        return hasSpare
-                ? keepAlive.lastReceived() + (memory.holdsBulkUnderPressure() ? IDLE_UNDER_PRESSURE : IDLE)
-                : NEVER;
-    }
-
-    private void releaseIdleBuffers() {
-        if (sender.hasReleasableMemory()) {
-            sender.releaseMemory();
-        }
-        if (receiver.buffer().isReleasable()) {
-            receiver.buffer().truncate(0);
-        }
-    }
-
     private long keepAliveDue() {
-        boolean isProbed = state == TcpState.ESTABLISHED || state == TcpState.CLOSE_WAIT;
-        return isProbed ? keepAlive.due() : NEVER;
+        return state == TcpState.ESTABLISHED || state == TcpState.CLOSE_WAIT ? keepAlive.due() : NEVER;
     }
 
     void tick() {
@@ -656,8 +667,8 @@ public final class TcpConnection {
             changed.run();
             return;
         }
-        if (now >= idleReleaseDue()) {
-            releaseIdleBuffers();
+        if (now >= memory.idleReleaseDue(keepAlive.lastReceived())) {
+            memory.releaseIdleBuffers();
         }
         if (now >= keepAliveDue()) {
             keepAlive.onProbeSent();
@@ -711,19 +722,8 @@ public final class TcpConnection {
 
     private void acknowledgeIfDue() {
         if (state != TcpState.CLOSED && state != TcpState.SYN_SENT && receiver.isAcknowledgmentDue(stack.now())) {
-            output.send(TcpHeader.FLAG_ACK, sequenceWithoutData());
+            output.send(TcpHeader.FLAG_ACK, sender.sequenceWithoutData());
         }
-    }
-
-    /**
-     * Returns the sequence number for a segment without payload. This is SND.NXT, clamped to the right edge of the
-     * peer's receive window. The clamp is needed because the peer may shrink its window so that SND.NXT falls outside
-     * it (RFC 9293 section 3.8.6). The peer would ignore out-of-window segments, including their ACK fields, and the
-     * connection would deadlock.
-     */
-    private int sequenceWithoutData() {
-        int end = sender.unacknowledged() + sender.window().bytes();
-        return Sequence.isAfter(sender.next(), end) ? end : sender.next();
     }
 
     private void fail(TcpFailure reason) {

@@ -65,6 +65,11 @@ public final class TcpListener {
         return established.poll();
     }
 
+    /** Returns whether {@link #accept} would return a connection. */
+    public boolean hasPending() {
+        return !established.isEmpty();
+    }
+
     public boolean isClosed() {
         return isClosed;
     }

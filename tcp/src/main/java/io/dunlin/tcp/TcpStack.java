@@ -417,9 +417,22 @@ public final class TcpStack {
         if (standIn != null) {
             standIn.close();
         }
-        listeners.values().stream().flatMap(List::stream).toList().forEach(TcpListener::close);
+        closeListeners();
         connections.all().forEach(TcpConnection::abort);
         // The connections that still have a timer at this point are closed but hold unread data.
         timers.all().forEach(TcpConnection::abort);
+    }
+
+    /**
+     * Closes all listeners, and makes every connection send its buffered data and a FIN. Unread and later input is
+     * acknowledged and discarded, because a RST would discard the buffered data too.
+     */
+    public void abandonAll() {
+        closeListeners();
+        connections.all().forEach(TcpConnection::abandon);
+    }
+
+    private void closeListeners() {
+        listeners.values().stream().flatMap(List::stream).toList().forEach(TcpListener::close);
     }
 }

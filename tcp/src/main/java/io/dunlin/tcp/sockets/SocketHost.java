@@ -95,6 +95,9 @@ public final class SocketHost implements AutoCloseable {
 
     private volatile boolean isDetached;
 
+    /** Whether {@link #closeConnections} has taken over the connections from their sockets. */
+    private volatile boolean isExiting;
+
     /**
      * Starts a socket stack on a packet device. The stack takes exclusive ownership of the device's packets, so no
      * other code may read from the device.
@@ -373,7 +376,7 @@ public final class SocketHost implements AutoCloseable {
     }
 
     void requireOpen() throws SocketException {
-        if (isClosed) {
+        if (isClosed || isExiting) {
             throw new SocketException("Socket closed");
         }
     }
@@ -474,6 +477,27 @@ public final class SocketHost implements AutoCloseable {
      */
     public OverlayDatagramSocket datagramSocket(int port) throws BindException {
         return new OverlayDatagramSocket(this, port);
+    }
+
+    /**
+     * Closes all TCP sockets gracefully, as a kernel does when a process exits. Listeners stop, every connection sends
+     * its pending data and then a FIN, and further socket calls fail. Unlike a kernel, the stack discards unread and
+     * later input instead of resetting the connection, so the pending data arrives even if the peer keeps sending.
+     *
+     * <p>This method does not block. Close the endpoint or the node afterwards, which waits for the data to arrive.
+     */
+    public void closeConnections() {
+        lock();
+        try {
+            isExiting = true;
+            tcp.abandonAll();
+        } finally {
+            unlock();
+        }
+    }
+
+    boolean isExiting() {
+        return isExiting;
     }
 
     /** Makes all further socket calls fail. */

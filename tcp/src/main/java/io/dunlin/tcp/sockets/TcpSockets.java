@@ -241,6 +241,8 @@ public final class TcpSockets {
             if (host.isClosed()) {
                 // Send a RST, because a FIN would make the peer mistake the truncated stream for a complete one.
                 connection.abort();
+            } else if (host.isExiting()) {
+                return; // The connection is already delivering its pending data.
             } else if (lingerSeconds == 0) {
                 afterSending(connection::abort);
             } else {

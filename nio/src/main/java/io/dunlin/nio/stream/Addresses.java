@@ -1,0 +1,58 @@
+package io.dunlin.nio.stream;
+
+import java.net.Inet4Address;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ProtocolFamily;
+import java.net.SocketAddress;
+import java.net.StandardProtocolFamily;
+import java.nio.channels.UnresolvedAddressException;
+import java.nio.channels.UnsupportedAddressTypeException;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Validates the addresses that are passed to a channel. A null family stands for the JDK's default. */
+final class Addresses {
+    private Addresses() {}
+
+    static void requireInternet(@Nullable ProtocolFamily family) {
+        if (family != null
+                && !family.equals(StandardProtocolFamily.INET)
+                && !family.equals(StandardProtocolFamily.INET6)) {
+            throw new UnsupportedOperationException("Protocol family not supported");
+        }
+    }
+
+    /** Returns the address to bind, where null stands for the wildcard address and any port. */
+    static InetSocketAddress local(@Nullable SocketAddress address, @Nullable ProtocolFamily family) {
+        if (address != null) {
+            return checked(address, family);
+        }
+        return StandardProtocolFamily.INET.equals(family)
+                ? new InetSocketAddress(InetAddress.ofLiteral("0.0.0.0"), 0)
+                : new InetSocketAddress(0);
+    }
+
+    /** Returns the address to connect to, where the wildcard address stands for loopback. */
+    static InetSocketAddress remote(SocketAddress address, @Nullable ProtocolFamily family) {
+        InetSocketAddress remote = checked(address, family);
+        if (!remote.getAddress().isAnyLocalAddress()) {
+            return remote;
+        }
+        String loopback = remote.getAddress() instanceof Inet4Address ? "127.0.0.1" : "::1";
+        return new InetSocketAddress(InetAddress.ofLiteral(loopback), remote.getPort());
+    }
+
+    private static InetSocketAddress checked(SocketAddress address, @Nullable ProtocolFamily family) {
+        if (!(Objects.requireNonNull(address) instanceof InetSocketAddress internet)) {
+            throw new UnsupportedAddressTypeException();
+        }
+        if (internet.isUnresolved()) {
+            throw new UnresolvedAddressException();
+        }
+        if (StandardProtocolFamily.INET.equals(family) && !(internet.getAddress() instanceof Inet4Address)) {
+            throw new UnsupportedAddressTypeException();
+        }
+        return internet;
+    }
+}

@@ -1,0 +1,335 @@
+package io.dunlin.nio.stream;
+
+import static java.nio.channels.SelectionKey.OP_ACCEPT;
+
+import io.dunlin.nio.routing.Routing;
+import io.dunlin.nio.select.OverlaySelectable;
+import io.dunlin.nio.select.Readiness;
+import io.dunlin.nio.select.Timeout;
+import io.dunlin.tcp.sockets.NonBlockingListener;
+import io.dunlin.tcp.sockets.NonBlockingSocket;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.BindException;
+import java.net.InetSocketAddress;
+import java.net.ProtocolFamily;
+import java.net.ServerSocket;
+import java.net.SocketAddress;
+import java.net.SocketOption;
+import java.nio.channels.AlreadyBoundException;
+import java.nio.channels.AsynchronousCloseException;
+import java.nio.channels.ClosedChannelException;
+import java.nio.channels.IllegalBlockingModeException;
+import java.nio.channels.NotYetBoundException;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.SocketChannel;
+import java.nio.channels.spi.SelectorProvider;
+import java.util.Set;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A listening TCP channel on the overlay, on the host or on both, depending on the address that it binds. The JDK's
+ * channel is always non-blocking, so that one thread can wait for both networks. Thread-safe.
+ */
+public final class OverlayServerSocketChannel extends ServerSocketChannel implements OverlaySelectable {
+    private static final int DEFAULT_BACKLOG = 50;
+
+    /** How many of the overlay's free ports are tried on the host before binding port 0 fails. */
+    private static final int PORT_ATTEMPTS = 64;
+
+    private final Routing routing;
+    private final @Nullable ProtocolFamily family;
+    private final Readiness readiness = new Readiness();
+    private final NonBlockingListener overlay;
+    private final ExtraOptions extras = new ExtraOptions();
+    private final Set<SocketOption<?>> supportedOptions;
+    private final ReentrantLock acceptLock = new ReentrantLock();
+    private final Object stateLock = new Object();
+
+    // Written under the state lock.
+
+    /** Null if the channel is on the overlay only. */
+    private volatile @Nullable ServerSocketChannel host;
+
+    private volatile @Nullable InetSocketAddress local;
+    private @Nullable ServerSocket view;
+
+    /** Whether the socket stack has been closed under the channel. */
+    private volatile boolean isOverlayStopped;
+
+    /** Whether the host is asked first, so that a busy overlay cannot starve it. Guarded by the accept lock. */
+    private boolean isHostNext;
+
+    /** Opens an unbound channel of the given family, or of the JDK's default family if it is null. */
+    public OverlayServerSocketChannel(SelectorProvider provider, Routing routing, @Nullable ProtocolFamily family)
+            throws IOException {
+        super(provider);
+        Addresses.requireInternet(family);
+        this.routing = routing;
+        this.family = family;
+        this.overlay = new NonBlockingListener(routing.sockets(), this::onOverlayChange);
+        if (routing.hasHost()) {
+            SelectorProvider jdk = routing.host();
+            ServerSocketChannel opened =
+                    family == null ? jdk.openServerSocketChannel() : jdk.openServerSocketChannel(family);
+            this.host = opened;
+            this.supportedOptions = opened.supportedOptions();
+        } else {
+            this.supportedOptions = ExtraOptions.ofServer(overlay.supportedOptions());
+        }
+    }
+
+    @Override
+    public Readiness readiness() {
+        return readiness;
+    }
+
+    private void onOverlayChange() {
+        isOverlayStopped = overlay.isStopped();
+        readiness.publish(overlay.hasPending() || isDead() ? OP_ACCEPT : 0);
+    }
+
+    /** Returns whether no network is left on which a connection could arrive. */
+    private boolean isDead() {
+        return isOverlayStopped && host == null;
+    }
+
+    // ------------------------------------------------------------------ binding
+
+    @Override
+    public ServerSocketChannel bind(@Nullable SocketAddress address, int backlog) throws IOException {
+        synchronized (stateLock) {
+            requireOpen();
+            if (local != null) {
+                throw new AlreadyBoundException();
+            }
+            InetSocketAddress wanted = Addresses.local(address, family);
+            int capacity = backlog < 1 ? DEFAULT_BACKLOG : backlog;
+            ServerSocketChannel onHost = host;
+            Routing.Side side = routing.listenerSide(wanted.getAddress());
+            if (onHost == null || side == Routing.Side.OVERLAY) {
+                local = new InetSocketAddress(wanted.getAddress(), overlay.listen(wanted, capacity));
+                host = null;
+                if (onHost != null) {
+                    onHost.close();
+                }
+                return this;
+            }
+            onHost.configureBlocking(false);
+            if (side == Routing.Side.BOTH) {
+                bindBoth(onHost, wanted, capacity);
+            } else {
+                onHost.bind(wanted, capacity);
+            }
+            local = (InetSocketAddress) onHost.getLocalAddress();
+            readiness.attachHost(onHost);
+        }
+        return this;
+    }
+
+    /** Binds one port on both networks. The overlay comes first, because only its binding can be undone. */
+    private void bindBoth(ServerSocketChannel onHost, InetSocketAddress wanted, int backlog) throws IOException {
+        for (int attempt = 1; ; attempt++) {
+            int port = overlay.listen(wanted, backlog);
+            boolean isBound = false;
+            try {
+                onHost.bind(new InetSocketAddress(wanted.getAddress(), port), backlog);
+                isBound = true;
+                return;
+            } catch (BindException e) {
+                if (wanted.getPort() != 0 || attempt == PORT_ATTEMPTS) {
+                    throw Routing.hostRefused(e, port);
+                }
+            } finally {
+                if (!isBound) {
+                    overlay.stop();
+                }
+            }
+        }
+    }
+
+    /** Returns the bound address, even after the channel has been closed. */
+    @Nullable
+    InetSocketAddress local() {
+        return local;
+    }
+
+    @Override
+    public @Nullable SocketAddress getLocalAddress() throws IOException {
+        requireOpen();
+        return local;
+    }
+
+    // ------------------------------------------------------------------ accepting
+
+    @Override
+    public @Nullable SocketChannel accept() throws IOException {
+        return accept(0);
+    }
+
+    /** Accepts a connection. A timeout other than 0 requires blocking mode. */
+    @Nullable
+    SocketChannel accept(int timeoutMillis) throws IOException {
+        acceptLock.lock();
+        try {
+            if (timeoutMillis != 0 && !isBlocking()) {
+                throw new IllegalBlockingModeException();
+            }
+            requireOpen();
+            if (local == null) {
+                throw new NotYetBoundException();
+            }
+            return isBlocking() ? awaitConnection(timeoutMillis) : poll();
+        } finally {
+            acceptLock.unlock();
+        }
+    }
+
+    private SocketChannel awaitConnection(int timeoutMillis) throws IOException {
+        long deadline = Timeout.deadline(timeoutMillis);
+        SocketChannel accepted = null;
+        try {
+            begin();
+            while ((accepted = poll()) == null) {
+                readiness.await(OP_ACCEPT, Timeout.remaining(timeoutMillis, deadline, "Accept timed out"));
+            }
+            return accepted;
+        } finally {
+            endAccept(accepted);
+        }
+    }
+
+    private void endAccept(@Nullable SocketChannel accepted) throws IOException {
+        try {
+            end(accepted != null);
+        } catch (AsynchronousCloseException e) {
+            if (accepted != null) {
+                accepted.close();
+            }
+            throw e;
+        }
+    }
+
+    private @Nullable SocketChannel poll() throws IOException {
+        requireOpen();
+        if (isDead()) {
+            close();
+            throw new AsynchronousCloseException();
+        }
+        boolean isHostFirst = isHostNext;
+        SocketChannel accepted = isHostFirst ? pollHost() : pollOverlay();
+        if (accepted == null) {
+            accepted = isHostFirst ? pollOverlay() : pollHost();
+        }
+        return accepted;
+    }
+
+    private @Nullable SocketChannel pollHost() throws IOException {
+        isHostNext = false;
+        ServerSocketChannel onHost = host;
+        SocketChannel accepted = onHost == null ? null : onHost.accept();
+        return accepted == null ? null : new OverlaySocketChannel(provider(), accepted, routing);
+    }
+
+    private @Nullable SocketChannel pollOverlay() {
+        if (readiness.readyOps() == 0) {
+            return null;
+        }
+        isHostNext = true;
+        var ofAccepted = new Readiness();
+        NonBlockingSocket accepted = overlay.accept(ofAccepted::publish);
+        return accepted == null ? null : new OverlaySocketChannel(provider(), routing, accepted, ofAccepted);
+    }
+
+    // ------------------------------------------------------------------ options
+
+    @Override
+    public Set<SocketOption<?>> supportedOptions() {
+        return supportedOptions;
+    }
+
+    @Override
+    public <T> ServerSocketChannel setOption(SocketOption<T> option, T value) throws IOException {
+        ExtraOptions.requireSupported(supportedOptions.contains(option), option);
+        ExtraOptions.requireValid(option, value);
+        synchronized (stateLock) {
+            requireOpen();
+            ServerSocketChannel onHost = host;
+            if (onHost != null) {
+                onHost.setOption(option, value);
+            }
+            if (overlay.supportedOptions().contains(option)) {
+                overlay.setOption(option, value);
+            } else {
+                extras.set(option, value);
+            }
+        }
+        return this;
+    }
+
+    @Override
+    public <T> T getOption(SocketOption<T> option) throws IOException {
+        ExtraOptions.requireSupported(supportedOptions.contains(option), option);
+        synchronized (stateLock) {
+            requireOpen();
+            ServerSocketChannel onHost = host;
+            if (onHost != null) {
+                return onHost.getOption(option);
+            }
+            return overlay.supportedOptions().contains(option) ? overlay.getOption(option) : extras.get(option);
+        }
+    }
+
+    /** Waits for a blocked {@link #accept} to end, so that later calls do not block on its lock. */
+    @Override
+    @SuppressWarnings("LockNotBeforeTry")
+    protected void implConfigureBlocking(boolean isBlocking) {
+        acceptLock.lock();
+        acceptLock.unlock();
+    }
+
+    @Override
+    public ServerSocket socket() {
+        synchronized (stateLock) {
+            if (view == null) {
+                try {
+                    view = new ServerSocketView(this);
+                } catch (IOException e) {
+                    throw new UncheckedIOException(e);
+                }
+            }
+            return view;
+        }
+    }
+
+    // ------------------------------------------------------------------ closing
+
+    private void requireOpen() throws ClosedChannelException {
+        if (!isOpen()) {
+            throw new ClosedChannelException();
+        }
+    }
+
+    @Override
+    protected void implCloseSelectableChannel() throws IOException {
+        ServerSocketChannel onHost;
+        synchronized (stateLock) {
+            onHost = host;
+            overlay.stop();
+        }
+        try {
+            readiness.close();
+        } finally {
+            if (onHost != null) {
+                onHost.close();
+            }
+        }
+    }
+
+    @Override
+    public String toString() {
+        return ServerSocketChannel.class.getName() + "[" + (!isOpen() ? "closed" : local == null ? "unbound" : local)
+                + "]";
+    }
+}

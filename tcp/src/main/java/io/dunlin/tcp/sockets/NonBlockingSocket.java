@@ -1,0 +1,418 @@
+package io.dunlin.tcp.sockets;
+
+import static java.nio.channels.SelectionKey.OP_CONNECT;
+import static java.nio.channels.SelectionKey.OP_READ;
+import static java.nio.channels.SelectionKey.OP_WRITE;
+
+import io.dunlin.tcp.TcpConnection;
+import io.dunlin.tcp.TcpFailure;
+import io.dunlin.tcp.TcpState;
+import io.dunlin.tcp.sockets.PortBindings.Binding;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.NoRouteToHostException;
+import java.net.SocketException;
+import java.net.SocketOption;
+import java.net.StandardSocketOptions;
+import java.nio.ByteBuffer;
+import java.nio.channels.ClosedChannelException;
+import java.nio.channels.NotYetConnectedException;
+import java.util.Set;
+import java.util.function.IntConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A non-blocking TCP socket on a {@link SocketHost}, on which selectable channels are built. It throws the same
+ * exceptions as the JDK's channels on Linux. Reads and writes copy the data once and allocate nothing. Thread-safe.
+ */
+public final class NonBlockingSocket {
+    private static final int ALL_OPS = OP_READ | OP_WRITE | OP_CONNECT;
+
+    private final SocketHost host;
+    private final IntConsumer onReady;
+
+    // Guarded by the socket stack's lock.
+    private final SocketSettings settings = new SocketSettings(false);
+    private @Nullable Binding binding;
+    private @Nullable TcpConnection connection;
+    private @Nullable Thread neighborCheck;
+    private @Nullable NoRouteToHostException missingNeighbor;
+    private boolean isWritable;
+    private boolean isFailureReported;
+    private boolean isClosed;
+
+    // Written under the socket stack's lock.
+    private volatile @Nullable InetSocketAddress local;
+    private volatile @Nullable InetSocketAddress remote;
+    private volatile boolean isConnected;
+    private volatile boolean isInputShutdown;
+    private volatile boolean isOutputShutdown;
+
+    /**
+     * Creates an unconnected socket.
+     *
+     * @param onReady receives the ready operations, as {@link java.nio.channels.SelectionKey} bits, whenever they may
+     *     have changed. It is called with the socket stack's lock held, and must not block
+     */
+    public NonBlockingSocket(SocketHost host, IntConsumer onReady) {
+        this.host = host;
+        this.onReady = onReady;
+    }
+
+    /** Takes over an accepted connection. The caller must hold the socket stack's lock. */
+    void adopt(TcpConnection accepted, SocketSettings listener) {
+        settings.inherit(listener);
+        isConnected = true;
+        start(accepted, new InetSocketAddress(accepted.remoteAddress().toInetAddress(), accepted.remotePort()));
+    }
+
+    private void start(TcpConnection started, InetSocketAddress peer) {
+        connection = started;
+        local = new InetSocketAddress(started.localAddress().toInetAddress(), started.localPort());
+        remote = peer;
+        started.onChange(this::publish);
+        settings.applyTo(started);
+        publish();
+    }
+
+    /** Returns the local address, or null if the socket has not been bound. */
+    public @Nullable InetSocketAddress localAddress() {
+        return local;
+    }
+
+    /** Returns the remote address, or null if no connection attempt has been started. */
+    public @Nullable InetSocketAddress remoteAddress() {
+        return remote;
+    }
+
+    /** Returns whether the socket was accepted or {@link #finishConnect} has succeeded, even if it is closed. */
+    public boolean isConnected() {
+        return isConnected;
+    }
+
+    // ------------------------------------------------------------------ connecting
+
+    /** Binds a socket that has no local address yet. Port 0 chooses a free port. */
+    public void bind(InetSocketAddress address) throws IOException {
+        host.lock();
+        try {
+            requireOpen();
+            if (local != null) {
+                throw new SocketException("Already bound");
+            }
+            boolean isReusable = settings.get(StandardSocketOptions.SO_REUSEADDR);
+            binding = host.tcpSockets().bind(address.getAddress(), address.getPort(), isReusable);
+            local = new InetSocketAddress(address.getAddress(), binding.port());
+        } finally {
+            host.unlock();
+        }
+    }
+
+    /** Starts connecting to a resolved address. The socket is ready for {@code OP_CONNECT} when the attempt ends. */
+    public void connect(InetSocketAddress address) throws IOException {
+        host.lock();
+        try {
+            requireOpen();
+            if (connection != null) {
+                throw new SocketException("Connection in progress");
+            }
+            TcpConnection attempt = host.tcpSockets().connect(address, local, () -> {});
+            start(attempt, address);
+            neighborCheck = Thread.ofVirtual()
+                    .name("dunlin-connect")
+                    .inheritInheritableThreadLocals(false)
+                    .start(() -> checkNeighbor(attempt, address.getAddress()));
+        } finally {
+            host.unlock();
+        }
+    }
+
+    /** Fails the attempt if it is still unanswered after the timeout and no endpoint has the address. */
+    private void checkNeighbor(TcpConnection attempt, InetAddress address) {
+        try {
+            Thread.sleep(TcpSockets.NEIGHBOR_TIMEOUT);
+            host.tcpSockets().requireNeighbor(address);
+        } catch (InterruptedException e) {
+            // The attempt has ended, so the check is not needed.
+        } catch (NoRouteToHostException e) {
+            host.lock();
+            try {
+                if (attempt.state() == TcpState.SYN_SENT) {
+                    missingNeighbor = e;
+                    attempt.abort();
+                }
+            } finally {
+                host.unlock();
+            }
+        }
+    }
+
+    /** Returns whether the connection has been established, or throws if the attempt has failed. */
+    public boolean finishConnect() throws IOException {
+        host.lock();
+        try {
+            requireOpen();
+            TcpConnection attempt = connection;
+            if (attempt == null || isHandshaking(attempt)) {
+                return false;
+            }
+            stopNeighborCheck();
+            if (missingNeighbor != null) {
+                throw new NoRouteToHostException(missingNeighbor.getMessage());
+            }
+            TcpFailure failure = attempt.failure();
+            // A reset does not fail the attempt, because the peer may have sent data between the handshake and the RST.
+            if (failure != null && failure != TcpFailure.RESET) {
+                throw failure.toException();
+            }
+            isConnected = true;
+            publish();
+            return true;
+        } finally {
+            host.unlock();
+        }
+    }
+
+    private void stopNeighborCheck() {
+        if (neighborCheck != null) {
+            neighborCheck.interrupt();
+            neighborCheck = null;
+        }
+    }
+
+    private static boolean isHandshaking(TcpConnection connection) {
+        return connection.state() == TcpState.SYN_SENT || connection.state() == TcpState.SYN_RECEIVED;
+    }
+
+    // ------------------------------------------------------------------ readiness
+
+    private void publish() {
+        TcpConnection current = connection;
+        if (current != null && !isClosed) {
+            onReady.accept(readyOps(current));
+        }
+    }
+
+    private int readyOps(TcpConnection current) {
+        boolean isInputEnded = isInputShutdown || current.isEnded();
+        if (current.state() == TcpState.CLOSED || current.failure() != null || (isInputEnded && isOutputShutdown)) {
+            return ALL_OPS; // The JDK reports an error or a hangup in this way.
+        }
+        if (!isConnected) {
+            return isHandshaking(current) ? 0 : OP_CONNECT;
+        }
+        // Only a write can use up the free space, so the send buffer need not be checked for every incoming segment.
+        isWritable = isWritable || isOutputShutdown || current.isWritable();
+        return (isInputEnded || current.available() > 0 ? OP_READ : 0) | (isWritable ? OP_WRITE : 0);
+    }
+
+    // ------------------------------------------------------------------ reading and writing
+
+    /** Reads the available bytes into a buffer. Returns their number, which may be 0, or -1 at the end of the stream. */
+    public int read(ByteBuffer into) throws IOException {
+        host.lock();
+        try {
+            TcpConnection current = connection();
+            if (isInputShutdown) {
+                return -1;
+            }
+            return into.hasRemaining() ? (int) afterRead(current, current.read(into)) : 0;
+        } finally {
+            host.unlock();
+        }
+    }
+
+    /** Reads like {@link #read(ByteBuffer)}, filling {@code length} buffers in order. */
+    public long read(ByteBuffer[] into, int offset, int length) throws IOException {
+        host.lock();
+        try {
+            TcpConnection current = connection();
+            if (isInputShutdown) {
+                return -1;
+            }
+            long total = 0;
+            for (int i = offset; i < offset + length; i++) {
+                int count = into[i].hasRemaining() ? current.read(into[i]) : 0;
+                if (into[i].hasRemaining()) {
+                    return afterRead(current, total == 0 ? count : total + Math.max(0, count));
+                }
+                total += count;
+            }
+            return total == 0 ? 0 : afterRead(current, total);
+        } finally {
+            host.unlock();
+        }
+    }
+
+    private long afterRead(TcpConnection current, long count) throws IOException {
+        if (count == 0 && current.state() == TcpState.CLOSED) {
+            isFailureReported = true;
+            throw current.failure() == TcpFailure.TIMED_OUT
+                    ? new IOException("Connection timed out")
+                    : new SocketException("Connection reset");
+        }
+        publish();
+        return count;
+    }
+
+    /** Returns a lower bound on the number of readable bytes. */
+    public int available() throws IOException {
+        host.lock();
+        try {
+            TcpConnection current = connection();
+            return isInputShutdown ? 0 : current.available();
+        } finally {
+            host.unlock();
+        }
+    }
+
+    /** Writes as many bytes as fit into the send buffer, and returns their number. */
+    public int write(ByteBuffer from) throws IOException {
+        host.lock();
+        try {
+            TcpConnection current = connection();
+            return from.hasRemaining() ? (int) afterWrite(current, add(current, from)) : 0;
+        } finally {
+            host.unlock();
+        }
+    }
+
+    /** Writes like {@link #write(ByteBuffer)} from {@code length} buffers, whose bytes can share a segment. */
+    public long write(ByteBuffer[] from, int offset, int length) throws IOException {
+        host.lock();
+        try {
+            TcpConnection current = connection();
+            long total = 0;
+            for (int i = offset; i < offset + length; i++) {
+                total += from[i].hasRemaining() ? add(current, from[i]) : 0;
+                if (from[i].hasRemaining()) {
+                    break;
+                }
+            }
+            return afterWrite(current, total);
+        } finally {
+            host.unlock();
+        }
+    }
+
+    private int add(TcpConnection current, ByteBuffer from) throws IOException {
+        if (isOutputShutdown || current.state() == TcpState.CLOSED) {
+            // Linux reports the cause of a failure once, and EPIPE afterwards.
+            TcpFailure failure = isFailureReported ? null : current.failure();
+            isFailureReported |= failure != null;
+            throw new IOException(
+                    failure == TcpFailure.TIMED_OUT
+                            ? "Connection timed out"
+                            : failure == null || current.isEnded() ? "Broken pipe" : "Connection reset by peer");
+        }
+        return current.add(from);
+    }
+
+    private long afterWrite(TcpConnection current, long count) {
+        if (count > 0) {
+            current.transmit();
+        }
+        isWritable = false;
+        publish();
+        return count;
+    }
+
+    private TcpConnection connection() throws IOException {
+        requireOpen();
+        if (connection == null || !isConnected) {
+            throw new NotYetConnectedException();
+        }
+        return connection;
+    }
+
+    private void requireOpen() throws IOException {
+        if (isClosed) {
+            throw new ClosedChannelException();
+        }
+        host.requireOpen();
+    }
+
+    // ------------------------------------------------------------------ options
+
+    public Set<SocketOption<?>> supportedOptions() {
+        return settings.supported();
+    }
+
+    public <T> void setOption(SocketOption<T> option, T value) throws SocketException {
+        host.lock();
+        try {
+            settings.set(option, value);
+            if (connection != null && !isClosed) {
+                settings.applyTo(connection);
+            }
+        } finally {
+            host.unlock();
+        }
+    }
+
+    public <T> T getOption(SocketOption<T> option) {
+        settings.requireSupported(option);
+        return host.withTcp(_ -> settings.get(option));
+    }
+
+    // ------------------------------------------------------------------ closing
+
+    /** Makes all further reads report the end of the stream. */
+    public void shutdownInput() throws IOException {
+        host.lock();
+        try {
+            var _ = connection();
+            isInputShutdown = true;
+            publish();
+        } finally {
+            host.unlock();
+        }
+    }
+
+    /** Sends a FIN after the buffered data. */
+    public void shutdownOutput() throws IOException {
+        host.lock();
+        try {
+            connection().end();
+            isOutputShutdown = true;
+            publish();
+        } finally {
+            host.unlock();
+        }
+    }
+
+    public boolean isInputShutdown() {
+        return isInputShutdown;
+    }
+
+    public boolean isOutputShutdown() {
+        return isOutputShutdown;
+    }
+
+    /**
+     * Closes the socket as {@link TcpSockets#close} does, with its value of SO_LINGER. Idempotent.
+     *
+     * @param mayBlock false to treat a positive SO_LINGER as disabled
+     */
+    public void close(boolean mayBlock) {
+        host.lock();
+        try {
+            if (isClosed) {
+                return;
+            }
+            isClosed = true;
+            onReady.accept(ALL_OPS);
+            stopNeighborCheck();
+            if (binding != null) {
+                binding.release();
+            }
+            if (connection != null) {
+                int linger = settings.get(StandardSocketOptions.SO_LINGER);
+                host.tcpSockets().close(connection, linger > 0 && !mayBlock ? -1 : linger);
+            }
+        } finally {
+            host.unlock();
+        }
+    }
+}
