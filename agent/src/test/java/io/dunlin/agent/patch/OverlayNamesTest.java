@@ -1,0 +1,119 @@
+package io.dunlin.agent.patch;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+
+import io.dunlin.tcp.sockets.SocketHost;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+class OverlayNamesTest {
+    private static final InetAddress IPV4 = InetAddress.ofLiteral("10.0.0.2");
+    private static final InetAddress IPV6 = InetAddress.ofLiteral("fd00::2");
+
+    private final OverlayNames names = new OverlayNames(new ClaimsEveryName());
+
+    @AfterEach
+    void clearProperties() {
+        System.clearProperty("java.net.preferIPv4Stack");
+        System.clearProperty("java.net.preferIPv6Addresses");
+    }
+
+    @Test
+    void literalsAndLocalhostAreNeverOverlayNames() {
+        assertThat(List.of("", "localhost", "LocalHost.", "a.localhost", "10.0.0.2", "1234", "::1", "[::1]", "web\0"))
+                .allSatisfy(name -> assertThat(names.lookup(name)).isEmpty());
+        assertThat(List.of("web", "4web", "notlocalhost", "localhost.backend"))
+                .allSatisfy(name -> assertThat(names.lookup(name)).isPresent());
+    }
+
+    @Test
+    void addressesCarryTheNameThatWasAskedFor() {
+        assertThat(names.lookup("Db.backend").orElseThrow())
+                .extracting(InetAddress::getHostName)
+                .containsOnly("Db.backend");
+    }
+
+    @Test
+    void ipv4ComesFirstByDefault() throws UnknownHostException {
+        assertThat(OverlayNames.inPreferredOrder("web", List.of(IPV6, IPV4))).containsExactly(IPV4, IPV6);
+        assertThat(names.localHost()).hasToString("web/10.0.0.2");
+    }
+
+    @Test
+    void ipv6ComesFirstIfPreferred() throws UnknownHostException {
+        System.setProperty("java.net.preferIPv6Addresses", "true");
+
+        assertThat(OverlayNames.inPreferredOrder("web", List.of(IPV4, IPV6))).containsExactly(IPV6, IPV4);
+        assertThat(names.localHost()).isEqualTo(IPV6);
+    }
+
+    @Test
+    void anIpv4StackHasNoIpv6Addresses() throws UnknownHostException {
+        System.setProperty("java.net.preferIPv4Stack", "true");
+
+        assertThat(OverlayNames.inPreferredOrder("web", List.of(IPV6, IPV4))).containsExactly(IPV4);
+        assertThatExceptionOfType(UnknownHostException.class)
+                .isThrownBy(() -> OverlayNames.inPreferredOrder("web", List.of(IPV6)))
+                .withMessageContaining("preferIPv4Stack");
+    }
+
+    @Test
+    void aNameWithoutAddressesIsUnknown() {
+        assertThatExceptionOfType(UnknownHostException.class)
+                .isThrownBy(() -> OverlayNames.inPreferredOrder("web", List.of()))
+                .withMessage("web: the name has no address on the overlay network");
+    }
+
+    @Test
+    void anAddressWithoutANameIsItsLiteral() {
+        assertThat(names.nameOf(IPV6)).isEqualTo("web");
+        assertThat(names.nameOf(InetAddress.ofLiteral("10.0.0.9"))).isEqualTo("10.0.0.9");
+    }
+
+    private static final class ClaimsEveryName implements Overlay {
+        @Override
+        public SocketHost sockets() {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public String name() {
+            return "web";
+        }
+
+        @Override
+        public List<Address> addresses() {
+            return List.of(new Address(IPV6, 64), new Address(IPV4, 24));
+        }
+
+        @Override
+        public int mtu() {
+            return 1450;
+        }
+
+        @Override
+        public boolean listensOnHost() {
+            return true;
+        }
+
+        @Override
+        public boolean contains(InetAddress address) {
+            return true;
+        }
+
+        @Override
+        public Optional<List<InetAddress>> lookup(String name) {
+            return Optional.of(List.of(IPV6, IPV4));
+        }
+
+        @Override
+        public Optional<String> nameOf(InetAddress address) {
+            return Optional.empty();
+        }
+    }
+}
