@@ -96,6 +96,11 @@ public final class ChildJvm implements AutoCloseable {
         }
     }
 
+    /** Closes the program's standard input. */
+    public void endInput() {
+        input.close();
+    }
+
     /** Sends SIGTERM, waits for the process to exit, and returns its exit code. */
     public int terminate() throws InterruptedException {
         process.toHandle().destroy(); // process.destroy() would close its output, too

@@ -19,6 +19,7 @@ import io.dunlin.node.peers.OpenGossip;
 import io.dunlin.node.platform.PortSearch;
 import io.dunlin.node.records.NodeRecord;
 import java.io.IOException;
+import java.net.BindException;
 import java.net.InetAddress;
 import java.security.SecureRandom;
 import java.util.ArrayList;
@@ -128,12 +129,12 @@ final class NodeCluster {
     private Gossip startOnce(GossipConfig config, GossipListener listener) throws IOException {
         try {
             return context.platform().startGossip(config, listener);
-        } catch (IOException e) {
-            if (PortSearch.isInUse(e) && NameProbe.isRunning(config, entropy)) {
-                var running = new IOException("a node named \"" + config.name() + "\" is already running on "
-                        + config.listen() + ": stop it, or give this node another name");
-                running.addSuppressed(e);
-                throw running;
+        } catch (BindException e) {
+            if (NameProbe.isRunning(config, entropy)) {
+                throw new IOException(
+                        "a node named \"" + config.name() + "\" is already running on " + config.listen()
+                                + ": stop it, or give this node another name",
+                        e);
             }
             throw e;
         }

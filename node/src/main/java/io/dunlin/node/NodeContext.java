@@ -238,7 +238,7 @@ final class NodeContext {
     }
 
     /** Returns whether a member listens for gossip on this free port. Like the configured port, it is closed to egress. */
-    private boolean isFreeGossipPort(int port) {
+    boolean isFreeGossipPort(int port) {
         ClusterMember current = member;
         return PortSearch.isInFreeRange(port) && current != null && current.isMemberPort(port);
     }

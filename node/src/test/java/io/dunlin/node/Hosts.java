@@ -58,7 +58,11 @@ final class Hosts implements AutoCloseable {
     }
 
     OverlayNode start(String host, NodeConfig config) throws IOException {
-        OverlayNode node = NetworkNamespace.of(lab.path(host)).call(() -> OverlayNode.start(config));
+        return start(host, config, NodeOptions.DEFAULT);
+    }
+
+    OverlayNode start(String host, NodeConfig config, NodeOptions options) throws IOException {
+        OverlayNode node = NetworkNamespace.of(lab.path(host)).call(() -> OverlayNode.start(config, options));
         nodes.add(node);
         return node;
     }

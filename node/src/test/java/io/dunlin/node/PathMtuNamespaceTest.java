@@ -30,6 +30,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("slow")
 class PathMtuNamespaceTest {
     private Hosts hosts;
+    private PortPolicy portsOfB = PortPolicy.AUTO;
 
     @BeforeEach
     void buildTheNetworks() {
@@ -76,7 +77,10 @@ class PathMtuNamespaceTest {
         NodeConfig config = NodeConfig.named(name).dataPath(address).gossip(gossip);
         // The JDK only sees the IPv6 addresses in the main thread's namespace (/proc/net/if_inet6), and these nodes run
         // in other namespaces.
-        return hosts.start(host, address.contains(":") ? config.underlayMtu(1500) : config);
+        return hosts.start(
+                host,
+                address.contains(":") ? config.underlayMtu(1500) : config,
+                NodeOptions.DEFAULT.ports(name.equals("b") ? portsOfB : PortPolicy.AUTO));
     }
 
     /** Runs a TCP transfer that needs full-sized segments. */
@@ -117,6 +121,14 @@ class PathMtuNamespaceTest {
         hosts.attach(b.network(network), "w2", "10.0.0.3");
         Await.await(() -> hosts.reaches("w1", "10.0.0.3"));
         transfer();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"192.168.39.1, 10.99.0.2, false, true", "fd39::1, fd99::2, true, false"})
+    void freePortsDoNotAffectPathMtuDiscovery(
+            String addressOfA, String addressOfB, boolean isEncrypted, boolean isSilent) throws IOException {
+        portsOfB = PortPolicy.FREE;
+        transfersSucceedWithOrWithoutIcmpFromTheRouter(addressOfA, addressOfB, isEncrypted, isSilent);
     }
 
     @Test

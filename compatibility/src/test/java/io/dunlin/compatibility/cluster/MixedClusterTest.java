@@ -63,6 +63,8 @@ class MixedClusterTest {
             rotateKeys(old, old, second);
             rotateKeys(second, old, second);
 
+            addANodeOnFreePorts(current, old, second);
+
             // Upgrade: the current library starts from the state that the released one stored before it was killed.
             String address = old.ask("address");
             long epoch = old.epoch();
@@ -73,6 +75,35 @@ class MixedClusterTest {
                 assertThat(first.epoch()).isEqualTo(epoch);
                 assertOneCluster(first, second);
             }
+        }
+    }
+
+    /** Starts a current node on the released node's address, where the default ports are taken, and stops it again. */
+    private void addANodeOnFreePorts(List<Path> current, RunningNode old, RunningNode second)
+            throws IOException, InterruptedException {
+        try (var third = RunningNode.start(current, "beside", 1, 1, directory)) {
+            List<RunningNode> all = List.of(old, second, third);
+            await(() -> second.ask("backends").equals("beside.web HEALTHY, host1.web HEALTHY, host2.web HEALTHY"));
+            await(() -> third.ask("backends").equals("beside.web HEALTHY, host2.web HEALTHY"));
+            await(() -> all.stream().allMatch(node -> node.hasRotatedTo(1, 2)));
+            for (RunningNode initiator : List.of(old, third)) {
+                long next = initiator.epoch() + 1;
+                initiator.ask("rotate");
+                do {
+                    exchange(old, second);
+                    exchange(second, third);
+                } while (!all.stream().allMatch(node -> node.hasRotatedTo(next, 2)));
+            }
+
+            // Neither node has a route to the other, so no packet can reach the wrong node.
+            assertThat(old.ask("backends")).isEqualTo("host1.web HEALTHY, host2.web HEALTHY");
+            old.write(third, number);
+            third.write(old, number);
+            await(() -> old.ask("drops").contains("UNKNOWN_DESTINATION=1"));
+            await(() -> third.ask("drops").contains("UNKNOWN_DESTINATION=1"));
+            third.leave();
+            await(() -> second.ask("backends").equals("host1.web HEALTHY, host2.web HEALTHY"));
+            await(() -> old.hasRotatedTo(1, 1) && second.hasRotatedTo(1, 1));
         }
     }
 

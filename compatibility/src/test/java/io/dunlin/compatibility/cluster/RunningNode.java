@@ -32,7 +32,12 @@ final class RunningNode implements AutoCloseable {
      */
     static RunningNode start(Collection<Path> classPath, int host, int seed, Path state)
             throws IOException, InterruptedException {
-        String name = "host" + host;
+        return start(classPath, "host" + host, host, seed, state);
+    }
+
+    /** Starts a node with the given name, which can share the address of a host with other nodes. */
+    static RunningNode start(Collection<Path> classPath, String name, int host, int seed, Path state)
+            throws IOException, InterruptedException {
         var node = new RunningNode(ChildJvm.start(
                 classPath,
                 ClusterNode.class.getName(),
@@ -74,15 +79,25 @@ final class RunningNode implements AutoCloseable {
 
     /** Sends a packet to another node's endpoint, and returns the sent and received bytes in hexadecimal. */
     Delivery send(RunningNode to, int number) {
+        return new Delivery(write(to, number), to.ask("read " + RECEIVE_TIMEOUT_SECONDS));
+    }
+
+    /** Sends a packet to another node's endpoint without waiting for it, and returns its bytes in hexadecimal. */
+    String write(RunningNode to, int number) {
         String packet = HexFormat.of()
                 .formatHex(Ipv4Packet.of(ask("address"), to.ask("address"))
                         .carrying(Transport.udp(number % 65536, 9, Frames.payload(100)))
                         .bytes());
         ask("write " + packet);
-        return new Delivery(packet, to.ask("read " + RECEIVE_TIMEOUT_SECONDS));
+        return packet;
     }
 
     record Delivery(String sent, String received) {}
+
+    /** Makes the node leave the cluster and exit, without waiting for it. */
+    void leave() {
+        program.endInput();
+    }
 
     /** Kills the node with SIGKILL. */
     void kill() {

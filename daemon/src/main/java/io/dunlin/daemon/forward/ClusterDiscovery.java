@@ -69,10 +69,7 @@ record ClusterDiscovery(GossipConfig gossip, int dataPathPort) {
     private static Gossip listen(GossipConfig config) throws IOException {
         try {
             return Gossip.start(config);
-        } catch (IOException e) {
-            if (!(e.getCause() instanceof BindException)) {
-                throw e;
-            }
+        } catch (BindException e) {
             return Gossip.start(config.listen(new HostPort(config.listen().host(), 0).toString()));
         }
     }

@@ -11,6 +11,7 @@ import io.dunlin.gossip.Profile;
 import io.dunlin.gossip.TableLimits;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.node.KeysConfig;
+import io.dunlin.node.PortPolicy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -49,6 +50,20 @@ class NodeFileGossipTest {
         assertThat(gossip.label()).isEqualTo("production");
         assertThat(gossip.compression()).isFalse();
         assertThat(gossip.tables()).isEqualTo(TableLimits.DEFAULT);
+    }
+
+    @Test
+    void aDefaultPortThatTheFileSpellsOutIsFixed() {
+        String file = "node: host1\ndataPath: {address: 192.168.39.1%s}\ngossip: {%s}\n";
+
+        assertThat(ports(file.formatted("", ""))).isEqualTo(PortPolicy.AUTO);
+        assertThat(ports(file.formatted("", "listen: 192.168.39.1"))).isEqualTo(PortPolicy.AUTO);
+        assertThat(ports(file.formatted(", port: 4789", ""))).isEqualTo(PortPolicy.FIXED);
+        assertThat(ports(file.formatted("", "listen: \"192.168.39.1:7946\""))).isEqualTo(PortPolicy.FIXED);
+    }
+
+    private static PortPolicy ports(String file) {
+        return NodeFile.parse("node.yaml", file).options().ports();
     }
 
     @Test

@@ -85,12 +85,10 @@ public record PortSearch(List<Integer> ports) {
     }
 
     /**
-     * Returns whether a failure to bind may mean that the port is in use. The JDK reports an address that is not local
-     * with the same exception, in which case all other ports fail too.
+     * Returns whether a failure to bind may mean that the port is in use. The portable socket reports an address that
+     * is not local with the same exception, in which case all other ports fail too.
      */
-    public static boolean isInUse(IOException failure) {
-        return failure instanceof LinuxException linux
-                ? linux.errno() == EADDRINUSE
-                : failure instanceof BindException || failure.getCause() instanceof BindException;
+    private static boolean isInUse(IOException failure) {
+        return failure instanceof LinuxException linux ? linux.errno() == EADDRINUSE : failure instanceof BindException;
     }
 }

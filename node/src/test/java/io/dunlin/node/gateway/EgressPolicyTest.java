@@ -20,6 +20,14 @@ class EgressPolicyTest {
     private final EgressPolicy policy =
             new EgressPolicy(GatewayRules.DEFAULT.closePort(4789).closePort(7946));
 
+    @Test
+    void portsCanBeClosedAfterConstruction() {
+        policy.closePorts(port -> port == 46_001);
+
+        assertThat(allows(policy, "203.0.113.10", 46_001)).isFalse();
+        assertThat(allows(policy, "203.0.113.10", 46_003)).isTrue();
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"203.0.113.10", "192.168.39.1", "2001:db8::1", "fd00::1"})
     void everythingElseIsAllowed(String address) {

@@ -62,7 +62,7 @@ public final class NioUdpSocket implements UdpBatchSocket {
     /**
      * Opens a socket bound to {@code local}. The local port number is also used as the destination port for peers.
      *
-     * @throws IOException if the address is in use or does not belong to this host; the message names the address and
+     * @throws BindException if the address is in use or does not belong to this host; the message names the address and
      *     the likely cause
      */
     public static NioUdpSocket open(InetSocketAddress local) throws IOException {
@@ -77,11 +77,12 @@ public final class NioUdpSocket implements UdpBatchSocket {
             return new NioUdpSocket(channel, (InetSocketAddress) channel.getLocalAddress());
         } catch (BindException e) {
             channel.close();
-            throw new IOException(
+            var failure = new BindException(
                     "cannot receive on UDP " + local.getAddress().getHostAddress() + " port " + local.getPort() + ": "
                             + e.getMessage()
-                            + ": check that the address belongs to this host and that no other node is running",
-                    e);
+                            + ": check that the address belongs to this host and that no other node is running");
+            failure.initCause(e);
+            throw failure;
         } catch (IOException | RuntimeException e) {
             channel.close();
             throw e;

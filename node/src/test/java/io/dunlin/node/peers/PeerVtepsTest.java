@@ -1,0 +1,97 @@
+package io.dunlin.node.peers;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dunlin.gossip.Row;
+import io.dunlin.node.ClusterStats.Refusal;
+import io.dunlin.node.background.RejectionLog;
+import io.dunlin.node.records.NodeRecord;
+import io.dunlin.vxlan.wire.IpAddress;
+import io.dunlin.vxlan.wire.StandInAddress;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/** Tests which VTEP address a node record yields, and which peer owns a port that several have announced. */
+class PeerVtepsTest {
+    private static final int PORT = 4789;
+    private static final IpAddress OWN = IpAddress.parse("192.0.2.1");
+    private static final IpAddress HOST = IpAddress.parse("192.0.2.2");
+    private static final IpAddress A = StandInAddress.of("a");
+    private static final IpAddress B = StandInAddress.of("b");
+
+    private final RejectionLog rejections = new RejectionLog("me");
+    private final PeerVteps ordinary = new PeerVteps(OWN, OWN, PORT, PORT, rejections);
+    private final PeerVteps onFreePort = new PeerVteps(OWN, OWN, PORT, 46_100, rejections);
+    private Map<IpAddress, InetSocketAddress> published = Map.of();
+
+    private static Row row(String owner, long generation, NodeRecord record) {
+        return new Row(NodeRecord.TABLE, owner, record.encode(), owner, generation, 1);
+    }
+
+    private static Row row(String owner, long generation, IpAddress address, int port) {
+        return row(owner, generation, NodeRecord.of(PORT, address, port, 1));
+    }
+
+    private static InetSocketAddress at(int port) {
+        return new InetSocketAddress(HOST.toInetAddress(), port);
+    }
+
+    private Map<IpAddress, InetSocketAddress> standIns() {
+        ordinary.publish(standIns -> published = standIns);
+        return published;
+    }
+
+    @Test
+    void aNodeKeepsItsStandInWhenItsPortChangesAndLosesItOnTheClustersPort() {
+        assertThat(ordinary.announced(row("a", 1, HOST, 46_000))).isEqualTo(A);
+        assertThat(standIns()).isEqualTo(Map.of(A, at(46_000)));
+        assertThat(ordinary.announced(row("a", 2, HOST, 46_002))).isEqualTo(A);
+        assertThat(standIns()).isEqualTo(Map.of(A, at(46_002)));
+        assertThat(ordinary.announced(row("a", 3, HOST, PORT))).isEqualTo(HOST);
+        assertThat(standIns()).isEmpty();
+    }
+
+    @Test
+    void aPortBelongsToTheNewestLiveNodeThatAnnouncesIt() {
+        ordinary.announced(row("b", 2, HOST, 46_000));
+        ordinary.announced(row("a", 1, HOST, 46_000));
+        assertThat(standIns()).containsOnlyKeys(B);
+        ordinary.failed("b");
+        assertThat(standIns()).containsOnlyKeys(A);
+        ordinary.forget("a");
+        assertThat(standIns()).as("a failed node's data path may still work").containsOnlyKeys(B);
+    }
+
+    @Test
+    void theOwnAddressIsSharedOnlyIfOneOfTheNodesIsOnAFreePort() {
+        assertThat(ordinary.announced(row("a", 1, OWN, 46_000))).isEqualTo(A);
+        assertThat(onFreePort.announced(row("a", 1, OWN, PORT))).isEqualTo(OWN);
+        assertThat(ordinary.announced(row("a", 2, OWN, PORT))).isNull();
+        assertThat(rejections.counts()).isEqualTo(Map.of(Refusal.VTEP, 1L));
+    }
+
+    @Test
+    void aStandInAddressCannotBeAnnounced() {
+        IpAddress own = IpAddress.parse("fd00::1");
+        var vteps = new PeerVteps(own, own, PORT, PORT, rejections);
+
+        assertThat(vteps.announced(row("a", 1, B, PORT))).isNull();
+        assertThat(vteps.announced(row("a", 1, B, 46_000))).isNull();
+        assertThat(vteps.announced(row("a", 1, HOST, 46_000)))
+                .as("another IP version")
+                .isNull();
+    }
+
+    @Test
+    void aNodeOnAFreePortHasNoVtepForAReleasedNode() {
+        Row released = row("a", 1, new NodeRecord(PORT, List.of(HOST), 1));
+
+        assertThat(ordinary.announced(released)).isEqualTo(HOST);
+        assertThat(onFreePort.announced(released)).isNull();
+        assertThat(onFreePort.outdated()).containsExactly("a");
+        assertThat(onFreePort.announced(row("a", 2, HOST, PORT))).isEqualTo(HOST);
+        assertThat(onFreePort.outdated()).isEmpty();
+    }
+}
