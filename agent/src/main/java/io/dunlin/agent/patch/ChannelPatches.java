@@ -3,8 +3,12 @@ package io.dunlin.agent.patch;
 import io.dunlin.agent.patch.bytecode.Hook;
 import io.dunlin.agent.patch.bytecode.JavaBase;
 import io.dunlin.agent.patch.bytecode.Patch;
+import io.dunlin.agent.patch.streams.ChannelInput;
+import io.dunlin.agent.patch.streams.FileTransfer;
 import io.dunlin.nio.HostAccess;
 import io.dunlin.nio.OverlaySelectorProvider;
+import io.dunlin.nio.stream.OverlaySocketChannel;
+import java.nio.channels.FileChannel;
 import java.nio.channels.spi.SelectorProvider;
 import java.util.List;
 import java.util.Map;
@@ -14,23 +18,38 @@ import org.jspecify.annotations.Nullable;
 /**
  * Replaces the system-wide channel providers for the application. The provider that the JDK would have returned, which
  * may be one that the user configured, opens the channels for the host, and is still the one that the node gets.
+ *
+ * <p>Streams and file transfers are patched too, because the JDK handles a foreign channel worse than its own.
  */
 final class ChannelPatches implements PatchGroup {
     private static final Patch SELECTABLE =
             Patch.after("java.nio.channels.spi.SelectorProvider.provider()Ljava/nio/channels/spi/SelectorProvider;");
+    private static final Patch INPUT_STREAM = Patch.before(
+            "java.nio.channels.Channels.newInputStream(Ljava/nio/channels/ReadableByteChannel;)Ljava/io/InputStream;");
+
+    /** The JDK gets here after it has checked the arguments and found that it has no faster way. */
+    private static final Patch TRANSFER = Patch.before(
+            "sun.nio.ch.FileChannelImpl.transferToArbitraryChannel(JJLjava/nio/channels/WritableByteChannel;)J");
 
     @Override
     public List<Patch> prepare(JavaBase javaBase) {
-        return List.of(SELECTABLE);
+        return List.of(SELECTABLE, INPUT_STREAM, TRANSFER);
     }
 
     @Override
     public Map<Patch, Hook> hooks(Overlay overlay) {
         HostAccess access = HostAccess.except(overlay::contains).withWildcardOnHost(overlay.listensOnHost());
+        FileTransfer files = new FileTransfer();
         return Map.of(
                 SELECTABLE,
                 new Replacement(host ->
-                        OverlaySelectorProvider.of(overlay.sockets(), access.withProvider((SelectorProvider) host))));
+                        OverlaySelectorProvider.of(overlay.sockets(), access.withProvider((SelectorProvider) host))),
+                INPUT_STREAM,
+                values -> values[0] instanceof OverlaySocketChannel channel ? new ChannelInput(channel) : null,
+                TRANSFER,
+                values -> values[3] instanceof OverlaySocketChannel target
+                        ? files.transfer((FileChannel) values[0], (long) values[1], (long) values[2], target)
+                        : null);
     }
 
     /** Creates the overlay's provider on first use, so that a program can still configure the host's in {@code main}. */
