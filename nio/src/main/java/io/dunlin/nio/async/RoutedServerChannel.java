@@ -1,0 +1,269 @@
+package io.dunlin.nio.async;
+
+import io.dunlin.nio.routing.Routing;
+import java.io.IOException;
+import java.net.BindException;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.net.SocketOption;
+import java.nio.channels.AcceptPendingException;
+import java.nio.channels.AlreadyBoundException;
+import java.nio.channels.AsynchronousServerSocketChannel;
+import java.nio.channels.AsynchronousSocketChannel;
+import java.nio.channels.ClosedChannelException;
+import java.nio.channels.CompletionHandler;
+import java.nio.channels.SelectionKey;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.ShutdownChannelGroupException;
+import java.nio.channels.SocketChannel;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.Future;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An asynchronous server channel that listens on the overlay, on the host or on both, depending on its address. It
+ * always owns a channel of the JDK, which stores the options and does all of the work unless the overlay is involved.
+ * Thread-safe.
+ */
+public final class RoutedServerChannel extends AsynchronousServerSocketChannel {
+    private static final int MAX_BIND_ATTEMPTS = 16;
+
+    private final ChannelGroup group;
+    private final OperationSlot accepts;
+
+    // Written while holding the lock.
+    private final Object lock = new Object();
+    private final RecordedOptions options = new RecordedOptions();
+    private volatile AsynchronousServerSocketChannel host;
+    private volatile @Nullable Listener listener;
+
+    /** The state of a channel that listens on the overlay. */
+    private record Listener(
+            ServerSocketChannel overlay,
+            Poller.Watch watch,
+            @Nullable HostAcceptor host) {}
+
+    private RoutedServerChannel(ChannelGroup group) throws IOException {
+        super(group.provider());
+        this.group = group;
+        this.host = openHost();
+        this.accepts = new OperationSlot(this, group.poller(), "Accepting", AcceptPendingException::new);
+    }
+
+    /** Opens an unbound channel. */
+    public static RoutedServerChannel open(ChannelGroup group) throws IOException {
+        var channel = new RoutedServerChannel(group);
+        group.add(channel);
+        return channel;
+    }
+
+    private AsynchronousServerSocketChannel openHost() throws IOException {
+        return group.networks().host().openAsynchronousServerSocketChannel(group.host());
+    }
+
+    // ------------------------------------------------------------------ binding
+
+    @Override
+    public AsynchronousServerSocketChannel bind(@Nullable SocketAddress local, int backlog) throws IOException {
+        InetSocketAddress address = local == null ? new InetSocketAddress(0) : Networks.check(local);
+        Routing routing = group.networks().routing();
+        Routing.Side side = routing.listenerSide(address.getAddress());
+        synchronized (lock) {
+            if (getLocalAddress() != null) {
+                throw new AlreadyBoundException();
+            }
+            if (side == Routing.Side.OVERLAY) {
+                listen(bindOverlay(address, backlog), null);
+            } else if (side == Routing.Side.HOST || routing.sockets().isClosed()) {
+                host.bind(address, backlog);
+            } else {
+                ServerSocketChannel overlay =
+                        address.getPort() == 0 ? bindBothToFreePort(address, backlog) : bindBoth(address, backlog);
+                listen(overlay, new HostAcceptor(host, accepts::retry));
+            }
+        }
+        if (listener == null) {
+            group.remove(this); // The JDK's channel is what keeps the group from terminating.
+        }
+        return this;
+    }
+
+    private ServerSocketChannel bindBoth(InetSocketAddress address, int backlog) throws IOException {
+        ServerSocketChannel overlay = bindOverlay(address, backlog);
+        try {
+            host.bind(address, backlog);
+            return overlay;
+        } catch (IOException e) {
+            overlay.close();
+            throw e instanceof BindException refused ? Routing.hostRefused(refused, address.getPort()) : e;
+        }
+    }
+
+    /** Lets the kernel choose ports until one is also free on the overlay. */
+    private ServerSocketChannel bindBothToFreePort(InetSocketAddress address, int backlog) throws IOException {
+        for (int attempt = 1; ; attempt++) {
+            host.bind(address, backlog);
+            try {
+                return bindOverlay((InetSocketAddress) Objects.requireNonNull(host.getLocalAddress()), backlog);
+            } catch (IOException e) {
+                AsynchronousServerSocketChannel bound = host;
+                try (bound) {
+                    host = openHost();
+                    options.applyTo(host);
+                }
+                if (!(e instanceof BindException) || attempt == MAX_BIND_ATTEMPTS) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    private ServerSocketChannel bindOverlay(InetSocketAddress address, int backlog) throws IOException {
+        ServerSocketChannel overlay = group.networks().overlay().openServerSocketChannel();
+        try {
+            options.applyTo(overlay);
+            overlay.bind(address, backlog).configureBlocking(false);
+            return overlay;
+        } catch (IOException | RuntimeException e) {
+            overlay.close();
+            throw e;
+        }
+    }
+
+    private void listen(ServerSocketChannel overlay, @Nullable HostAcceptor acceptor) {
+        listener = new Listener(overlay, group.poller().watch(overlay, _ -> accepts.retry()), acceptor);
+    }
+
+    // ------------------------------------------------------------------ accepting
+
+    @Override
+    public <A extends @Nullable Object> void accept(
+            A attachment, CompletionHandler<AsynchronousSocketChannel, ? super A> handler) {
+        Listener current = listener;
+        if (current == null) {
+            host.accept(attachment, handler);
+        } else {
+            accept(current, Completion.indirect(group, attachment, handler));
+        }
+    }
+
+    @Override
+    public Future<AsynchronousSocketChannel> accept() {
+        Listener current = listener;
+        if (current == null) {
+            return host.accept();
+        }
+        var completion = new Completion.ToFuture<AsynchronousSocketChannel>(this, accepts::disable);
+        accept(current, completion);
+        return completion.future();
+    }
+
+    private void accept(Listener current, Completion<AsynchronousSocketChannel> completion) {
+        if (isOpen()) {
+            accepts.start(own -> tryAccept(current, own), 0, completion);
+        } else {
+            completion.finish(null, new ClosedChannelException());
+        }
+    }
+
+    private boolean tryAccept(Listener current, Completion<AsynchronousSocketChannel> completion) throws IOException {
+        HostAcceptor acceptor = current.host();
+        AsynchronousSocketChannel accepted = acceptor == null ? null : acceptor.poll();
+        // A listener on both networks keeps serving the host after the endpoint is closed.
+        if (accepted == null
+                && (acceptor == null || !group.networks().routing().sockets().isClosed())) {
+            accepted = acceptFromOverlay(current);
+        }
+        if (accepted != null && group.isShutdown()) {
+            accepted.close();
+            throw new IOException(new ShutdownChannelGroupException());
+        }
+        completion.result = accepted;
+        return accepted != null;
+    }
+
+    private @Nullable AsynchronousSocketChannel acceptFromOverlay(Listener current) throws IOException {
+        SocketChannel accepted = current.overlay().accept();
+        if (accepted == null) {
+            current.watch().arm(SelectionKey.OP_ACCEPT);
+            return null;
+        }
+        var connection = new OverlayConnection(group, accepted);
+        try {
+            group.add(connection);
+        } catch (ShutdownChannelGroupException e) {
+            throw new IOException(e);
+        }
+        return connection;
+    }
+
+    // ------------------------------------------------------------------ state
+
+    @Override
+    public @Nullable SocketAddress getLocalAddress() throws IOException {
+        synchronized (lock) {
+            Listener current = listener;
+            return current == null || current.host() != null
+                    ? host.getLocalAddress()
+                    : current.overlay().getLocalAddress();
+        }
+    }
+
+    @Override
+    public <T> AsynchronousServerSocketChannel setOption(SocketOption<T> name, T value) throws IOException {
+        synchronized (lock) {
+            host.setOption(name, value);
+            options.put(name, value);
+            Listener current = listener;
+            if (current != null) {
+                options.applyTo(current.overlay());
+            }
+            return this;
+        }
+    }
+
+    @Override
+    public <T> T getOption(SocketOption<T> name) throws IOException {
+        synchronized (lock) {
+            return host.getOption(name);
+        }
+    }
+
+    @Override
+    public Set<SocketOption<?>> supportedOptions() {
+        return host.supportedOptions();
+    }
+
+    @Override
+    public boolean isOpen() {
+        AsynchronousServerSocketChannel seen = host;
+        // If the JDK's channel has just been replaced, the old one is closed but this channel is not.
+        return seen.isOpen() || host.isOpen();
+    }
+
+    @Override
+    public void close() throws IOException {
+        try {
+            synchronized (lock) {
+                host.close();
+            }
+            Listener current = listener;
+            if (current != null) {
+                current.overlay().close();
+                if (current.host() != null) {
+                    current.host().close();
+                }
+                accepts.retry();
+            }
+        } finally {
+            group.remove(this);
+        }
+    }
+
+    @Override
+    public String toString() {
+        Listener current = listener;
+        return current == null || current.host() != null ? host.toString() : "Asynchronous" + current.overlay();
+    }
+}

@@ -1,0 +1,326 @@
+package io.dunlin.nio.async;
+
+import io.dunlin.nio.routing.Routing;
+import java.io.IOException;
+import java.net.BindException;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.net.SocketOption;
+import java.nio.ByteBuffer;
+import java.nio.channels.AlreadyBoundException;
+import java.nio.channels.AsynchronousSocketChannel;
+import java.nio.channels.CompletionHandler;
+import java.nio.channels.NetworkChannel;
+import java.nio.channels.SocketChannel;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An asynchronous socket channel that chooses its network when it connects, and from then on only delegates. Until
+ * then it is an unconnected channel of the JDK, which validates the options and rejects reads and writes. Thread-safe.
+ */
+public final class RoutedSocketChannel extends AsynchronousSocketChannel {
+    private final ChannelGroup group;
+    private final Routing routing;
+    private volatile AsynchronousSocketChannel delegate;
+
+    // Guarded by the lock.
+    private final Object lock = new Object();
+    private final RecordedOptions options = new RecordedOptions();
+    private boolean hasChosen;
+
+    /** The address that the program asked to bind. */
+    private @Nullable InetSocketAddress requested;
+
+    /** The channel that holds the bound port, if that port is on the overlay. */
+    private @Nullable SocketChannel boundOverlay;
+
+    private RoutedSocketChannel(ChannelGroup group, AsynchronousSocketChannel host) {
+        super(group.provider());
+        this.group = group;
+        this.routing = group.networks().routing();
+        this.delegate = host;
+    }
+
+    /** Opens an unconnected channel. */
+    public static RoutedSocketChannel open(ChannelGroup group) throws IOException {
+        var channel =
+                new RoutedSocketChannel(group, group.networks().host().openAsynchronousSocketChannel(group.host()));
+        group.add(channel);
+        return channel;
+    }
+
+    @Override
+    public AsynchronousSocketChannel bind(@Nullable SocketAddress local) throws IOException {
+        synchronized (lock) {
+            if (hasChosen || !isOpen()) {
+                delegate.bind(local);
+                return this;
+            }
+            if (requested != null) {
+                throw new AlreadyBoundException();
+            }
+            InetSocketAddress address = local == null ? new InetSocketAddress(0) : Networks.check(local);
+            boolean isAnyLocal = address.getAddress().isAnyLocalAddress() && address.getPort() == 0;
+            if ((isAnyLocal && routing.hasHost())
+                    || routing.listenerSide(address.getAddress()) != Routing.Side.OVERLAY) {
+                delegate.bind(address);
+            } else {
+                boundOverlay = openOverlay(address);
+            }
+            requested = address;
+            return this;
+        }
+    }
+
+    private SocketChannel openOverlay(@Nullable InetSocketAddress local) throws IOException {
+        SocketChannel opened = group.networks().overlay().openSocketChannel();
+        try {
+            options.applyTo(opened);
+            return local == null ? opened : opened.bind(local);
+        } catch (IOException | RuntimeException e) {
+            opened.close();
+            throw e;
+        }
+    }
+
+    @Override
+    public <A extends @Nullable Object> void connect(
+            SocketAddress remote, A attachment, CompletionHandler<Void, ? super A> handler) {
+        Completion<Void> early = Completion.<Void, A>of(group, attachment, handler);
+        try {
+            choose(remote);
+            delegate.connect(remote, attachment, handler);
+        } catch (IOException e) {
+            early.finish(null, e);
+        } finally {
+            leaveIfChosen();
+        }
+    }
+
+    @Override
+    public Future<Void> connect(SocketAddress remote) {
+        try {
+            choose(remote);
+            return delegate.connect(remote);
+        } catch (IOException e) {
+            return CompletableFuture.failedFuture(e);
+        } finally {
+            leaveIfChosen();
+        }
+    }
+
+    /** Once the network is chosen, the delegate is what keeps the group from terminating. */
+    private void leaveIfChosen() {
+        synchronized (lock) {
+            if (!hasChosen) {
+                return;
+            }
+        }
+        group.remove(this);
+    }
+
+    /** Chooses the network for a destination, unless it is chosen already. A failure closes the channel. */
+    private void choose(SocketAddress remote) throws IOException {
+        synchronized (lock) {
+            if (hasChosen || !isOpen()) {
+                return;
+            }
+            boolean isOnOverlay = routing.connectsOnOverlay(Networks.check(remote));
+            hasChosen = true;
+            try {
+                if (isOnOverlay) {
+                    chooseOverlay();
+                } else {
+                    chooseHost();
+                }
+            } catch (IOException e) {
+                closeBoth();
+                throw e;
+            }
+        }
+    }
+
+    private void chooseOverlay() throws IOException {
+        AsynchronousSocketChannel host = delegate;
+        if (boundOverlay == null) {
+            boundOverlay = openOverlay(null);
+            if (requested != null && requested.getAddress().isAnyLocalAddress()) {
+                moveWildcardPort(host, boundOverlay);
+            }
+        }
+        options.applyTo(boundOverlay);
+        var connection = new OverlayConnection(group, boundOverlay);
+        group.addSuccessor(connection);
+        delegate = connection;
+        boundOverlay = null;
+        host.close();
+    }
+
+    private void chooseHost() throws IOException {
+        if (boundOverlay != null) {
+            if (Objects.requireNonNull(requested).getPort() != 0) {
+                moveWildcardPort(boundOverlay, delegate);
+            }
+            boundOverlay.close();
+            boundOverlay = null;
+        }
+    }
+
+    /** Binds the same port on the other network. It must be free there only if the program has specified it. */
+    private void moveWildcardPort(NetworkChannel from, NetworkChannel to) throws IOException {
+        try {
+            to.bind(new InetSocketAddress(
+                    ((InetSocketAddress) Objects.requireNonNull(from.getLocalAddress())).getPort()));
+        } catch (BindException e) {
+            if (Objects.requireNonNull(requested).getPort() != 0) {
+                throw e;
+            }
+        }
+    }
+
+    @Override
+    public @Nullable SocketAddress getLocalAddress() throws IOException {
+        synchronized (lock) {
+            return boundOverlay == null ? delegate.getLocalAddress() : boundOverlay.getLocalAddress();
+        }
+    }
+
+    @Override
+    public <T> AsynchronousSocketChannel setOption(SocketOption<T> name, T value) throws IOException {
+        synchronized (lock) {
+            delegate.setOption(name, value);
+            if (!hasChosen) {
+                options.put(name, value);
+            }
+            return this;
+        }
+    }
+
+    @Override
+    public <T> T getOption(SocketOption<T> name) throws IOException {
+        synchronized (lock) {
+            return delegate.getOption(name);
+        }
+    }
+
+    @Override
+    public boolean isOpen() {
+        AsynchronousSocketChannel seen = delegate;
+        // If the delegate has just been replaced, the old one is closed but this channel is not.
+        return seen.isOpen() || delegate.isOpen();
+    }
+
+    @Override
+    public void close() throws IOException {
+        try {
+            synchronized (lock) {
+                if (!hasChosen) {
+                    closeBoth();
+                }
+            }
+            delegate.close();
+        } finally {
+            group.remove(this);
+        }
+    }
+
+    private void closeBoth() throws IOException {
+        try {
+            if (boundOverlay != null) {
+                boundOverlay.close();
+            }
+        } finally {
+            delegate.close();
+        }
+    }
+
+    // ------------------------------------------------------------------ plain delegation
+
+    @Override
+    public Set<SocketOption<?>> supportedOptions() {
+        return delegate.supportedOptions();
+    }
+
+    @Override
+    public @Nullable SocketAddress getRemoteAddress() throws IOException {
+        synchronized (lock) {
+            return delegate.getRemoteAddress();
+        }
+    }
+
+    @Override
+    public AsynchronousSocketChannel shutdownInput() throws IOException {
+        delegate.shutdownInput();
+        return this;
+    }
+
+    @Override
+    public AsynchronousSocketChannel shutdownOutput() throws IOException {
+        delegate.shutdownOutput();
+        return this;
+    }
+
+    @Override
+    public Future<Integer> read(ByteBuffer target) {
+        return delegate.read(target);
+    }
+
+    @Override
+    public <A extends @Nullable Object> void read(
+            ByteBuffer target,
+            long timeout,
+            TimeUnit unit,
+            A attachment,
+            CompletionHandler<Integer, ? super A> handler) {
+        delegate.read(target, timeout, unit, attachment, handler);
+    }
+
+    @Override
+    public <A extends @Nullable Object> void read(
+            ByteBuffer[] targets,
+            int offset,
+            int length,
+            long timeout,
+            TimeUnit unit,
+            A attachment,
+            CompletionHandler<Long, ? super A> handler) {
+        delegate.read(targets, offset, length, timeout, unit, attachment, handler);
+    }
+
+    @Override
+    public Future<Integer> write(ByteBuffer source) {
+        return delegate.write(source);
+    }
+
+    @Override
+    public <A extends @Nullable Object> void write(
+            ByteBuffer source,
+            long timeout,
+            TimeUnit unit,
+            A attachment,
+            CompletionHandler<Integer, ? super A> handler) {
+        delegate.write(source, timeout, unit, attachment, handler);
+    }
+
+    @Override
+    public <A extends @Nullable Object> void write(
+            ByteBuffer[] sources,
+            int offset,
+            int length,
+            long timeout,
+            TimeUnit unit,
+            A attachment,
+            CompletionHandler<Long, ? super A> handler) {
+        delegate.write(sources, offset, length, timeout, unit, attachment, handler);
+    }
+
+    @Override
+    public String toString() {
+        return delegate.toString();
+    }
+}
