@@ -4,7 +4,6 @@ import io.dunlin.tcp.TcpConnection;
 import io.dunlin.tcp.TcpFailure;
 import io.dunlin.tcp.sockets.SocketHost;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufAllocator;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -16,12 +15,9 @@ import org.jspecify.annotations.Nullable;
  * data, and never waits for the peer. The state cached by {@link #refresh} can be read without the lock.
  */
 final class LockedConnection implements WritableByteChannel {
-    private static final int MAX_OFF_HEAP_COPY = 1 << 16;
-
     private final SocketHost host;
     private final TcpConnection tcp;
     private final InetSocketAddress remote;
-    private final ByteBufAllocator allocator;
 
     // Cached connection state. The event loop writes these fields while holding the socket stack's lock, and may read
     // them without it. Other threads must hold the lock.
@@ -31,21 +27,16 @@ final class LockedConnection implements WritableByteChannel {
     private boolean isWritable;
     private @Nullable TcpFailure failure;
 
-    private LockedConnection(SocketHost host, TcpConnection tcp, InetSocketAddress remote, ByteBufAllocator allocator) {
+    private LockedConnection(SocketHost host, TcpConnection tcp, InetSocketAddress remote) {
         this.host = host;
         this.tcp = tcp;
         this.remote = remote;
-        this.allocator = allocator;
     }
 
-    /**
-     * Wraps an accepted connection.
-     *
-     * @param allocator provides temporary heap buffers for copying off-heap data
-     */
-    static LockedConnection of(SocketHost host, TcpConnection accepted, ByteBufAllocator allocator) {
+    /** Wraps an accepted connection. */
+    static LockedConnection of(SocketHost host, TcpConnection accepted) {
         var remote = new InetSocketAddress(accepted.remoteAddress().toInetAddress(), accepted.remotePort());
-        return new LockedConnection(host, accepted, remote, allocator);
+        return new LockedConnection(host, accepted, remote);
     }
 
     /**
@@ -55,14 +46,10 @@ final class LockedConnection implements WritableByteChannel {
      * @param listener the state change callback; see {@link #setChangeListener}
      */
     static LockedConnection connect(
-            SocketHost host,
-            InetSocketAddress remote,
-            @Nullable InetSocketAddress local,
-            ByteBufAllocator allocator,
-            Runnable listener)
+            SocketHost host, InetSocketAddress remote, @Nullable InetSocketAddress local, Runnable listener)
             throws IOException {
         TcpConnection begun = host.tcpSockets().connect(remote, local, listener);
-        var connection = new LockedConnection(host, begun, remote, allocator);
+        var connection = new LockedConnection(host, begun, remote);
         connection.setChangeListener(listener);
         return connection;
     }
@@ -193,7 +180,7 @@ final class LockedConnection implements WritableByteChannel {
         long transferred = host.withTcp(_ -> {
             long bytes = 0;
             for (int i = 0; i < count && (i == 0 || !from[i - 1].hasRemaining()); i++) {
-                bytes += add(from[i]);
+                bytes += tcp.add(from[i]);
             }
             tcp.transmit();
             isWritable = isTcpWritable();
@@ -202,29 +189,6 @@ final class LockedConnection implements WritableByteChannel {
         });
         requireNoFailure();
         return transferred;
-    }
-
-    private int add(ByteBuffer from) {
-        int before = from.remaining();
-        int transferred = 1;
-        while (from.hasRemaining() && transferred > 0) {
-            transferred = from.hasArray()
-                    ? tcp.add(from.array(), from.arrayOffset() + from.position(), from.remaining())
-                    : addOffHeap(from);
-            from.position(from.position() + transferred);
-        }
-        return before - from.remaining();
-    }
-
-    private int addOffHeap(ByteBuffer from) {
-        int bytes = Math.min(MAX_OFF_HEAP_COPY, Math.min(from.remaining(), tcp.room()));
-        ByteBuf copy = allocator.heapBuffer(bytes);
-        try {
-            from.get(from.position(), copy.array(), copy.arrayOffset(), bytes);
-            return tcp.add(copy.array(), copy.arrayOffset(), bytes);
-        } finally {
-            copy.release();
-        }
     }
 
     // ------------------------------------------------------------------ shutdown

@@ -87,7 +87,7 @@ public final class OverlaySocketChannel extends AbstractChannel implements Socke
     /** Wraps an accepted connection. */
     OverlaySocketChannel(OverlayServerSocketChannel parent, SocketHost host, TcpConnection accepted) {
         this(parent);
-        connection = LockedConnection.of(host, accepted, config.getAllocator());
+        connection = LockedConnection.of(host, accepted);
         isConnected = true;
         applyOptions();
     }
@@ -373,7 +373,7 @@ public final class OverlaySocketChannel extends AbstractChannel implements Socke
             }
             try {
                 connection = LockedConnection.connect(
-                        loopRegistration.host(), remote, local, config.getAllocator(), loopRegistration::scheduleCheck);
+                        loopRegistration.host(), remote, local, loopRegistration::scheduleCheck);
                 applyOptions();
                 attempt.watchNeighbor(loopRegistration.host(), remote, this::failConnect);
             } catch (IOException e) {

@@ -154,11 +154,6 @@ final class HostLink implements Link {
     }
 
     @Override
-    public void configureBlocking(boolean isBlocking) throws IOException {
-        channel.configureBlocking(isBlocking);
-    }
-
-    @Override
     public boolean isOpen() {
         return channel.isOpen();
     }

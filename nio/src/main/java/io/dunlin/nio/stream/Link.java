@@ -60,8 +60,6 @@ sealed interface Link permits HostLink, OverlayLink {
 
     <T> T getOption(SocketOption<T> option) throws IOException;
 
-    void configureBlocking(boolean isBlocking) throws IOException;
-
     /** Returns false once the link is closed, which an interrupt can cause. */
     boolean isOpen();
 

@@ -40,9 +40,9 @@ final class OverlayLink implements Link {
     private final ByteBuffer[] writeSource = new ByteBuffer[1];
     private final ByteBuffer noBuffer = ByteBuffer.allocate(0);
 
-    OverlayLink(OverlaySocketChannel channel, Readiness readiness, NonBlockingSocket socket) {
+    OverlayLink(OverlaySocketChannel channel, NonBlockingSocket socket) {
         this.channel = channel;
-        this.readiness = readiness;
+        this.readiness = channel.readiness();
         this.socket = socket;
     }
 
@@ -313,11 +313,6 @@ final class OverlayLink implements Link {
         ExtraOptions.requireSupported(supports(option), option);
         channel.requireOpen();
         return isImplemented(option) ? socket.getOption(option) : extras.get(option);
-    }
-
-    @Override
-    public void configureBlocking(boolean isBlocking) {
-        // Each operation reads the channel's mode when it starts.
     }
 
     // ------------------------------------------------------------------ closing

@@ -9,9 +9,7 @@ import io.dunlin.tcp.TcpFailure;
 import io.dunlin.tcp.TcpState;
 import io.dunlin.tcp.sockets.PortBindings.Binding;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.NoRouteToHostException;
 import java.net.SocketException;
 import java.net.SocketOption;
 import java.net.StandardSocketOptions;
@@ -36,8 +34,7 @@ public final class NonBlockingSocket {
     private final SocketSettings settings = new SocketSettings(false);
     private @Nullable Binding binding;
     private @Nullable TcpConnection connection;
-    private @Nullable Thread neighborCheck;
-    private @Nullable NoRouteToHostException missingNeighbor;
+    private @Nullable NeighborCheck neighborCheck;
     private boolean isWritable;
     private boolean isFailureReported;
     private boolean isClosed;
@@ -119,32 +116,9 @@ public final class NonBlockingSocket {
             }
             TcpConnection attempt = host.tcpSockets().connect(address, local, () -> {});
             start(attempt, address);
-            neighborCheck = Thread.ofVirtual()
-                    .name("dunlin-connect")
-                    .inheritInheritableThreadLocals(false)
-                    .start(() -> checkNeighbor(attempt, address.getAddress()));
+            neighborCheck = NeighborCheck.start(host, attempt);
         } finally {
             host.unlock();
-        }
-    }
-
-    /** Fails the attempt if it is still unanswered after the timeout and no endpoint has the address. */
-    private void checkNeighbor(TcpConnection attempt, InetAddress address) {
-        try {
-            Thread.sleep(TcpSockets.NEIGHBOR_TIMEOUT);
-            host.tcpSockets().requireNeighbor(address);
-        } catch (InterruptedException e) {
-            // The attempt has ended, so the check is not needed.
-        } catch (NoRouteToHostException e) {
-            host.lock();
-            try {
-                if (attempt.state() == TcpState.SYN_SENT) {
-                    missingNeighbor = e;
-                    attempt.abort();
-                }
-            } finally {
-                host.unlock();
-            }
         }
     }
 
@@ -157,9 +131,10 @@ public final class NonBlockingSocket {
             if (attempt == null || isHandshaking(attempt)) {
                 return false;
             }
-            stopNeighborCheck();
-            if (missingNeighbor != null) {
-                throw new NoRouteToHostException(missingNeighbor.getMessage());
+            if (neighborCheck != null) {
+                neighborCheck.cancel();
+                neighborCheck.requirePassed();
+                neighborCheck = null;
             }
             TcpFailure failure = attempt.failure();
             // A reset does not fail the attempt, because the peer may have sent data between the handshake and the RST.
@@ -171,13 +146,6 @@ public final class NonBlockingSocket {
             return true;
         } finally {
             host.unlock();
-        }
-    }
-
-    private void stopNeighborCheck() {
-        if (neighborCheck != null) {
-            neighborCheck.interrupt();
-            neighborCheck = null;
         }
     }
 
@@ -402,8 +370,9 @@ public final class NonBlockingSocket {
                 return;
             }
             isClosed = true;
-            onReady.accept(ALL_OPS);
-            stopNeighborCheck();
+            if (neighborCheck != null) {
+                neighborCheck.cancel();
+            }
             if (binding != null) {
                 binding.release();
             }

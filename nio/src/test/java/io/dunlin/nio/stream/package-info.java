@@ -1,0 +1,4 @@
+@NullMarked
+package io.dunlin.nio.stream;
+
+import org.jspecify.annotations.NullMarked;
