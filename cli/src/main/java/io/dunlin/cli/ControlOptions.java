@@ -3,8 +3,10 @@ package io.dunlin.cli;
 import io.dunlin.daemon.api.ControlPath;
 import io.dunlin.daemon.errors.BadInput;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -39,13 +41,32 @@ final class ControlOptions {
             }
             return control;
         }
-        return node != null
-                ? ControlPath.of(node, System.getenv())
-                : onlySocket(ControlPath.directory(System.getenv()));
+        return node != null ? socketOf(node) : onlySocket(ControlPath.directory(System.getenv()));
+    }
+
+    private static Path socketOf(String name) throws IOException {
+        Path usual = ControlPath.of(name, System.getenv());
+        return Files.exists(usual)
+                ? usual
+                : ControlPath.existingSpareDirectory()
+                        .map(spare -> spare.resolve(name + ".sock"))
+                        .filter(Files::exists)
+                        .orElse(usual);
+    }
+
+    /** Returns the sockets in the directory or, if this user has none there, those of the user's agents. */
+    private static List<Path> liveSockets(Path directory) throws IOException {
+        Optional<Path> spare = ControlPath.existingSpareDirectory();
+        List<Path> agents = spare.isPresent() ? ControlPath.live(spare.get()) : List.of();
+        if (!agents.isEmpty() && !Files.isReadable(directory)) {
+            return agents;
+        }
+        List<Path> usual = ControlPath.live(directory);
+        return usual.isEmpty() ? agents : usual;
     }
 
     private static Path onlySocket(Path directory) throws IOException {
-        List<Path> found = ControlPath.live(directory);
+        List<Path> found = liveSockets(directory);
         return switch (found.size()) {
             case 1 -> found.getFirst();
             case 0 ->

@@ -5,6 +5,7 @@ import io.dunlin.cli.log.LogLevel;
 import io.dunlin.cli.log.ProgramLog;
 import io.dunlin.daemon.api.client.ControlClient;
 import io.dunlin.daemon.api.request.EndpointRequests.ForwardPort;
+import io.dunlin.daemon.config.HostName;
 import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.daemon.forward.ForwardingNode;
 import io.dunlin.daemon.forward.TemporaryNode;

@@ -1,6 +1,7 @@
 package io.dunlin.cli;
 
 import io.dunlin.daemon.api.ControlPath;
+import io.dunlin.daemon.config.HostName;
 import io.dunlin.daemon.config.ListenAddress;
 import io.dunlin.daemon.config.ListenerCheck;
 import io.dunlin.daemon.config.NamesReader;

@@ -105,6 +105,18 @@ final class TableLayer implements Layer {
         return result;
     }
 
+    CompletableFuture<Boolean> synchronize(String member) {
+        var result = new CompletableFuture<Boolean>();
+        clock.execute(() -> {
+            if (running != null && running.peers.supportsTables(member)) {
+                var _ = running.sync.synchronize(member).thenAccept(result::complete);
+            } else {
+                result.complete(true);
+            }
+        });
+        return result;
+    }
+
     private void spreadSince(long version) {
         if (running != null && store.local().version() > version) {
             running.gossip.localChanged();

@@ -9,8 +9,11 @@ import io.dunlin.gossip.table.TableMessage.Digests;
 import io.dunlin.gossip.table.TableMessage.Summary;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * Anti-entropy for the replicated tables. Members are assigned to 64 buckets by name, and each bucket has a hash over
@@ -40,11 +43,17 @@ final class TableSync {
     /** The maximum replica lag, in versions, at which a replica is still expected to catch up through gossip only. */
     private static final long MAX_GOSSIP_LAG = 16;
 
+    /** The time to wait for a member's response to {@link #synchronize}. A later response answers the next call. */
+    private static final Duration COMPARISON_TIMEOUT = Duration.ofMillis(100);
+
     private final TablePeers peers;
     private final TableStore store;
     private final RowFetch fetch;
     private final Listener listener;
     private boolean soon;
+
+    /** The pending results of {@link #synchronize}, by member. */
+    private final Map<String, CompletableFuture<Boolean>> comparisons = new HashMap<>();
 
     /** Receives the discrepancies found by anti-entropy, other than missing rows. */
     interface Listener {
@@ -104,6 +113,25 @@ final class TableSync {
         }
     }
 
+    /**
+     * Starts a round with one member, and returns whether its rows equal the local ones. A member is silent if the
+     * summary equals its own, so the summary is deliberately wrong, which makes it send its bucket hashes.
+     */
+    CompletableFuture<Boolean> synchronize(String member) {
+        CompletableFuture<Boolean> pending = comparisons.get(member);
+        if (pending != null) {
+            return pending;
+        }
+        var result = new CompletableFuture<Boolean>();
+        comparisons.put(member, result);
+        peers.send(member, new Summary(peers.localName(), ~store.summary()));
+        peers.schedule(COMPARISON_TIMEOUT.toNanos(), () -> {
+            comparisons.remove(member, result);
+            result.complete(false);
+        });
+        return result;
+    }
+
     Buckets buckets() {
         return new Buckets(peers.localName(), store.bucketHashes());
     }
@@ -116,6 +144,10 @@ final class TableSync {
 
     void buckets(Buckets theirs) {
         long differing = store.differing(theirs.hashes());
+        CompletableFuture<Boolean> comparison = comparisons.remove(theirs.sender());
+        if (comparison != null) {
+            comparison.complete(differing == 0);
+        }
         if (differing == 0 || !peers.isMember(theirs.sender())) {
             return;
         }

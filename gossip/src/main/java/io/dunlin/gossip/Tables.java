@@ -2,6 +2,7 @@ package io.dunlin.gossip;
 
 import io.dunlin.gossip.table.TableCodec;
 import io.dunlin.gossip.transport.Clock;
+import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 
 /**
@@ -37,6 +38,18 @@ public final class Tables {
                     "invalid table name of " + bytes + " bytes (expected 1 to " + TableCodec.MAX_TABLE + "): " + name);
         }
         return new Table(name, layer.view(name), layer);
+    }
+
+    /**
+     * Compares all tables with those of another member at once, instead of waiting for gossip. Rows that either side
+     * lacks are then transferred in the background, so a repeated call soon yields true.
+     *
+     * @return a future that yields true if the member has the same rows, or is not a live member with tables. It yields
+     *     false if the rows differ or the member does not respond within about 100 ms. It completes on the protocol
+     *     thread, or never if the local member is closed first
+     */
+    public CompletableFuture<Boolean> synchronize(String member) {
+        return layer.synchronize(member);
     }
 
     /** Returns the counters and sizes that the protocol thread last published. Thread-safe. */

@@ -70,6 +70,19 @@ public final class NodePeers {
     }
 
     /**
+     * Compares this node's view of the cluster with that of its live peers at once, instead of waiting for gossip.
+     * Whatever either side lacks is transferred in the background. Repeat the call after attaching an endpoint, to learn
+     * when the peers know it. In a large cluster, only the same 32 peers are asked. Blocks for about 100 ms if a peer
+     * does not respond.
+     *
+     * @return for each peer that was asked, whether it knows the same nodes, endpoints and services as this node
+     */
+    public Map<String, Boolean> synchronize() throws InterruptedException {
+        ClusterMember member = node.member();
+        return member == null ? Map.of() : member.synchronize();
+    }
+
+    /**
      * Returns whether the named node is alive. This is a much cheaper check than {@link #find}, which matters because
      * waiting threads run it under the lock after every change.
      */

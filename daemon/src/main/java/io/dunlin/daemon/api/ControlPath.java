@@ -5,12 +5,20 @@ import io.dunlin.node.local.SocketFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryIteratorException;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFileAttributes;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.nio.file.attribute.UserPrincipal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 
 /** Locates the control sockets of nodes. */
 public final class ControlPath {
@@ -20,6 +28,8 @@ public final class ControlPath {
      * temporary path.
      */
     private static final int MAX_PATH_BYTES = 107 - SocketFile.TEMPORARY_PATH_OVERHEAD;
+
+    private static final Set<PosixFilePermission> OWNER_ONLY = PosixFilePermissions.fromString("rwx------");
 
     private ControlPath() {}
 
@@ -32,6 +42,57 @@ public final class ControlPath {
     public static Path directory(Map<String, String> environment) {
         String runtime = environment.getOrDefault("XDG_RUNTIME_DIR", "");
         return Path.of(runtime.isBlank() ? "/run" : runtime, "dunlin");
+    }
+
+    /**
+     * Returns a path at which this user can create a node's socket. That is the default path if its directory is
+     * writable. Otherwise, as for a service without {@code XDG_RUNTIME_DIR}, it is in {@code /tmp/dunlin-UID}.
+     *
+     * @throws IOException if that directory cannot be created either, or belongs to someone else
+     */
+    public static Path writable(String name, Map<String, String> environment) throws IOException {
+        Path directory = directory(environment);
+        if (Files.isWritable(Files.exists(directory) ? directory : directory.resolveSibling("."))) {
+            return of(name, environment);
+        }
+        Path spare = spareDirectory();
+        try {
+            Files.createDirectory(spare, PosixFilePermissions.asFileAttribute(OWNER_ONLY));
+        } catch (FileAlreadyExistsException _) {
+            // Whoever created it, it is checked below.
+        }
+        if (!isPrivate(spare)) {
+            throw new IOException(
+                    spare + " is not a private directory of this user: remove it, or set XDG_RUNTIME_DIR");
+        }
+        return spare.resolve(name + ".sock");
+    }
+
+    /** Returns the second directory that {@link #writable} uses, if it exists and no other user can write to it. */
+    public static Optional<Path> existingSpareDirectory() throws IOException {
+        Path spare = spareDirectory();
+        return Files.exists(spare) && isPrivate(spare) ? Optional.of(spare) : Optional.empty();
+    }
+
+    /** The directory does not depend on {@code java.io.tmpdir}, which differs between the JVM and the command. */
+    private static Path spareDirectory() throws IOException {
+        Path self = Path.of("/proc/self");
+        Object user = Files.exists(self) ? Files.getAttribute(self, "unix:uid") : System.getProperty("user.name");
+        return Path.of("/tmp", "dunlin-" + user);
+    }
+
+    private static boolean isPrivate(Path directory) throws IOException {
+        var attributes = Files.readAttributes(directory, PosixFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
+        Path self = Path.of("/proc/self");
+        UserPrincipal user = Files.exists(self)
+                ? Files.getOwner(self)
+                : directory
+                        .getFileSystem()
+                        .getUserPrincipalLookupService()
+                        .lookupPrincipalByName(System.getProperty("user.name"));
+        return attributes.isDirectory()
+                && attributes.owner().equals(user)
+                && attributes.permissions().equals(OWNER_ONLY);
     }
 
     /**

@@ -29,6 +29,16 @@ final class NameIndex {
         return entry;
     }
 
+    /** Returns the entry of a name in wire format and lower case, or null. */
+    @Nullable
+    NameEntry find(byte[] name) {
+        NameEntry entry = buckets.get(bucket(DnsName.hash(name), buckets.size()));
+        while (entry != null && !Arrays.equals(name, entry.name())) {
+            entry = entry.next();
+        }
+        return entry;
+    }
+
     private static @Nullable NameEntry find(PagedArray.Edit<NameEntry> buckets, byte[] name) {
         NameEntry entry = buckets.get(bucket(DnsName.hash(name), buckets.size()));
         while (entry != null && !Arrays.equals(name, entry.name())) {

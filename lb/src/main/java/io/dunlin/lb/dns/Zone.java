@@ -6,8 +6,13 @@ import io.dunlin.lb.dns.NameEntry.Kind;
 import io.dunlin.vxlan.AddressMap;
 import io.dunlin.vxlan.wire.Cidr;
 import io.dunlin.vxlan.wire.IpAddress;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
+import java.util.StringJoiner;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -84,6 +89,39 @@ public final class Zone {
 
     Edit edit() {
         return new Edit(this);
+    }
+
+    /**
+     * Resolves a name as a query would, but only in this zone's own network. IPv4 addresses come first, and successive
+     * calls rotate the addresses of each IP version.
+     *
+     * @param name a dotted name, without a trailing dot
+     * @return the addresses, which are none for a service without healthy backends, or empty if the name is not defined
+     */
+    public Optional<List<IpAddress>> addressesOf(String name) {
+        NameEntry entry = names.find(DnsName.toLowerCase(DnsName.encode(name)));
+        if (entry == null || !entry.isDefined()) {
+            return Optional.empty();
+        }
+        Addresses found = entry.addresses();
+        var all = new ArrayList<>(found.all().toList());
+        int turn = found.rotation().next(Math.max(1, found.ipv4Count()) * Math.max(1, found.ipv6Count()));
+        Collections.rotate(all.subList(0, found.ipv4Count()), -turn);
+        Collections.rotate(all.subList(found.ipv4Count(), all.size()), -turn);
+        return Optional.of(List.copyOf(all));
+    }
+
+    /** Returns the name that has the address in this zone's own network, qualified with the network's name. */
+    public Optional<String> nameOf(IpAddress address) {
+        byte[] owner = owners.get(ANY_SCOPE, address.high(), address.low());
+        if (owner == null) {
+            return Optional.empty();
+        }
+        var name = new StringJoiner(".");
+        for (int at = 0; owner[at] != 0; at += 1 + owner[at]) {
+            name.add(new String(owner, at + 1, owner[at], StandardCharsets.US_ASCII));
+        }
+        return Optional.of(name.toString());
     }
 
     @Nullable

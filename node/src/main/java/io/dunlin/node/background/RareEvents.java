@@ -8,32 +8,36 @@ import jdk.jfr.FlightRecorder;
  */
 public final class RareEvents {
 
+    /** A runtime image may lack the Flight Recorder, and the Java agent does not load it into an application. */
+    private static final boolean HAS_RECORDER =
+            ModuleLayer.boot().findModule("jdk.jfr").isPresent();
+
     private RareEvents() {}
 
     /** Records a {@link RareEvent.Peer} event if the Flight Recorder is initialized. */
     public static void peer(String node, String peer, String change) {
-        if (FlightRecorder.isInitialized()) {
+        if (HAS_RECORDER && FlightRecorder.isInitialized()) {
             new RareEvent.Peer(node, peer, change).commit();
         }
     }
 
     /** Records a key rotation event ({@link RareEvent.KeyTurn}) if the Flight Recorder is initialized. */
     public static void keyRotation(String node, long epoch) {
-        if (FlightRecorder.isInitialized()) {
+        if (HAS_RECORDER && FlightRecorder.isInitialized()) {
             new RareEvent.KeyTurn(node, epoch).commit();
         }
     }
 
     /** Records a {@link RareEvent.Endpoint} event if the Flight Recorder is initialized. */
     public static void endpoint(String node, String network, String endpoint, String change) {
-        if (FlightRecorder.isInitialized()) {
+        if (HAS_RECORDER && FlightRecorder.isInitialized()) {
             new RareEvent.Endpoint(node, network, endpoint, change).commit();
         }
     }
 
     /** Records a {@link RareEvent.Drain} event if the Flight Recorder is initialized. */
     public static void drain(String node, String network, String service, String backend, String change) {
-        if (FlightRecorder.isInitialized()) {
+        if (HAS_RECORDER && FlightRecorder.isInitialized()) {
             new RareEvent.Drain(node, network, service, backend, change).commit();
         }
     }

@@ -24,13 +24,17 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /**
@@ -54,12 +58,20 @@ public final class ClusterMember implements AutoCloseable {
      */
     static final int MAX_BATCH = 4096;
 
+    /** The maximum number of members that {@link #synchronize} contacts. Gossip from that many soon reaches the rest. */
+    private static final int MAX_SYNCHRONIZED = 32;
+
+    private static final Duration SYNCHRONIZE_TIMEOUT = Duration.ofSeconds(1);
+
     private final Gossip gossip;
     private final Table nodes;
     private final Table endpoints;
     private final Table services;
     private final BlockingQueue<Update> updates = new LinkedBlockingQueue<>();
     private final Thread dispatcher;
+
+    /** The number of updates that have been queued, and that the node has not finished applying. */
+    private final AtomicInteger undelivered = new AtomicInteger();
 
     /** A change to the gossip tables, queued for delivery to the node. */
     public sealed interface Update {
@@ -120,11 +132,13 @@ public final class ClusterMember implements AutoCloseable {
         table.watch(new TableWatcher() {
             @Override
             public void changed(RowChange change) {
+                undelivered.incrementAndGet();
                 updates.add(new Update.Changed(change));
             }
 
             @Override
             public void forgot(String owner) {
+                undelivered.incrementAndGet();
                 updates.add(new Update.OwnerExpired(table.name(), owner));
             }
         });
@@ -137,6 +151,7 @@ public final class ClusterMember implements AutoCloseable {
                 batch.add(updates.take());
                 updates.drainTo(batch, MAX_BATCH - 1);
                 learn(batch, learn);
+                undelivered.addAndGet(-batch.size());
                 batch.clear();
             }
         } catch (InterruptedException e) {
@@ -158,6 +173,30 @@ public final class ClusterMember implements AutoCloseable {
                     batch.size(),
                     e);
         }
+    }
+
+    /** Implements {@link io.dunlin.node.NodePeers#synchronize}. */
+    public Map<String, Boolean> synchronize() throws InterruptedException {
+        String self = gossip.config().name();
+        var pending = new HashMap<String, CompletableFuture<Boolean>>();
+        gossip.members().stream()
+                .filter(member ->
+                        member.state() == Member.State.ALIVE && !member.name().equals(self))
+                .map(Member::name)
+                .sorted(Comparator.comparingInt(name -> name.hashCode() ^ self.hashCode()))
+                .limit(MAX_SYNCHRONIZED)
+                .forEach(name -> pending.put(name, gossip.tables().synchronize(name)));
+        var results = new HashMap<String, Boolean>();
+        long deadline = System.nanoTime() + SYNCHRONIZE_TIMEOUT.toNanos();
+        for (Map.Entry<String, CompletableFuture<Boolean>> each : pending.entrySet()) {
+            try {
+                boolean isEqual = each.getValue().get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
+                results.put(each.getKey(), isEqual && undelivered.get() == 0);
+            } catch (ExecutionException | TimeoutException _) {
+                results.put(each.getKey(), false); // Gossip has stopped, or its thread is busy.
+            }
+        }
+        return Map.copyOf(results);
     }
 
     /** Announces an endpoint. */

@@ -21,7 +21,7 @@ public record EndpointsReply(List<Endpoint> endpoints) {
      * @param device the interface name, or empty for an in-memory endpoint
      * @param namespace the path of the workload's network namespace. Null if the namespace is identified by
      *     {@code pid}, or is the node's own namespace
-     * @param madeBy the endpoint's origin: {@code file}, {@code command} or {@code docker}
+     * @param madeBy the endpoint's origin: {@code file}, {@code command}, {@code docker} or {@code agent}
      * @param waitsFor the reason why the endpoint is not attached, or null if it is attached
      */
     public record Endpoint(
@@ -60,6 +60,11 @@ public record EndpointsReply(List<Endpoint> endpoints) {
         /** Creates the reply entry for a container endpoint that was attached by Docker. */
         public static Endpoint ofDocker(String network, EndpointSpec spec) {
             return of(network, spec, "docker", null);
+        }
+
+        /** Creates the reply entry for the endpoint of a JVM that runs with the agent. */
+        public static Endpoint ofAgent(String network, EndpointSpec spec) {
+            return of(network, spec, "agent", null);
         }
 
         private static Endpoint of(String network, EndpointSpec spec, String madeBy, @Nullable String waitsFor) {

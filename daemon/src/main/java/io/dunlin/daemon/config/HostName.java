@@ -1,4 +1,4 @@
-package io.dunlin.cli;
+package io.dunlin.daemon.config;
 
 import io.dunlin.lb.LegalName;
 import java.io.IOException;
@@ -9,14 +9,14 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 
 /** Derives node names from the host name. */
-final class HostName {
+public final class HostName {
     private static final int MAX_LENGTH = 63;
     private static final int SUFFIX_LENGTH = 6;
 
     private HostName() {}
 
     /** Reads the host name from the kernel (proc_sys_kernel(5)), which avoids a DNS lookup. */
-    static String ofThisHost() {
+    public static String ofThisHost() {
         try {
             return Files.readString(Path.of("/proc/sys/kernel/hostname"), StandardCharsets.UTF_8)
                     .strip();
@@ -26,7 +26,7 @@ final class HostName {
     }
 
     /** Converts a host name to a valid node name. */
-    static String toNodeName(String host) {
+    public static String toNodeName(String host) {
         String name = host.replaceAll("[^A-Za-z0-9_.-]", "-")
                 .replaceAll("\\.{2,}", ".")
                 .replaceAll("^[^A-Za-z0-9]+|\\.$", "");
@@ -39,12 +39,17 @@ final class HostName {
      * Returns a name for a temporary node: the host name plus a random suffix. The suffix avoids name collisions with
      * nodes that are running or recently ran on this host.
      */
-    static String temporary() {
+    public static String temporary() {
         var random = new SecureRandom();
         var suffix = new StringBuilder("-");
         for (int i = 0; i < SUFFIX_LENGTH; i++) {
             suffix.append(Character.forDigit(random.nextInt(Character.MAX_RADIX), Character.MAX_RADIX));
         }
+        return withSuffix(suffix.toString());
+    }
+
+    /** Returns a node name that consists of the host name, shortened if necessary, and the suffix. */
+    public static String withSuffix(String suffix) {
         String host = toNodeName(ofThisHost());
         return toNodeName(host.substring(0, Math.min(host.length(), MAX_LENGTH - suffix.length())) + suffix);
     }

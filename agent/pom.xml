@@ -1,0 +1,236 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>io.dunlin</groupId>
+    <artifactId>dunlin</artifactId>
+    <version>0.3.0-SNAPSHOT</version>
+  </parent>
+  <artifactId>agent</artifactId>
+  <name>Dunlin: Java agent</name>
+  <description>A self-contained Java agent that puts an unchanged JVM program on the overlay</description>
+  <!-- The jar contains its dependencies. They are optional, so that a project that depends on it gets none of them. -->
+  <dependencies>
+    <dependency>
+      <groupId>org.jspecify</groupId>
+      <artifactId>jspecify</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>io.dunlin</groupId>
+      <artifactId>daemon</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>io.dunlin</groupId>
+      <artifactId>nio</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>org.slf4j</groupId>
+      <artifactId>slf4j-api</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>io.dunlin</groupId>
+      <artifactId>testkit</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.junit.jupiter</groupId>
+      <artifactId>junit-jupiter</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.assertj</groupId>
+      <artifactId>assertj-core</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.code-intelligence</groupId>
+      <artifactId>jazzer-junit</artifactId>
+      <scope>test</scope>
+    </dependency>
+  </dependencies>
+  <build>
+    <resources>
+      <resource>
+        <directory>${project.basedir}/..</directory>
+        <includes>
+          <include>LICENSE</include>
+          <include>NOTICE</include>
+        </includes>
+        <targetPath>META-INF</targetPath>
+      </resource>
+    </resources>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>default-compile</id>
+            <configuration>
+              <excludes>
+                <exclude>io/dunlin/agent/Premain.java</exclude>
+              </excludes>
+            </configuration>
+          </execution>
+          <execution>
+            <!-- The entry point is compiled for Java 8, so that an old JVM can print which version is required. -->
+            <id>premain</id>
+            <phase>process-classes</phase>
+            <goals>
+              <goal>compile</goal>
+            </goals>
+            <configuration>
+              <release>8</release>
+              <proc>none</proc>
+              <useIncrementalCompilation>false</useIncrementalCompilation>
+              <includes>
+                <include>io/dunlin/agent/Premain.java</include>
+              </includes>
+              <compilerArgs combine.self="override">
+                <arg>-Xlint:none</arg>
+                <arg>-Xlint:-options</arg>
+                <arg>-implicit:none</arg>
+                <arg>-J-XX:TieredStopAtLevel=1</arg>
+              </compilerArgs>
+              <annotationProcessorPaths combine.self="override" />
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-jar-plugin</artifactId>
+        <configuration>
+          <!-- The last step replaces this jar, so an existing one is never a valid input. -->
+          <forceCreation>true</forceCreation>
+        </configuration>
+      </plugin>
+      <plugin>
+        <!-- Collects the classes of the agent and its libraries in one jar. -->
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-shade-plugin</artifactId>
+        <executions>
+          <execution>
+            <goals>
+              <goal>shade</goal>
+            </goals>
+            <configuration>
+              <outputFile>${project.build.directory}/contents.jar</outputFile>
+              <createDependencyReducedPom>false</createDependencyReducedPom>
+              <artifactSet>
+                <excludes>
+                  <exclude>org.jspecify:*</exclude>
+                  <exclude>com.google.errorprone:*</exclude>
+                </excludes>
+              </artifactSet>
+              <!-- Only Bouncy Castle is minimized. The other libraries load classes by name and are included whole. -->
+              <minimizeJar>true</minimizeJar>
+              <filters>
+                <filter>
+                  <artifact>io.*:*</artifact>
+                  <includes>
+                    <include>**</include>
+                  </includes>
+                </filter>
+                <filter>
+                  <artifact>com.*:*</artifact>
+                  <includes>
+                    <include>**</include>
+                  </includes>
+                </filter>
+                <filter>
+                  <artifact>org.slf4j:*</artifact>
+                  <includes>
+                    <include>**</include>
+                  </includes>
+                </filter>
+                <filter>
+                  <artifact>org.yaml:*</artifact>
+                  <includes>
+                    <include>**</include>
+                  </includes>
+                </filter>
+                <filter>
+                  <!-- Their copy of the Apache License is the same as ours. -->
+                  <artifact>com.*:*</artifact>
+                  <excludes>
+                    <exclude>META-INF/LICENSE</exclude>
+                  </excludes>
+                </filter>
+                <filter>
+                  <artifact>*:*</artifact>
+                  <excludes>
+                    <exclude>module-info.class</exclude>
+                    <exclude>META-INF/MANIFEST.MF</exclude>
+                    <exclude>META-INF/*.SF</exclude>
+                    <exclude>META-INF/*.RSA</exclude>
+                    <exclude>META-INF/*/**/*</exclude>
+                  </excludes>
+                </filter>
+              </filters>
+              <transformers>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
+                  <resource>META-INF/NOTICE</resource>
+                </transformer>
+              </transformers>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <!-- Renames the files to the layout that AgentClassLoader reads, which hides them from the application. -->
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <version>3.2.0</version>
+        <executions>
+          <execution>
+            <id>hide-contents</id>
+            <phase>package</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <property name="contents" location="${project.build.directory}/contents" />
+                <property name="agent" location="${project.build.directory}/${project.build.finalName}.jar" />
+                <delete dir="${contents}" quiet="true" />
+                <delete file="${agent}" quiet="true" />
+                <unzip src="${project.build.directory}/contents.jar" dest="${contents}">
+                  <patternset excludes="META-INF/MANIFEST.MF **/package-info.class" />
+                  <firstmatchmapper>
+                    <regexpmapper from="^io/dunlin/agent/[^/]+\.class$" to="\0" handledirsep="true" />
+                    <globmapper from="META-INF/*" to="META-INF/dunlin-agent/licenses/*" handledirsep="true" />
+                    <globmapper from="*" to="META-INF/dunlin-agent/*.data" />
+                  </firstmatchmapper>
+                </unzip>
+                <copy todir="${contents}/META-INF">
+                  <fileset dir="${contents}/META-INF/dunlin-agent/licenses" includes="LICENSE NOTICE" />
+                </copy>
+                <jar destfile="${agent}" filesonly="true" level="9" modificationtime="${project.build.outputTimestamp}">
+                  <manifest>
+                    <attribute name="Created-By" value="Dunlin" />
+                    <attribute name="Implementation-Title" value="Dunlin agent" />
+                    <attribute name="Implementation-Version" value="${project.version}" />
+                    <attribute name="Premain-Class" value="io.dunlin.agent.Premain" />
+                    <attribute name="Can-Retransform-Classes" value="true" />
+                  </manifest>
+                  <sort>
+                    <fileset dir="${contents}" />
+                  </sort>
+                </jar>
+                <delete dir="${contents}" />
+                <!-- A running JVM may have the previous jar open, so it is replaced rather than overwritten. -->
+                <delete file="${project.basedir}/target/dunlin-agent.jar" quiet="true" />
+                <copy file="${agent}" tofile="${project.basedir}/target/dunlin-agent.jar" />
+              </target>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
+</project>

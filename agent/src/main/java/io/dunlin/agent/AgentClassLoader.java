@@ -1,0 +1,185 @@
+package io.dunlin.agent;
+
+import java.io.File;
+import java.io.IOException;
+import java.io.InputStream;
+import java.lang.instrument.Instrumentation;
+import java.lang.module.Configuration;
+import java.lang.module.ModuleDescriptor;
+import java.lang.module.ModuleFinder;
+import java.lang.module.ModuleReader;
+import java.lang.module.ModuleReference;
+import java.lang.reflect.InvocationTargetException;
+import java.net.MalformedURLException;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.net.URL;
+import java.util.Collections;
+import java.util.Enumeration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Loads the node and its libraries in isolation from the application.
+ *
+ * <p>The JVM appends the agent's jar to the application's class path. The jar therefore stores each file {@code NAME} as
+ * {@code META-INF/dunlin-agent/NAME.data}, where neither a class loader nor a class path scanner finds it. The parent is
+ * the platform class loader, so the application's own versions of the same libraries are not visible either.
+ *
+ * <p>The classes form one named module. The JVM grants native access either to a named module or to all unnamed modules
+ * at once, and the latter would include the application.
+ */
+public final class AgentClassLoader extends ClassLoader {
+    private static final String MODULE = "io.dunlin.agent";
+    private static final String PREFIX = "META-INF/dunlin-agent/";
+    private static final String SUFFIX = ".data";
+
+    static {
+        registerAsParallelCapable();
+    }
+
+    private final ZipFile jar;
+    private final URL location;
+    private final Set<String> packages = new HashSet<>();
+
+    private AgentClassLoader(URL location) throws IOException, URISyntaxException {
+        super("dunlin", getPlatformClassLoader());
+        this.location = location;
+        this.jar = new ZipFile(new File(location.toURI()));
+        String directory = "";
+        for (Enumeration<? extends ZipEntry> entries = jar.entries(); entries.hasMoreElements(); ) {
+            String name = entries.nextElement().getName();
+            int end = name.lastIndexOf('/');
+            boolean isNewDirectory = end != directory.length() || !name.startsWith(directory);
+            if (isNewDirectory
+                    && end > PREFIX.length()
+                    && name.startsWith(PREFIX)
+                    && name.endsWith(".class" + SUFFIX)) {
+                directory = name.substring(0, end);
+                packages.add(directory.substring(PREFIX.length()).replace('/', '.'));
+            }
+        }
+    }
+
+    /** Loads the agent and runs its launcher. */
+    public static void launch(String options, Instrumentation instrumentation) throws Throwable {
+        var loader = new AgentClassLoader(
+                AgentClassLoader.class.getProtectionDomain().getCodeSource().getLocation());
+        var module = new SingleModule(loader);
+        Configuration resolved = ModuleLayer.boot().configuration().resolve(module, ModuleFinder.of(), Set.of(MODULE));
+        ModuleLayer.boot().defineModules(resolved, module);
+        try {
+            loader.loadClass("io.dunlin.agent.launch.Launcher")
+                    .getMethod("launch", String.class, Instrumentation.class)
+                    .invoke(null, options, instrumentation);
+        } catch (InvocationTargetException e) {
+            throw e.getCause() == null ? e : e.getCause();
+        }
+    }
+
+    /** Looks in the jar first if it has the package, because a miss in the parent costs an exception for each class. */
+    @Override
+    protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
+        if (!packages.contains(name.substring(0, Math.max(0, name.lastIndexOf('.'))))) {
+            return getParent().loadClass(name);
+        }
+        synchronized (getClassLoadingLock(name)) {
+            Class<?> loaded = findLoadedClass(name);
+            return loaded != null ? loaded : findClass(name);
+        }
+    }
+
+    @Override
+    protected Class<?> findClass(String name) throws ClassNotFoundException {
+        ZipEntry entry = entry(name.replace('.', '/').concat(".class"));
+        if (entry == null) {
+            throw new ClassNotFoundException(name);
+        }
+        try (InputStream in = jar.getInputStream(entry)) {
+            byte[] bytes = in.readNBytes((int) entry.getSize());
+            return defineClass(name, bytes, 0, bytes.length);
+        } catch (IOException e) {
+            throw new ClassNotFoundException(name, e);
+        }
+    }
+
+    @Override
+    protected @Nullable Class<?> findClass(String module, String name) {
+        try {
+            return findClass(name);
+        } catch (ClassNotFoundException _) {
+            return null;
+        }
+    }
+
+    @Override
+    protected @Nullable URL findResource(String name) {
+        ZipEntry entry = entry(name);
+        try {
+            return entry == null
+                    ? null
+                    : URI.create("jar:" + location + "!/" + entry.getName()).toURL();
+        } catch (MalformedURLException e) {
+            throw new IllegalStateException("no URL for " + name + " in " + location, e);
+        }
+    }
+
+    @Override
+    protected @Nullable URL findResource(String module, String name) {
+        return findResource(name);
+    }
+
+    @Override
+    protected Enumeration<URL> findResources(String name) {
+        URL found = findResource(name);
+        return Collections.enumeration(found == null ? List.of() : List.of(found));
+    }
+
+    private @Nullable ZipEntry entry(String name) {
+        return jar.getEntry(PREFIX.concat(name).concat(SUFFIX));
+    }
+
+    /** Describes the loader's packages as an automatic module, and maps that module to the loader. */
+    private static final class SingleModule extends ModuleReference
+            implements ModuleFinder, Function<String, ClassLoader> {
+        private final AgentClassLoader loader;
+
+        SingleModule(AgentClassLoader loader) {
+            super(
+                    ModuleDescriptor.newAutomaticModule(MODULE)
+                            .packages(loader.packages)
+                            .provides(
+                                    "org.slf4j.spi.SLF4JServiceProvider",
+                                    List.of("io.dunlin.agent.log.ConsoleProvider"))
+                            .build(),
+                    null);
+            this.loader = loader;
+        }
+
+        @Override
+        public ModuleReader open() throws IOException {
+            throw new IOException("module " + MODULE + " can be read only through its class loader");
+        }
+
+        @Override
+        public Optional<ModuleReference> find(String name) {
+            return name.equals(MODULE) ? Optional.of(this) : Optional.empty();
+        }
+
+        @Override
+        public Set<ModuleReference> findAll() {
+            return Set.of(this);
+        }
+
+        @Override
+        public ClassLoader apply(String module) {
+            return loader;
+        }
+    }
+}

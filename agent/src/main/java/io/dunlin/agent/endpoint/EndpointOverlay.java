@@ -1,0 +1,122 @@
+package io.dunlin.agent.endpoint;
+
+import io.dunlin.agent.log.Console;
+import io.dunlin.agent.patch.Overlay;
+import io.dunlin.lb.dns.Zone;
+import io.dunlin.node.Endpoint;
+import io.dunlin.node.OverlayNetwork;
+import io.dunlin.tcp.sockets.SocketHost;
+import io.dunlin.vxlan.wire.Cidr;
+import io.dunlin.vxlan.wire.IpAddress;
+import java.net.InetAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/** Presents an attached endpoint to the patches. Its subnets stay the overlay's after the node has closed. Thread-safe. */
+public final class EndpointOverlay implements Overlay, AutoCloseable {
+    private static final Duration WATCH_INTERVAL = Duration.ofMillis(500);
+
+    private final OverlayNetwork network;
+    private final Endpoint endpoint;
+    private final SocketHost sockets;
+    private final boolean listensOnHost;
+    private final Cidr[] subnets;
+    private final List<Address> addresses;
+    private final OverlayNames names;
+    private final Thread watcher;
+
+    /** Starts to watch the network's names. */
+    public EndpointOverlay(OverlayNetwork network, Endpoint endpoint, boolean listensOnHost) {
+        this.network = network;
+        this.endpoint = endpoint;
+        this.sockets = endpoint.socketHost();
+        this.listensOnHost = listensOnHost;
+        this.subnets = network.spec().subnets().toArray(new Cidr[0]);
+        this.addresses = endpoint.spec().addresses().stream()
+                .map(each -> new Address(
+                        each.toInetAddress(),
+                        network.spec().subnetOf(each).orElseThrow().prefix()))
+                .toList();
+        this.names = new OverlayNames(network.spec().name(), network.services()::zone);
+        this.watcher = Thread.ofPlatform().daemon().name("dunlin-names").start(this::watch);
+    }
+
+    /** Remembers the names that appear in the network, and reports if the endpoint loses its address. */
+    private void watch() {
+        Optional<Zone> known = Optional.empty();
+        try {
+            while (true) {
+                Optional<Zone> current = network.services().zone();
+                if (!current.equals(known)) {
+                    known = current;
+                    network.peers().all().forEach(peer -> names.remember(peer.name()));
+                    network.services().all().forEach(service -> {
+                        names.remember(service.spec().name());
+                        names.remember("tasks." + service.spec().name());
+                    });
+                }
+                endpoint.refusal()
+                        .ifPresent(reason -> Console.log(
+                                Console.Level.ERROR,
+                                "peers may not reach this JVM until it is restarted, because " + reason,
+                                null));
+                Thread.sleep(WATCH_INTERVAL);
+            }
+        } catch (InterruptedException _) {
+            // The JVM is exiting.
+        }
+    }
+
+    @Override
+    public SocketHost sockets() {
+        return sockets;
+    }
+
+    @Override
+    public String name() {
+        return endpoint.spec().name();
+    }
+
+    @Override
+    public List<Address> addresses() {
+        return addresses;
+    }
+
+    @Override
+    public int mtu() {
+        return network.mtu();
+    }
+
+    @Override
+    public boolean listensOnHost() {
+        return listensOnHost;
+    }
+
+    @Override
+    public boolean contains(InetAddress address) {
+        IpAddress candidate = IpAddress.of(address);
+        for (Cidr subnet : subnets) {
+            if (subnet.contains(candidate)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    @Override
+    public Optional<List<InetAddress>> lookup(String name) {
+        return names.lookup(name)
+                .map(found -> found.stream().map(IpAddress::toInetAddress).toList());
+    }
+
+    @Override
+    public Optional<String> nameOf(InetAddress address) {
+        return names.nameOf(IpAddress.of(address));
+    }
+
+    @Override
+    public void close() {
+        watcher.interrupt();
+    }
+}

@@ -1,0 +1,80 @@
+package io.dunlin.agent.endpoint;
+
+import io.dunlin.lb.dns.Zone;
+import io.dunlin.vxlan.wire.IpAddress;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.SequencedSet;
+import java.util.function.Supplier;
+
+/**
+ * Decides which names belong to the overlay, and resolves them from the network's DNS zone.
+ *
+ * <p>A name stays the overlay's while its owner is down. Otherwise the host's DNS could answer in its place, and the
+ * application would send in plaintext to a stranger. That applies to every name that ends in the network's name, and to
+ * the unqualified names that this JVM has seen. Thread-safe.
+ */
+final class OverlayNames {
+    /** The limit on remembered names. The one that was least recently seen or resolved is forgotten first. */
+    static final int MAX_REMEMBERED = 16_384;
+
+    private final String suffix;
+    private final Supplier<Optional<Zone>> zone;
+    private final SequencedSet<String> seen = new LinkedHashSet<>(); // guarded by itself
+
+    /**
+     * Creates a resolver.
+     *
+     * @param zone returns the current zone, or empty once the network is closed
+     */
+    OverlayNames(String network, Supplier<Optional<Zone>> zone) {
+        this.suffix = "." + normalize(network);
+        this.zone = zone;
+    }
+
+    /** Returns the addresses of an overlay name, which may be none, or empty if the name is not the overlay's. */
+    Optional<List<IpAddress>> lookup(String host) {
+        String name = normalize(host);
+        if (name.equals("localhost")) {
+            return Optional.empty();
+        }
+        Optional<List<IpAddress>> found = zone.get().flatMap(current -> current.addressesOf(name));
+        if (found.isPresent()) {
+            remember(name);
+            return found;
+        }
+        return name.endsWith(suffix) || refresh(name) ? Optional.of(List.of()) : Optional.empty();
+    }
+
+    /** Returns the unqualified name of the endpoint or service that has the address. */
+    Optional<String> nameOf(IpAddress address) {
+        return zone.get()
+                .flatMap(current -> current.nameOf(address))
+                .map(name -> name.substring(0, name.length() - suffix.length()));
+    }
+
+    void remember(String name) {
+        synchronized (seen) {
+            seen.addLast(normalize(name));
+            if (seen.size() > MAX_REMEMBERED) {
+                seen.removeFirst();
+            }
+        }
+    }
+
+    private boolean refresh(String name) {
+        synchronized (seen) {
+            boolean isSeen = seen.contains(name);
+            if (isSeen) {
+                seen.addLast(name);
+            }
+            return isSeen;
+        }
+    }
+
+    private static String normalize(String host) {
+        return (host.endsWith(".") ? host.substring(0, host.length() - 1) : host).toLowerCase(Locale.ROOT);
+    }
+}

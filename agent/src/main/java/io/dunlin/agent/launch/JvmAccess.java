@@ -1,0 +1,93 @@
+package io.dunlin.agent.launch;
+
+import io.dunlin.agent.patch.bytecode.JavaBase;
+import java.io.IOException;
+import java.lang.instrument.Instrumentation;
+import java.lang.module.FindException;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** The JDK's internal operations that the launcher needs. None of them gives the application additional access. */
+final class JvmAccess {
+    private static final Module AGENT = JvmAccess.class.getModule();
+
+    /** The JDK runs its system shutdown hooks in the order of their slots. It uses the slots below this one itself. */
+    private static final int FIRST_FREE_SLOT = 3;
+
+    private static final int LAST_SLOT = 9;
+
+    private final Instrumentation instrumentation;
+    private final JavaBase javaBase;
+
+    JvmAccess(Instrumentation instrumentation) {
+        this.instrumentation = instrumentation;
+        this.javaBase = new JavaBase(instrumentation);
+    }
+
+    /** Lets the agent's module make system calls without a warning, as {@code --enable-native-access} would. */
+    void enableNativeAccess() {
+        call(javaBase.method(Module.class, "implAddEnableNativeAccess"), AGENT);
+    }
+
+    /**
+     * Loads the JDK modules that the node needs. A JVM that is started with {@code -m} has only those that the
+     * application requires.
+     *
+     * @throws IOException if the runtime image lacks one
+     */
+    void loadRequiredModules() throws IOException {
+        if (!loadModule("jdk.net")) {
+            throw new IOException("the Java runtime in " + System.getProperty("java.home")
+                    + " lacks the module jdk.net, which the agent needs: use a full JDK, or run jlink with"
+                    + " --add-modules java.instrument,jdk.net");
+        }
+    }
+
+    /** Makes a module of the runtime image available to the agent. Returns false if the image does not have it. */
+    boolean loadModule(String name) {
+        if (ModuleLayer.boot().findModule(name).isPresent()) {
+            return true;
+        }
+        Method load = javaBase.method(javaBase.type("jdk.internal.module.Modules"), "loadModule", String.class);
+        try {
+            var loaded = (Module) call(load, null, name);
+            instrumentation.redefineModule(AGENT, loaded.getLayer().modules(), Map.of(), Map.of(), Set.of(), Map.of());
+            return true;
+        } catch (FindException _) {
+            return false;
+        }
+    }
+
+    /** Runs the action when the JVM exits, after all of the application's shutdown hooks have finished. */
+    void runAfterShutdownHooks(Runnable action) {
+        Method add =
+                javaBase.method(javaBase.type("java.lang.Shutdown"), "add", int.class, boolean.class, Runnable.class);
+        for (int slot = LAST_SLOT; ; slot--) {
+            try {
+                call(add, null, slot, false, action);
+                return;
+            } catch (InternalError takenByAnotherAgent) {
+                if (slot == FIRST_FREE_SLOT) {
+                    throw takenByAnotherAgent;
+                }
+            }
+        }
+    }
+
+    private static Object call(Method method, @Nullable Object receiver, Object... arguments) {
+        try {
+            return method.invoke(receiver, arguments);
+        } catch (InvocationTargetException e) {
+            switch (e.getCause()) {
+                case RuntimeException failure -> throw failure;
+                case Error failure -> throw failure;
+                case null, default -> throw new IllegalStateException(method + " failed", e);
+            }
+        } catch (IllegalAccessException e) {
+            throw new IllegalStateException(method + " is not accessible", e);
+        }
+    }
+}

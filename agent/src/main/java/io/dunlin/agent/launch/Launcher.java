@@ -1,0 +1,155 @@
+package io.dunlin.agent.launch;
+
+import io.dunlin.agent.log.Console;
+import io.dunlin.agent.log.Progress;
+import io.dunlin.agent.node.AgentNode;
+import io.dunlin.agent.options.AgentOptions;
+import io.dunlin.agent.patch.JvmPatches;
+import io.dunlin.agent.patch.Overlay;
+import io.dunlin.agent.patch.bytecode.UnsupportedJdkException;
+import io.dunlin.agent.sockets.SocketPatches;
+import io.dunlin.daemon.errors.BadInput;
+import io.dunlin.daemon.errors.ExitCode;
+import io.dunlin.daemon.errors.OneLine;
+import java.io.IOException;
+import java.lang.instrument.Instrumentation;
+import java.time.Duration;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/**
+ * Puts the JVM on the overlay before {@code main} runs, and takes it off when it exits.
+ *
+ * <ol>
+ *   <li>The options are parsed. A mistake ends the JVM with status 2.
+ *   <li>One thread starts the {@link AgentNode}, while another prepares the {@link JvmPatches}.
+ *   <li>The main thread reports what the node is waiting for, and ends the JVM with status 1 if that takes too long.
+ *   <li>The patches are activated, and the application starts.
+ *   <li>When the JVM begins to exit, the endpoint's service stops sending new connections to it.
+ *   <li>After the application's shutdown hooks, the node delivers the remaining data and leaves the cluster.
+ * </ol>
+ */
+public final class Launcher {
+    private static final long POLL_MILLIS = 100;
+
+    /** Bounds the exit if the node hangs. The node's own limits, for draining and for leaving, add up to less. */
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(15);
+
+    private final Instrumentation instrumentation;
+
+    /** The node's threads inherit this group, so that the application does not count or interrupt them as its own. */
+    private final ThreadGroup threads =
+            new ThreadGroup(Thread.currentThread().getThreadGroup().getParent(), "dunlin") {
+                @Override
+                public void uncaughtException(Thread thread, Throwable failure) {
+                    Console.log(Console.Level.ERROR, "thread " + thread.getName() + " failed", failure);
+                }
+            };
+
+    private Launcher(Instrumentation instrumentation) {
+        this.instrumentation = instrumentation;
+    }
+
+    /** Returns when the application can start. Otherwise, prints one message and exits. */
+    public static void launch(String flag, Instrumentation instrumentation) {
+        try {
+            AgentOptions options = AgentOptions.parse(flag, System.getenv());
+            Console.setLevel(options.log());
+            new Launcher(instrumentation).start(options);
+        } catch (ExecutionException | IOException | InterruptedException | RuntimeException | LinkageError e) {
+            exit(e);
+        }
+    }
+
+    private void start(AgentOptions options) throws IOException, ExecutionException, InterruptedException {
+        var jvm = new JvmAccess(instrumentation);
+        jvm.enableNativeAccess();
+        jvm.loadRequiredModules();
+        var progress = new Progress(options.timeout(), System::nanoTime, Console::notice);
+        var node = new AgentNode(options, progress, jvm::loadModule);
+        Future<JvmPatches> patches =
+                submit("dunlin-patch", () -> JvmPatches.prepare(instrumentation, new SocketPatches()));
+        var starting = new FutureTask<>(() -> {
+            if (options.mayNameHosts()) {
+                patches.get(); // An unpatched lookup would fix the resolver settings that the application sets in main.
+            }
+            return node.start();
+        });
+        Thread starter = newThread("dunlin-start", starting);
+        jvm.runAfterShutdownHooks(() -> stop(starter, node));
+        starter.start();
+
+        Overlay overlay = await(starting, patches, progress);
+        JvmPatches prepared = patches.get();
+        submit("dunlin-patch", () -> {
+                    prepared.activate(overlay);
+                    return overlay;
+                })
+                .get();
+        Runtime.getRuntime().addShutdownHook(newThread("dunlin-drain", node::drainService));
+        Console.notice(node.summary());
+    }
+
+    private static Overlay await(Future<Overlay> starting, Future<JvmPatches> patches, Progress progress)
+            throws IOException, ExecutionException, InterruptedException {
+        while (true) {
+            try {
+                return starting.get(POLL_MILLIS, TimeUnit.MILLISECONDS);
+            } catch (TimeoutException _) {
+                if (patches.isDone()) {
+                    patches.get(); // An unsupported JDK is reported without waiting for the cluster.
+                }
+                progress.check();
+            }
+        }
+    }
+
+    /** Stops the node on a thread of its own, because the exiting thread may be interrupted or hold any lock. */
+    private void stop(Thread starter, AgentNode node) {
+        starter.interrupt();
+        Thread stopper = newThread("dunlin-stop", node::close);
+        stopper.start();
+        long deadline = System.nanoTime() + STOP_TIMEOUT.toNanos();
+        while (stopper.isAlive() && deadline - System.nanoTime() > 0) {
+            try {
+                stopper.join(POLL_MILLIS);
+            } catch (InterruptedException _) {
+                // The JVM halts when this method returns, so an interrupt must not cut the delivery of data short.
+            }
+        }
+        if (stopper.isAlive()) {
+            Console.warn("the node did not stop within " + STOP_TIMEOUT.toSeconds() + " s");
+        }
+    }
+
+    private <T> Future<T> submit(String name, Callable<T> task) {
+        var future = new FutureTask<>(task);
+        newThread(name, future).start();
+        return future;
+    }
+
+    private Thread newThread(String name, Runnable task) {
+        var thread = new Thread(threads, task, name, 0, false);
+        thread.setDaemon(true);
+        thread.setContextClassLoader(Launcher.class.getClassLoader());
+        return thread;
+    }
+
+    private static void exit(Throwable failure) {
+        if (failure instanceof ExecutionException && failure.getCause() != null) {
+            exit(failure.getCause());
+            return;
+        }
+        boolean isExpected = failure instanceof BadInput
+                || failure instanceof IOException
+                || failure instanceof UnsupportedJdkException;
+        Console.log(Console.Level.DEBUG, "the start failed", failure);
+        Console.fatal(
+                isExpected ? OneLine.of(failure) : "the agent cannot start: " + failure + " (log=debug shows where)");
+        System.exit(failure instanceof BadInput ? ExitCode.BAD_INPUT : ExitCode.FAILED);
+    }
+}

@@ -1,0 +1,135 @@
+package io.dunlin.agent.node;
+
+import io.dunlin.agent.log.Console;
+import io.dunlin.daemon.api.ControlPath;
+import io.dunlin.daemon.api.ControlSocket;
+import io.dunlin.daemon.api.Route;
+import io.dunlin.daemon.api.RouteTable;
+import io.dunlin.daemon.api.reply.EndpointsReply;
+import io.dunlin.daemon.api.reply.SwarmReply;
+import io.dunlin.daemon.api.request.EndpointRequests.ListEndpoints;
+import io.dunlin.daemon.api.request.Operation;
+import io.dunlin.daemon.api.request.SwarmRequests.GetSwarm;
+import io.dunlin.daemon.config.NodePlan;
+import io.dunlin.daemon.desired.FileReload;
+import io.dunlin.daemon.errors.BadInput;
+import io.dunlin.daemon.errors.OneLine;
+import io.dunlin.daemon.handlers.Routes;
+import io.dunlin.daemon.handlers.plane.LocalNetworks;
+import io.dunlin.daemon.swarm.SwarmControl;
+import io.dunlin.daemon.swarm.SwarmHost;
+import io.dunlin.gossip.transport.HostPort;
+import io.dunlin.node.EndpointSpec;
+import io.dunlin.node.OverlayNode;
+import io.dunlin.node.reconcile.JoinPolicy;
+import io.dunlin.swarm.assembly.MemberStatus;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/**
+ * Serves the daemon's control API for the JVM's node, without the commands that would take the endpoint away from the
+ * application. The routes, and Jackson with them, are loaded by the first request.
+ *
+ * @param reload the node's desired state
+ * @param network the name of the JVM's network
+ * @param endpoint the JVM's endpoint, with its addresses
+ * @param modules loads a JDK module on demand, and returns whether the runtime has it
+ */
+record AgentControl(
+        OverlayNode node,
+        FileReload reload,
+        Cluster cluster,
+        Optional<SwarmControl> swarm,
+        String network,
+        EndpointSpec endpoint,
+        Predicate<String> modules)
+        implements SwarmHost.Node {
+    /** The requests that are allowed besides queries. Any other one is refused, including those that are added later. */
+    private static final Set<String> HARMLESS = Set.of(
+            "trace", "forward", "rotate", "reclaim", "drain", "create-service", "update-service", "remove-service");
+
+    /** Opens the control socket. The application does not depend on it, so a failure is only a warning. */
+    Optional<ControlSocket> open(NodePlan plan) {
+        RouteTable nodeRoutes = Routes.forNode(node, reload, false, JoinPolicy.STATIC, swarm);
+        try {
+            Path path = plan.control().isPresent()
+                    ? plan.control().get()
+                    : ControlPath.writable(plan.node().name(), System.getenv());
+            var socket = new ControlSocket(ControlPath.checked(path), RouteTable.of());
+            socket.serve(new RouteTable(() -> routes(nodeRoutes, path)));
+            Console.info("control socket " + path);
+            return Optional.of(socket);
+        } catch (IOException | BadInput | UnsupportedOperationException e) {
+            Console.warn("\"overlay-node status\" cannot query this JVM: " + OneLine.of(e));
+            return Optional.empty();
+        }
+    }
+
+    private List<Route> routes(RouteTable nodeRoutes, Path path) {
+        boolean hasMetrics = modules.test("jdk.management");
+        var routes = new ArrayList<Route>();
+        var withoutSwarm = new SwarmHost(node.name(), path, this, Console::info);
+        for (Route route : Routes.forHost(withoutSwarm).and(nodeRoutes).all()) {
+            if (route.name().equals("metrics") && !hasMetrics) {
+                routes.add(refused(route, "metrics need the module jdk.management, which this Java runtime lacks"));
+            } else if (route.kind() == Operation.Kind.QUERY || HARMLESS.contains(route.name())) {
+                routes.add(route);
+            } else {
+                routes.add(
+                        refused(
+                                route,
+                                "node " + node.name() + " is the agent of a running program, so it refuses \""
+                                        + route.name()
+                                        + "\": change the agent's options and restart the program, or use a node of \"overlay-node run\""));
+            }
+        }
+        routes.add(Route.of(ListEndpoints.class, this::listEndpoints));
+        if (swarm.isPresent()) {
+            routes.add(
+                    Route.of(GetSwarm.class, _ -> describe(cluster.membership().orElseThrow())));
+        }
+        return routes;
+    }
+
+    private static Route refused(Route route, String reason) {
+        return new Route(route.name(), route.kind(), _ -> {
+            throw new BadInput(reason);
+        });
+    }
+
+    private EndpointsReply listEndpoints(ListEndpoints request) {
+        var all = new ArrayList<>(new LocalNetworks(reload.networks(), JoinPolicy.STATIC)
+                .describeEndpoints(request.network(), null)
+                .endpoints());
+        if (request.network() == null || network.equals(request.network())) {
+            all.addFirst(EndpointsReply.Endpoint.ofAgent(network, endpoint));
+        }
+        return new EndpointsReply(all);
+    }
+
+    private static SwarmReply describe(MemberStatus status) {
+        return new SwarmReply(
+                status.swarmId(),
+                status.nodeId(),
+                status.nodeName(),
+                status.isManager() ? "manager" : "worker",
+                status.managers().stream().map(HostPort::toString).toList(),
+                status.error(),
+                null);
+    }
+
+    @Override
+    public Optional<OverlayNode> running() {
+        return Optional.of(node);
+    }
+
+    @Override
+    public void restart(String reason) throws IOException {
+        throw new IOException("the node of a running program cannot be restarted");
+    }
+}

@@ -1,0 +1,79 @@
+package io.dunlin.agent.node;
+
+import io.dunlin.agent.log.Console;
+import io.dunlin.agent.options.AgentOptions;
+import io.dunlin.daemon.config.NodeFile;
+import io.dunlin.daemon.config.NodePlan;
+import io.dunlin.daemon.errors.BadInput;
+import io.dunlin.node.EndpointSpec;
+import io.dunlin.node.reconcile.DesiredNetwork;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A node's configuration file, split into the JVM's own endpoint and the rest, which is applied as the daemon would.
+ *
+ * @param plan the configuration without the JVM's endpoint
+ * @param network the JVM's network, or empty if neither the options nor the file name one
+ * @param endpoint the JVM's endpoint
+ */
+record ConfigFile(NodePlan plan, Optional<String> network, EndpointSpec endpoint) {
+    /**
+     * Reads the file. The JVM's endpoint is the one that the option {@code name} selects, or else the only one without
+     * a namespace. If the file has no such endpoint, one is added.
+     *
+     * @throws BadInput if the file is invalid, or does not identify one network and one endpoint
+     */
+    static ConfigFile read(Path path, AgentOptions options) {
+        NodePlan plan = NodeFile.read(path);
+        plan.warnings().forEach(Console::warn);
+        if (plan.docker().isPresent()) {
+            throw new BadInput(
+                    path
+                            + ": the agent cannot serve Docker: remove \"docker\", and run the driver with \"overlay-node run\"");
+        }
+        List<String> names = plan.networks().stream().map(DesiredNetwork::name).toList();
+        if (options.network().isEmpty() && names.size() > 1) {
+            throw new BadInput(
+                    path + " has several networks: choose one of " + String.join(", ", names) + " with network=NAME");
+        }
+        if (options.network().isPresent()
+                && !names.isEmpty()
+                && !names.contains(options.network().get())) {
+            throw new BadInput(path + " has no network \"" + options.network().get() + "\": expected one of "
+                    + String.join(", ", names));
+        }
+        Optional<String> network = options.network().or(() -> names.stream().findFirst());
+        List<DesiredNetwork.Endpoint> own = plan.networks().stream()
+                .filter(each -> network.equals(Optional.of(each.name())))
+                .flatMap(each -> each.endpoints().stream())
+                .filter(each ->
+                        options.name().map(each.name()::equalsIgnoreCase).orElse(hasNoNamespace(each)))
+                .toList();
+        if (own.isEmpty()) {
+            return new ConfigFile(
+                    plan,
+                    network,
+                    EndpointSpec.named(options.name().orElse(plan.node().name())));
+        }
+        if (own.size() > 1) {
+            throw new BadInput(path + " has several endpoints without a namespace: choose this JVM's with name=NAME");
+        }
+        DesiredNetwork.Endpoint endpoint = own.getFirst();
+        if (!hasNoNamespace(endpoint) || !endpoint.spec().routes().isEmpty()) {
+            throw new BadInput(endpoint.errorPrefix() + "endpoint \"" + endpoint.name()
+                    + "\" is this JVM, so it cannot have \"namespace\", \"pid\" or \"routes\"");
+        }
+        List<DesiredNetwork> rest = plan.networks().stream()
+                .map(each -> each.endpoints(each.endpoints().stream()
+                        .filter(other -> !other.equals(endpoint))
+                        .toList()))
+                .toList();
+        return new ConfigFile(plan.networks(rest), network, endpoint.spec());
+    }
+
+    private static boolean hasNoNamespace(DesiredNetwork.Endpoint endpoint) {
+        return endpoint.spec().place() instanceof EndpointSpec.Place.OwnNamespace;
+    }
+}

@@ -1,0 +1,95 @@
+package io.dunlin.agent.node;
+
+import io.dunlin.agent.log.Console;
+import io.dunlin.agent.log.Progress;
+import io.dunlin.node.KeysStatus;
+import io.dunlin.node.OverlayNode;
+import io.dunlin.node.PeerStatus;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Waits until the node and its peers know the same. The peers confirm this, which is faster and more reliable than
+ * allowing gossip a fixed time. One unresponsive peer must not keep a program from starting, so the waits for all peers
+ * are bounded.
+ */
+final class PeerSync {
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
+
+    /** The time to wait for the last peer. Gossip suspects a peer that was killed within about this time. */
+    private static final Duration PEER_TIMEOUT = Duration.ofSeconds(3);
+
+    /** The time to wait for the keys of the last peer, in which gossip declares a killed peer dead. */
+    private static final Duration KEY_TIMEOUT = Duration.ofSeconds(15);
+
+    private final OverlayNode node;
+    private final Progress progress;
+
+    PeerSync(OverlayNode node, Progress progress) {
+        this.node = node;
+        this.progress = progress;
+    }
+
+    /** Waits until the node has the state of at least one peer, and thereby knows the cluster's networks. */
+    void awaitClusterState() throws InterruptedException {
+        progress.blockedBy(
+                "the cluster responds over TCP, but has not sent its state: allow UDP on the gossip port in both directions");
+        long begin = System.nanoTime();
+        while (!node.peers().synchronize().containsValue(true)) {
+            if (hasPassed(begin, PEER_TIMEOUT) && !node.peers().all().isEmpty()) {
+                break; // The state of a busy cluster may never be equal on two nodes at the same moment.
+            }
+            Thread.sleep(POLL_INTERVAL);
+        }
+        progress.advance();
+    }
+
+    /** Waits until the live peers have this node's announcements, and it has theirs. */
+    void awaitPeers() throws InterruptedException {
+        var confirmed = new HashSet<String>();
+        long begin = System.nanoTime();
+        while (true) {
+            Map<String, Boolean> round = node.peers().synchronize();
+            round.forEach((peer, agrees) -> {
+                if (agrees) {
+                    confirmed.add(peer);
+                }
+            });
+            if (confirmed.containsAll(round.keySet())) {
+                return;
+            }
+            if (hasPassed(begin, PEER_TIMEOUT)) {
+                Console.info("starting without a confirmation from all of " + round.keySet());
+                return;
+            }
+            Thread.sleep(POLL_INTERVAL);
+        }
+    }
+
+    /** Waits until the node has agreed on keys with each live peer. */
+    void awaitKeys() throws InterruptedException {
+        long begin = System.nanoTime();
+        while (node.keys().isPresent()) {
+            KeysStatus keys = node.keys().get();
+            List<PeerStatus> live = node.peers().all().stream()
+                    .filter(peer -> peer.state() == PeerStatus.State.ALIVE)
+                    .toList();
+            if (keys.epoch() != 0 && keys.peers() >= live.size()) {
+                break;
+            }
+            if (keys.epoch() != 0 && keys.peers() > 0 && hasPassed(begin, KEY_TIMEOUT)) {
+                Console.warn("starting without " + String.join(" and ", node.waitsFor()));
+                break;
+            }
+            progress.blockedBy("the nodes have not agreed on the keys of the encrypted network");
+            Thread.sleep(POLL_INTERVAL);
+        }
+        progress.advance();
+    }
+
+    private static boolean hasPassed(long begin, Duration time) {
+        return System.nanoTime() - begin >= time.toNanos();
+    }
+}

@@ -1,0 +1,186 @@
+package io.dunlin.agent.node;
+
+import io.dunlin.agent.log.Progress;
+import io.dunlin.agent.node.MemberQuery.Answer;
+import io.dunlin.gossip.GossipConfig;
+import io.dunlin.gossip.transport.HostPort;
+import io.dunlin.gossip.wire.Message;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.SocketException;
+import java.net.UnknownHostException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.LinkedBlockingQueue;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the cluster before the node starts. All seeds are asked at once, and again until one of these holds:
+ *
+ * <ul>
+ *   <li>A seed responds, and no running member has this node's name. The route to that seed gives the underlay address.
+ *   <li>No seed responds, and this JVM is one of the seeds itself. It becomes the first node. If several do so at the
+ *       same moment, the later one still reaches the earlier, because each listens before it calls its seeds.
+ * </ul>
+ */
+final class SeedSearch {
+    private static final Duration RETRY_INTERVAL = Duration.ofMillis(250);
+
+    private final GossipConfig config;
+    private final Optional<InetAddress> given;
+    private final MemberQuery query;
+    private final Progress progress;
+
+    /**
+     * Where the node starts.
+     *
+     * @param address the underlay address
+     * @param member the seed that has responded, or empty if this is the first node
+     */
+    record Found(InetAddress address, Optional<HostPort> member) {}
+
+    /** The answer of a seed, and the address that its name resolved to. */
+    private record Reply(HostPort seed, @Nullable InetAddress address, Answer answer) {}
+
+    /**
+     * Prepares a search.
+     *
+     * @param config the node's name, seeds, keys and gossip port
+     * @param given the underlay address, if the user has chosen one
+     */
+    SeedSearch(GossipConfig config, Optional<InetAddress> given, Progress progress) {
+        this.config = config;
+        this.given = given;
+        this.query = new MemberQuery(config, given);
+        this.progress = progress;
+    }
+
+    /** Blocks until the node can start. */
+    Found run() throws IOException, InterruptedException {
+        if (config.seeds().isEmpty()) {
+            return new Found(given.isPresent() ? given.get() : Underlay.automatic(), Optional.empty());
+        }
+        progress.blockedBy("cannot reach the cluster: no response from " + config.seeds());
+        Optional<Found> found = attempt();
+        while (found.isEmpty()) {
+            Thread.sleep(RETRY_INTERVAL);
+            found = attempt();
+        }
+        progress.advance();
+        return found.get();
+    }
+
+    private Optional<Found> attempt() throws SocketException, InterruptedException {
+        var replies = new LinkedBlockingQueue<Reply>();
+        for (HostPort seed : config.seeds()) {
+            Thread.ofPlatform().daemon().name("dunlin-seed").start(() -> replies.add(ask(seed)));
+        }
+        var failures = new ArrayList<Reply>();
+        while (failures.size() < config.seeds().size()) {
+            Reply reply = replies.take();
+            if (reply.answer() instanceof Answer.Members members) {
+                return join(members);
+            }
+            failures.add(reply);
+        }
+        failures.sort((one, other) ->
+                config.seeds().indexOf(one.seed()) - config.seeds().indexOf(other.seed()));
+        var reasons = new ArrayList<String>();
+        for (Reply failure : failures) {
+            if (failure.answer() instanceof Answer.Unreachable(String reason)) {
+                reasons.add(failure.seed() + " (" + reason + ")");
+            } else {
+                progress.blockedBy(rejection(failure.seed()));
+                return Optional.empty();
+            }
+        }
+        progress.blockedBy("cannot reach the cluster at " + String.join(", ", reasons)
+                + ": check that a node runs there, and that no firewall blocks its port");
+        return ownAddressAmong(failures).map(address -> new Found(address, Optional.empty()));
+    }
+
+    private Reply ask(HostPort seed) {
+        try {
+            Reply reply = null;
+            for (InetAddress address : addressesOf(seed)) {
+                Answer answer = query.members(new InetSocketAddress(address, seed.port()));
+                if (!(answer instanceof Answer.Unreachable)) {
+                    return new Reply(seed, address, answer);
+                }
+                reply = reply == null ? new Reply(seed, address, answer) : reply;
+            }
+            return reply == null ? new Reply(seed, null, new Answer.Unreachable("no address")) : reply;
+        } catch (UnknownHostException _) {
+            return new Reply(seed, null, new Answer.Unreachable("unknown host"));
+        } catch (IOException | RuntimeException e) {
+            return new Reply(seed, null, new Answer.Unreachable(e.toString()));
+        }
+    }
+
+    /** A seed that resolves to loopback means this host, where a node listens on the automatic address by default. */
+    private List<InetAddress> addressesOf(HostPort seed) throws IOException {
+        var addresses = new ArrayList<>(List.of(InetAddress.getAllByName(seed.host())));
+        if (given.isEmpty() && addresses.getFirst().isLoopbackAddress()) {
+            addresses.add(Underlay.automatic());
+        }
+        return addresses;
+    }
+
+    private Optional<Found> join(Answer.Members members) {
+        for (Message.NodeState member : members.all()) {
+            if (member.name().equals(config.name())
+                    && member.state() != Message.State.LEFT
+                    && query.isRunning(member)) {
+                progress.blockedBy(
+                        "the name \"" + config.name() + "\" is in use by the node at " + HostPort.text(member.address())
+                                + ": stop that node, or choose another name (replicas can share a name through the option service)");
+                return Optional.empty();
+            }
+        }
+        return Optional.of(new Found(members.source(), Optional.of(HostPort.parse(HostPort.text(members.seed()), 0))));
+    }
+
+    private String rejection(HostPort seed) {
+        return "the node at " + seed + " rejects this JVM: "
+                + (config.keyRing() == null
+                        ? "if the cluster has a key, add key-file=FILE; to join a swarm, use token-file and state"
+                        : "the key differs from the cluster's, or the cluster has none; give all nodes the same key-file");
+    }
+
+    /** Returns the underlay address if one of the seeds is the address and port that this node is about to listen on. */
+    private Optional<InetAddress> ownAddressAmong(List<Reply> seeds) throws SocketException {
+        for (Reply each : seeds) {
+            InetAddress address = each.address();
+            if (address == null || each.seed().port() != config.listen().port()) {
+                continue;
+            }
+            if (given.isPresent() ? given.get().equals(address) : Underlay.isLocal(address)) {
+                return Optional.of(
+                        given.isEmpty() && isAliasOfLoopback(each.seed(), address) ? reachableFrom(seeds) : address);
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Debian maps a host's own name to 127.0.1.1, whereas the other hosts know that name by a real address. */
+    private static boolean isAliasOfLoopback(HostPort seed, InetAddress address) {
+        return address.isLoopbackAddress()
+                && seed.address().isUnresolved()
+                && !seed.host().equalsIgnoreCase("localhost");
+    }
+
+    private static InetAddress reachableFrom(List<Reply> seeds) throws SocketException {
+        for (Reply each : seeds) {
+            InetAddress address = each.address();
+            Optional<InetAddress> source =
+                    address == null || address.isLoopbackAddress() ? Optional.empty() : Underlay.sourceFor(address);
+            if (source.isPresent()) {
+                return source.get();
+            }
+        }
+        return Underlay.automatic();
+    }
+}

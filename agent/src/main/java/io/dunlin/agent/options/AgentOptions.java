@@ -1,0 +1,231 @@
+package io.dunlin.agent.options;
+
+import io.dunlin.agent.log.Console;
+import io.dunlin.daemon.config.InterfaceAddress;
+import io.dunlin.daemon.config.TypedAddress;
+import io.dunlin.daemon.errors.BadInput;
+import io.dunlin.gossip.GossipConfig;
+import io.dunlin.gossip.transport.HostPort;
+import io.dunlin.lb.LegalName;
+import io.dunlin.node.NetworkSpec;
+import io.dunlin.vxlan.wire.Cidr;
+import io.dunlin.vxlan.wire.IpAddress;
+import java.net.InetAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.format.DateTimeParseException;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The agent's validated options. Parsing touches neither files nor the network.
+ *
+ * @param name the name of the endpoint and of the node
+ * @param network the network to attach to
+ * @param join the members or managers to join through, as {@code HOST[:PORT]}. The default port depends on which they are
+ * @param service the service that the endpoint is a backend of
+ * @param isEncrypted whether the network must be encrypted
+ * @param keyFile the cluster's gossip keys
+ * @param tokenFile a swarm's join token
+ * @param state the directory for the swarm membership, or for the addresses that this node allocates
+ * @param config the node's configuration file
+ * @param address the underlay address or interface, with the gossip port or 0
+ * @param subnets the network's subnets, which apply if this JVM creates it
+ * @param listensOnHost whether a listener on the wildcard address also accepts connections on the host
+ * @param timeout how long to wait for the endpoint to become usable
+ * @param log the least severe messages to print
+ */
+public record AgentOptions(
+        Optional<String> name,
+        Optional<String> network,
+        List<String> join,
+        Optional<String> service,
+        boolean isEncrypted,
+        Optional<Path> keyFile,
+        Optional<Path> tokenFile,
+        Optional<Path> state,
+        Optional<Path> config,
+        Optional<HostPort> address,
+        List<Cidr> subnets,
+        boolean listensOnHost,
+        Duration timeout,
+        Console.Level log) {
+    private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(30);
+
+    /**
+     * Parses the options of the {@code -javaagent} flag and the {@code DUNLIN_*} environment variables.
+     *
+     * @throws BadInput if an option is invalid, or contradicts another
+     */
+    public static AgentOptions parse(String flag, Map<String, String> environment) {
+        var values = new OptionValues(flag, environment);
+        var options = new AgentOptions(
+                values.one(Option.NAME, text -> hostName("endpoint", text)),
+                values.one(Option.NETWORK, text -> legalName("network", text)),
+                values.all(Option.JOIN, AgentOptions::member),
+                values.one(Option.SERVICE, text -> hostName("service", text)),
+                values.one(Option.ENCRYPTED, text -> isFirst(text, "true", "false"))
+                        .orElse(false),
+                values.one(Option.KEY_FILE, AgentOptions::secretFile),
+                values.one(Option.TOKEN_FILE, AgentOptions::secretFile),
+                values.one(Option.STATE, AgentOptions::path),
+                values.one(Option.CONFIG, AgentOptions::path),
+                values.one(Option.ADDRESS, AgentOptions::address),
+                values.all(Option.SUBNET, Cidr::parse),
+                values.one(Option.LISTEN, text -> isFirst(text, "both", "overlay"))
+                        .orElse(true),
+                values.one(Option.WAIT, AgentOptions::duration).orElse(DEFAULT_TIMEOUT),
+                values.one(Option.LOG, AgentOptions::level).orElse(Console.Level.WARN));
+        options.checkCombination(values);
+        return options;
+    }
+
+    private void checkCombination(OptionValues values) {
+        if (config.isPresent()) {
+            String advice = "set it in " + config.get();
+            reject(values, Option.CONFIG, advice, Option.KEY_FILE, Option.ADDRESS, Option.SUBNET);
+            if (state.isEmpty()) {
+                reject(values, Option.CONFIG, advice, Option.JOIN);
+            }
+        }
+        if (tokenFile.isPresent()) {
+            reject(values, Option.TOKEN_FILE, "a swarm's managers decide this", Option.KEY_FILE, Option.SUBNET);
+            if (state.isEmpty()) {
+                throw new BadInput(values.source(Option.TOKEN_FILE)
+                        + " needs a directory for this node's identity in the swarm: add state=DIRECTORY");
+            }
+        }
+        if (isEncrypted && keyFile.isEmpty() && state.isEmpty() && config.isEmpty()) {
+            throw missingKey();
+        }
+        if (join.size() > GossipConfig.MAX_SEEDS / 2) {
+            throw new BadInput(values.source(Option.JOIN) + " has " + join.size() + " addresses: the maximum is "
+                    + GossipConfig.MAX_SEEDS / 2 + ", and a few are enough");
+        }
+        try {
+            var _ = networkSpec(network.orElse("default"));
+        } catch (IllegalArgumentException e) {
+            throw new BadInput(values.source(Option.SUBNET) + ": " + e.getMessage(), e);
+        }
+    }
+
+    /** Returns the error for an encrypted network in a cluster that has no key. */
+    public static BadInput missingKey() {
+        return new BadInput("an encrypted network needs the cluster's key: add key-file=FILE. To create one, run:"
+                + " (umask 077; head -c 32 /dev/urandom | base64 > cluster.key)");
+    }
+
+    /** Returns what the options require of the network with the given name. */
+    public NetworkSpec networkSpec(String networkName) {
+        return new NetworkSpec(networkName, null, subnets, isEncrypted, false, 0);
+    }
+
+    /** Returns the addresses to join through. */
+    public List<HostPort> join(int defaultPort) {
+        return join.stream()
+                .map(text -> TypedAddress.parse(text, defaultPort))
+                .distinct()
+                .toList();
+    }
+
+    /** Returns whether the start may have to look up a host name. */
+    public boolean mayNameHosts() {
+        return config.isPresent()
+                || state.isPresent()
+                || join(GossipConfig.DEFAULT_PORT).stream()
+                        .anyMatch(each -> each.address().isUnresolved());
+    }
+
+    private static void reject(OptionValues values, Option given, String advice, Option... excluded) {
+        for (Option option : excluded) {
+            if (values.has(option)) {
+                throw new BadInput(
+                        values.source(option) + " cannot be combined with " + values.source(given) + ": " + advice);
+            }
+        }
+    }
+
+    private static String legalName(String kind, String text) {
+        LegalName.check(kind, text);
+        return text;
+    }
+
+    private static String hostName(String kind, String text) {
+        if (text.equalsIgnoreCase("localhost") || text.chars().allMatch(c -> c == '.' || c >= '0' && c <= '9')) {
+            throw new IllegalArgumentException(
+                    "\"" + text + "\" cannot be resolved as a name on the overlay: choose another");
+        }
+        return legalName(kind, text);
+    }
+
+    private static String member(String text) {
+        if (TypedAddress.parse(text, GossipConfig.DEFAULT_PORT).port() == 0) {
+            throw new IllegalArgumentException("\"" + text + "\" has port 0: expected 1 to 65535");
+        }
+        return text;
+    }
+
+    private static HostPort address(String text) {
+        HostPort parsed = TypedAddress.parse(text, 0);
+        if (!InterfaceAddress.isName(parsed.host())) {
+            InetAddress address = IpAddress.parse(parsed.host()).toInetAddress();
+            if (address.isAnyLocalAddress() || address.isMulticastAddress()) {
+                throw new IllegalArgumentException(
+                        "other nodes cannot reach " + text + ": expected one address or interface of this host");
+            }
+        }
+        return parsed;
+    }
+
+    private static boolean isFirst(String text, String first, String second) {
+        if (!text.equalsIgnoreCase(first) && !text.equalsIgnoreCase(second)) {
+            throw new IllegalArgumentException("invalid value \"" + text + "\": expected " + first + " or " + second);
+        }
+        return text.equalsIgnoreCase(first);
+    }
+
+    private static Path secretFile(String text) {
+        if (text.contains("SWMTKN-") || text.endsWith("=")) {
+            throw new IllegalArgumentException(
+                    "expected the path of a file, not the secret itself, which other users could see");
+        }
+        if (text.equals("-")) {
+            throw new IllegalArgumentException(
+                    "standard input belongs to the application: expected the path of a file");
+        }
+        return path(text);
+    }
+
+    /** A shell does not expand the tilde in the middle of a flag, so it is expanded here. */
+    private static Path path(String text) {
+        return Path.of(text.startsWith("~/") ? System.getProperty("user.home") + text.substring(1) : text);
+    }
+
+    private static Duration duration(String text) {
+        String expected = "invalid duration \"" + text + "\": expected a time such as 30s, 5m or 1h30m";
+        try {
+            Duration parsed =
+                    Duration.parse("PT" + text + (Character.isDigit(text.charAt(text.length() - 1)) ? "s" : ""));
+            if (parsed.isNegative()) {
+                throw new IllegalArgumentException(expected);
+            }
+            return parsed;
+        } catch (DateTimeParseException e) {
+            throw new IllegalArgumentException(expected, e);
+        }
+    }
+
+    private static Console.Level level(String text) {
+        return switch (text.toLowerCase(Locale.ROOT)) {
+            case "error" -> Console.Level.ERROR;
+            case "warn", "warning" -> Console.Level.WARN;
+            case "info" -> Console.Level.INFO;
+            case "debug" -> Console.Level.DEBUG;
+            default ->
+                throw new IllegalArgumentException(
+                        "invalid level \"" + text + "\": expected error, warn, info or debug");
+        };
+    }
+}

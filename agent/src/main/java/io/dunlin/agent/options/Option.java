@@ -1,0 +1,45 @@
+package io.dunlin.agent.options;
+
+import java.util.Locale;
+
+/** The names of the agent's options. {@link AgentOptions} describes their values. */
+enum Option {
+    NAME("web"),
+    NETWORK("backend"),
+    JOIN("host1"),
+    SERVICE("web"),
+    ENCRYPTED("true"),
+    KEY_FILE("cluster.key"),
+    TOKEN_FILE("worker.token"),
+    STATE("/var/lib/web/dunlin"),
+    CONFIG("node.yaml"),
+    ADDRESS("192.168.39.1"),
+    SUBNET("10.1.0.0/24"),
+    LISTEN("overlay"),
+    WAIT("30s"),
+    LOG("info");
+
+    private final String example;
+
+    Option(String example) {
+        this.example = example;
+    }
+
+    /** Returns the name in the {@code -javaagent} flag, such as {@code key-file}. */
+    String key() {
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+
+    /** Returns the name of the environment variable, such as {@code DUNLIN_KEY_FILE}. */
+    String variable() {
+        return "DUNLIN_" + name();
+    }
+
+    String example() {
+        return example;
+    }
+
+    boolean isRepeatable() {
+        return this == JOIN || this == SUBNET;
+    }
+}

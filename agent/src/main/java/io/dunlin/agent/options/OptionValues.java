@@ -1,0 +1,136 @@
+package io.dunlin.agent.options;
+
+import io.dunlin.daemon.errors.BadInput;
+import io.dunlin.daemon.errors.Suggestion;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.EnumMap;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** The text of each option, and where it came from. An option in the flag replaces its environment variable. */
+final class OptionValues {
+    /** A longer word is no misspelled option. It may be a key or a token, so error messages do not repeat it. */
+    private static final int MAX_QUOTED = 20;
+
+    private final Map<Option, List<String>> values = new EnumMap<>(Option.class);
+    private final Set<Option> fromEnvironment = EnumSet.noneOf(Option.class);
+
+    /**
+     * Splits the flag, and adds the environment variables. An empty variable counts as unset.
+     *
+     * @param flag the text after the jar's path: {@code KEY=VALUE} pairs, separated by commas
+     * @throws BadInput if an option is unknown, has no value, or is repeated
+     */
+    OptionValues(String flag, Map<String, String> environment) {
+        Option previous = null;
+        for (String item : flag.split(",", -1)) {
+            if (!item.isBlank()) {
+                previous = add(item, previous);
+            }
+        }
+        for (Option option : Option.values()) {
+            String text = environment.getOrDefault(option.variable(), "").strip();
+            if (!text.isEmpty() && !has(option)) {
+                values.put(option, option.isRepeatable() ? words(text) : List.of(text));
+                fromEnvironment.add(option);
+            }
+        }
+    }
+
+    private static List<String> words(String text) {
+        return Arrays.stream(text.split("[,\\s]+"))
+                .filter(word -> !word.isEmpty())
+                .toList();
+    }
+
+    private Option add(String item, @Nullable Option previous) {
+        int equals = item.indexOf('=');
+        String key = (equals < 0 ? item : item.substring(0, equals)).strip();
+        Option option = find(key);
+        if (option == null) {
+            throw unknown(key, equals < 0 ? previous : null);
+        }
+        String value = equals >= 0 ? item.substring(equals + 1).strip() : option == Option.ENCRYPTED ? "true" : "";
+        if (value.isEmpty()) {
+            throw new BadInput("option " + key + " needs a value, as in " + key + "=" + option.example());
+        }
+        if (has(option) && !option.isRepeatable()) {
+            throw new BadInput("option " + key + " is given twice: keep one");
+        }
+        values.putIfAbsent(option, new ArrayList<>());
+        values.getOrDefault(option, List.of()).add(value);
+        return option;
+    }
+
+    private static @Nullable Option find(String key) {
+        for (Option option : Option.values()) {
+            if (option.key().equals(key)) {
+                return option;
+            }
+        }
+        return null;
+    }
+
+    /**
+     * Describes an unknown option.
+     *
+     * @param continued the option before it, if the word may have been meant as a further value of that option
+     */
+    private static BadInput unknown(String key, @Nullable Option continued) {
+        List<String> keys = Arrays.stream(Option.values()).map(Option::key).toList();
+        String quoted = key.length() > MAX_QUOTED ? key.substring(0, 4) + "..." : key;
+        Optional<String> similar = key.length() > MAX_QUOTED
+                ? Optional.empty()
+                : Suggestion.of(key, keys)
+                        .or(() -> keys.stream()
+                                .filter(each -> each.startsWith(key + "-"))
+                                .findFirst());
+        String advice;
+        if (similar.isPresent()) {
+            advice = "did you mean " + similar.get() + "?";
+        } else if (continued != null && continued.isRepeatable()) {
+            advice = "repeat the option for each value, as in " + continued.key() + "=A," + continued.key() + "=B";
+        } else {
+            advice = "expected one of " + String.join(", ", keys);
+        }
+        return new BadInput("unknown option \"" + quoted + "\": " + advice);
+    }
+
+    boolean has(Option option) {
+        return values.containsKey(option);
+    }
+
+    /** Returns the option's name as the user wrote it. */
+    String source(Option option) {
+        return fromEnvironment.contains(option) ? option.variable() : "option " + option.key();
+    }
+
+    /** Parses the value of an option, as {@link #all} does. */
+    <T> Optional<T> one(Option option, Function<String, T> parser) {
+        List<T> all = all(option, parser);
+        return all.isEmpty() ? Optional.empty() : Optional.of(all.getFirst());
+    }
+
+    /**
+     * Parses all values of an option.
+     *
+     * @throws BadInput if the parser throws {@link IllegalArgumentException}
+     */
+    <T> List<T> all(Option option, Function<String, T> parser) {
+        var parsed = new ArrayList<T>();
+        for (String text : values.getOrDefault(option, List.of())) {
+            try {
+                parsed.add(parser.apply(text));
+            } catch (IllegalArgumentException e) {
+                throw new BadInput(source(option) + ": " + e.getMessage(), e);
+            }
+        }
+        return List.copyOf(parsed);
+    }
+}
