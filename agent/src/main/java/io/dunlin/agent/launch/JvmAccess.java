@@ -29,7 +29,11 @@ final class JvmAccess {
 
     /** Lets the agent's module make system calls without a warning, as {@code --enable-native-access} would. */
     void enableNativeAccess() {
-        call(javaBase.method(Module.class, "implAddEnableNativeAccess"), AGENT);
+        enableNativeAccess(AGENT);
+    }
+
+    private void enableNativeAccess(Module module) {
+        call(javaBase.method(Module.class, "implAddEnableNativeAccess"), module);
     }
 
     /**
@@ -54,6 +58,8 @@ final class JvmAccess {
         Method load = javaBase.method(javaBase.type("jdk.internal.module.Modules"), "loadModule", String.class);
         try {
             var loaded = (Module) call(load, null, name);
+            // The JDK grants native access to its own modules only if they are resolved at startup.
+            loaded.getLayer().modules().forEach(this::enableNativeAccess);
             instrumentation.redefineModule(AGENT, loaded.getLayer().modules(), Map.of(), Map.of(), Set.of(), Map.of());
             return true;
         } catch (FindException _) {

@@ -283,7 +283,10 @@ public final class GossipedAddresses implements AddressAuthority {
 
     @Override
     public PoolsStatus status() {
-        return call("the address pool status", done -> done.accept(statusOf(protocol.ledger())));
+        return call("the address pool status", done -> {
+            protocol.tick(); // Include the networks that were announced since the last tick.
+            done.accept(statusOf(protocol.ledger()));
+        });
     }
 
     @Override
