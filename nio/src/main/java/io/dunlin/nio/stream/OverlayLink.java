@@ -219,8 +219,9 @@ final class OverlayLink implements Link {
     @Override
     public int write(ByteBuffer from) throws IOException {
         Objects.requireNonNull(from);
-        requireOutput();
+        requireConnected();
         if (!channel.isBlocking()) {
+            requireOutput();
             return socket.write(from);
         }
         writeLock.lock();
@@ -236,11 +237,15 @@ final class OverlayLink implements Link {
     @Override
     public long write(ByteBuffer[] from, int offset, int length) throws IOException {
         Objects.checkFromIndexSize(offset, length, from.length);
-        requireOutput();
+        requireConnected();
         for (int i = offset; i < offset + length; i++) {
             Objects.requireNonNull(from[i]);
         }
-        return channel.isBlocking() ? writeBlocking(from, offset, length) : socket.write(from, offset, length);
+        if (channel.isBlocking()) {
+            return writeBlocking(from, offset, length);
+        }
+        requireOutput();
+        return socket.write(from, offset, length);
     }
 
     private void requireOutput() throws ClosedChannelException {
@@ -256,6 +261,7 @@ final class OverlayLink implements Link {
         writeLock.lock();
         try {
             channel.beginBlocking();
+            requireOutput();
             total += socket.write(from, offset, length);
             while (hasRemaining(from, offset, length)) {
                 await(OP_WRITE, Readiness.NO_TIMEOUT);
@@ -344,7 +350,6 @@ final class OverlayLink implements Link {
 
     @Override
     public void close() {
-        // As with the JDK, closing a registered channel never lingers, so that it cannot stall an event loop.
-        socket.close(channel.isBlocking() || !channel.isRegistered());
+        socket.close(!channel.isBlocking() && channel.isRegistered());
     }
 }

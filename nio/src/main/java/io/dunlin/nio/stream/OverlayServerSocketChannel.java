@@ -193,6 +193,7 @@ public final class OverlayServerSocketChannel extends ServerSocketChannel implem
             begin();
             while ((accepted = poll()) == null) {
                 readiness.await(OP_ACCEPT, Timeout.remaining(timeoutMillis, deadline, "Accept timed out"));
+                begin(); // Waiting in a JDK selector replaces the thread's interrupt action.
             }
             return accepted;
         } finally {

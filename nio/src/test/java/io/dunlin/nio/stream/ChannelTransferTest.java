@@ -111,6 +111,28 @@ class ChannelTransferTest {
     }
 
     @ParameterizedTest
+    @ValueSource(strings = {"10.0.0.3", "127.0.161.9", "0.0.0.0"})
+    void anInterruptClosesAListenerThatIsAccepting(String address) throws IOException {
+        for (Thread.Builder threads : List.of(Thread.ofPlatform().daemon(), Thread.ofVirtual())) {
+            ServerSocketChannel listener = workloads.listen(InetAddress.ofLiteral(address));
+            var accepting = Background.start(threads, listener::accept);
+            accepting.blocked().thread().interrupt();
+            assertThatThrownBy(accepting.result()::get).hasCauseInstanceOf(ClosedByInterruptException.class);
+            assertThat(listener.isOpen()).isFalse();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"10.0.0.3", "127.0.161.9"})
+    void closingWithUnreadDataResetsTheConnectionWithoutEndingTheStream(String address) throws IOException {
+        Pair pair = workloads.connect(InetAddress.ofLiteral(address));
+        pair.client().write(ByteBuffer.allocate(2));
+        pair.server().read(ByteBuffer.allocate(1));
+        pair.server().close();
+        assertThatThrownBy(() -> pair.client().read(ByteBuffer.allocate(1))).hasMessage("Connection reset");
+    }
+
+    @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void readsWritesAndSelectionsAllocateNothing(boolean isDirect) throws IOException {
         Pair pair = workloads.connect(WEB);

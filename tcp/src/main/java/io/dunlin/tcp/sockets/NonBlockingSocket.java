@@ -361,9 +361,10 @@ public final class NonBlockingSocket {
     /**
      * Closes the socket as {@link TcpSockets#close} does, with its value of SO_LINGER. Idempotent.
      *
-     * @param mayBlock false to treat a positive SO_LINGER as disabled
+     * @param isRegistered whether to behave like a JDK channel that is registered with a selector. Such a channel never
+     *     lingers, and sends a FIN before the RST that unread data causes
      */
-    public void close(boolean mayBlock) {
+    public void close(boolean isRegistered) {
         host.lock();
         try {
             if (isClosed) {
@@ -378,7 +379,12 @@ public final class NonBlockingSocket {
             }
             if (connection != null) {
                 int linger = settings.get(StandardSocketOptions.SO_LINGER);
-                host.tcpSockets().close(connection, linger > 0 && !mayBlock ? -1 : linger);
+                if (isRegistered && linger > 0) {
+                    linger = -1;
+                } else if (!isRegistered && connection.available() > 0) {
+                    linger = 0;
+                }
+                host.tcpSockets().close(connection, linger);
             }
         } finally {
             host.unlock();
