@@ -384,6 +384,8 @@ final class Protocol {
             case PushPull state -> pushPuller.respond(state, from);
             case Ping ping
             when roster.isSelf(ping.node()) -> streams.encodeReply(new Ack(ping.sequence(), Bytes.EMPTY), from.key());
+            // A starting node pings its own name to find out whether it is already running, which is not a fault.
+            case Ping ping when ping.node().equals(ping.source().node()) -> null;
             case Ping ping -> {
                 drops.count(DropReason.PING_FOR_ANOTHER, ping.node(), from.address());
                 yield null;

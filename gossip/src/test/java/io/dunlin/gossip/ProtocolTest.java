@@ -88,6 +88,13 @@ class ProtocolTest {
     }
 
     @Test
+    void aNodeThatPingsItsOwnNameIsNotCountedAsAFault() {
+        assertThat(peer.call(cluster, node, new Ping(9, "somebody", new Source(null, "somebody"))))
+                .isNull();
+        assertThat(drops(DropReason.PING_FOR_ANOTHER)).isZero();
+    }
+
+    @Test
     void streamPingIsAckedOnTheSameStream() {
         assertThat(peer.call(cluster, node, new Ping(9, node.name, Source.UNKNOWN)))
                 .isEqualTo(new Ack(9, Bytes.EMPTY));

@@ -31,13 +31,14 @@ public final class NameProbe {
      */
     public static boolean isRunning(GossipConfig config, RandomGenerator nonces) {
         var codec = new StreamCodec(config.label(), config.keyRing(), false, nonces).withProtocol(config.protocol());
+        // Naming itself as the sender keeps another member from logging the ping as misdirected.
+        var source = new Message.Source(null, config.name());
         try (var socket = new Socket(Proxy.NO_PROXY)) {
             InetAddress listen = InetAddress.getByName(config.listen().host());
             InetAddress host = listen.isAnyLocalAddress() ? InetAddress.getLoopbackAddress() : listen;
             socket.connect(new InetSocketAddress(host, config.listen().port()), TIMEOUT_MILLIS);
             socket.setSoTimeout(TIMEOUT_MILLIS);
-            socket.getOutputStream()
-                    .write(codec.encode(new Message.Ping(SEQUENCE, config.name(), Message.Source.UNKNOWN)));
+            socket.getOutputStream().write(codec.encode(new Message.Ping(SEQUENCE, config.name(), source)));
             byte[] response = socket.getInputStream().readNBytes(MAX_RESPONSE);
             return response.length > 0 && codec.decodeReply(response) instanceof Message.Ack;
         } catch (IOException | ProtocolException e) {
