@@ -6,9 +6,11 @@ import io.dunlin.agent.patch.bytecode.Patch;
 import io.dunlin.agent.patch.streams.ChannelInput;
 import io.dunlin.agent.patch.streams.FileTransfer;
 import io.dunlin.nio.HostAccess;
+import io.dunlin.nio.OverlayAsynchronousChannelProvider;
 import io.dunlin.nio.OverlaySelectorProvider;
 import io.dunlin.nio.stream.OverlaySocketChannel;
 import java.nio.channels.FileChannel;
+import java.nio.channels.spi.AsynchronousChannelProvider;
 import java.nio.channels.spi.SelectorProvider;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +26,8 @@ import org.jspecify.annotations.Nullable;
 final class ChannelPatches implements PatchGroup {
     private static final Patch SELECTABLE =
             Patch.after("java.nio.channels.spi.SelectorProvider.provider()Ljava/nio/channels/spi/SelectorProvider;");
+    private static final Patch ASYNCHRONOUS = Patch.after("java.nio.channels.spi.AsynchronousChannelProvider.provider()"
+            + "Ljava/nio/channels/spi/AsynchronousChannelProvider;");
     private static final Patch INPUT_STREAM = Patch.before(
             "java.nio.channels.Channels.newInputStream(Ljava/nio/channels/ReadableByteChannel;)Ljava/io/InputStream;");
 
@@ -33,7 +37,7 @@ final class ChannelPatches implements PatchGroup {
 
     @Override
     public List<Patch> prepare(JavaBase javaBase) {
-        return List.of(SELECTABLE, INPUT_STREAM, TRANSFER);
+        return List.of(SELECTABLE, ASYNCHRONOUS, INPUT_STREAM, TRANSFER);
     }
 
     @Override
@@ -44,6 +48,9 @@ final class ChannelPatches implements PatchGroup {
                 SELECTABLE,
                 new Replacement(host ->
                         OverlaySelectorProvider.of(overlay.sockets(), access.withProvider((SelectorProvider) host))),
+                ASYNCHRONOUS,
+                new Replacement(host -> OverlayAsynchronousChannelProvider.of(
+                        overlay.sockets(), access.withProvider((AsynchronousChannelProvider) host))),
                 INPUT_STREAM,
                 values -> values[0] instanceof OverlaySocketChannel channel ? new ChannelInput(channel) : null,
                 TRANSFER,
