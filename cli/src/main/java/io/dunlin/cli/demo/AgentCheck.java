@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -49,9 +50,7 @@ final class AgentCheck {
 
     void run() throws IOException {
         report.heading("Putting two unchanged Java programs on an encrypted network, with one flag each");
-        var key = new byte[32];
-        new SecureRandom().nextBytes(key);
-        Files.writeString(directory.resolve("key"), Base64.getEncoder().encodeToString(key));
+        writeKey();
         String page = "42 ducks " + UUID.randomUUID();
         Files.writeString(Files.createDirectory(directory.resolve("www")).resolve("index.html"), page);
 
@@ -60,6 +59,17 @@ final class AgentCheck {
             fetch(server, page);
         } finally {
             server.stop(programs);
+        }
+    }
+
+    private void writeKey() throws IOException {
+        var key = new byte[32];
+        new SecureRandom().nextBytes(key);
+        // The directory keeps other users out until the file has the permissions that the agent requires.
+        Path file =
+                Files.writeString(directory.resolve("key"), Base64.getEncoder().encodeToString(key));
+        if (Files.getFileStore(file).supportsFileAttributeView("posix")) {
+            Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
         }
     }
 
