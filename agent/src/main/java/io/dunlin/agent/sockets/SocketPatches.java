@@ -6,11 +6,18 @@ import io.dunlin.agent.patch.PatchGroup;
 import io.dunlin.agent.patch.bytecode.Hook;
 import io.dunlin.agent.patch.bytecode.JavaBase;
 import io.dunlin.agent.patch.bytecode.Patch;
+import io.dunlin.agent.patch.bytecode.UnsupportedJdkException;
+import io.dunlin.nio.HostAccess;
+import io.dunlin.nio.OverlaySelectorProvider;
+import io.dunlin.nio.datagram.DatagramSockets;
+import java.io.IOException;
+import java.net.DatagramSocket;
 import java.net.InetSocketAddress;
 import java.net.Proxy;
 import java.net.ServerSocket;
 import java.net.SocketImpl;
 import java.net.URI;
+import java.nio.channels.spi.SelectorProvider;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -28,6 +35,9 @@ public final class SocketPatches implements PatchGroup {
             Patch.after("java.net.SocketImpl.createPlatformSocketImpl(Z)Ljava/net/SocketImpl;");
     private static final Patch CREATE_ACCEPTED_SOCKET = Patch.afterCall(
             "java.net.ServerSocket.platformImplAccept()Ljava/net/SocketImpl;", "createPlatformSocketImpl");
+    private static final Patch CREATE_DATAGRAM_SOCKET = Patch.afterCall(
+            "java.net.DatagramSocket.createDelegate(Ljava/net/SocketAddress;Ljava/lang/Class;)Ljava/net/DatagramSocket;",
+            "socket");
     private static final Patch SELECT_PROXY =
             Patch.after("sun.net.spi.DefaultProxySelector.select(Ljava/net/URI;)Ljava/util/List;");
     private static final Patch SELECT_SOCKS_PROXY =
@@ -40,22 +50,33 @@ public final class SocketPatches implements PatchGroup {
     @Override
     public List<Patch> prepare(JavaBase javaBase) {
         platform = new PlatformSockets(javaBase);
-        return List.of(CREATE_SOCKET, CREATE_ACCEPTED_SOCKET, SELECT_PROXY, SELECT_SOCKS_PROXY);
+        if (!DatagramSockets.canBeDelegates()) {
+            throw new UnsupportedJdkException("the delegate of java.net.DatagramSocket cannot be replaced", null);
+        }
+        return List.of(CREATE_SOCKET, CREATE_ACCEPTED_SOCKET, CREATE_DATAGRAM_SOCKET, SELECT_PROXY, SELECT_SOCKS_PROXY);
     }
 
     @Override
     public Map<Patch, Hook> hooks(Overlay overlay) {
         PlatformSockets sockets = Objects.requireNonNull(platform, "prepare must be called first");
-        var hooks = new Hooks(sockets, new SocketRouter(overlay, sockets));
+        HostAccess access = HostAccess.except(overlay::contains).withWildcardOnHost(overlay.listensOnHost());
+        var hooks = new Hooks(
+                sockets, new SocketRouter(overlay, sockets), OverlaySelectorProvider.of(overlay.sockets(), access));
         return Map.of(
-                CREATE_SOCKET, values -> hooks.createSocket((Boolean) values[0], (SocketImpl) values[1]),
-                CREATE_ACCEPTED_SOCKET, values -> hooks.matchListener((ServerSocket) values[0], (SocketImpl) values[1]),
-                SELECT_PROXY, values -> hooks.selectProxy((URI) values[1], values[2]),
-                SELECT_SOCKS_PROXY, values -> hooks.selectSocksProxy((InetSocketAddress) values[1], values[3]));
+                CREATE_SOCKET,
+                values -> hooks.createSocket((Boolean) values[0], (SocketImpl) values[1]),
+                CREATE_ACCEPTED_SOCKET,
+                values -> hooks.matchListener((ServerSocket) values[0], (SocketImpl) values[1]),
+                CREATE_DATAGRAM_SOCKET,
+                values -> hooks.createDatagramSocket((DatagramSocket) values[2]),
+                SELECT_PROXY,
+                values -> hooks.selectProxy((URI) values[1], values[2]),
+                SELECT_SOCKS_PROXY,
+                values -> hooks.selectSocksProxy((InetSocketAddress) values[1], values[3]));
     }
 
     /** Each method returns the replacement for a result of the JDK, or null to keep that result. */
-    private record Hooks(PlatformSockets platform, SocketRouter router) {
+    private record Hooks(PlatformSockets platform, SocketRouter router, SelectorProvider channels) {
         @Nullable
         SocketImpl createSocket(boolean isServer, SocketImpl jdkSocket) {
             return Caller.isAgent() ? null : platform.newRoutedSocket(router, jdkSocket, isServer);
@@ -72,6 +93,16 @@ public final class SocketPatches implements PatchGroup {
                 return isRouted ? null : routed.host().impl();
             }
             return isRouted ? platform.newRoutedSocket(router, socket, false) : null;
+        }
+
+        /** Replaces the JDK's new delegate. The JDK goes on to set the initial options and to bind it. */
+        @Nullable
+        DatagramSocket createDatagramSocket(DatagramSocket jdkSocket) throws IOException {
+            if (Caller.isAgent()) {
+                return null;
+            }
+            jdkSocket.close();
+            return DatagramSockets.open(channels);
         }
 
         /** Overrides the system properties and the system's proxy settings. */
