@@ -24,11 +24,29 @@ final class AnswerCache {
 
     private final Cache<CacheKey, CachedAnswer> answers;
 
+    /** Does what {@code Expiry.writing} does, which is missing if an application's BOM pins Caffeine 3.1 or older. */
+    private static final class AfterWrite implements Expiry<CacheKey, CachedAnswer> {
+        @Override
+        public long expireAfterCreate(CacheKey key, CachedAnswer answer, long now) {
+            return STALE.plusSeconds(answer.seconds()).toNanos();
+        }
+
+        @Override
+        public long expireAfterUpdate(CacheKey key, CachedAnswer answer, long now, long remaining) {
+            return expireAfterCreate(key, answer, now);
+        }
+
+        @Override
+        public long expireAfterRead(CacheKey key, CachedAnswer answer, long now, long remaining) {
+            return remaining;
+        }
+    }
+
     AnswerCache(LongSupplier nanoClock) {
         answers = Caffeine.newBuilder()
                 .maximumWeight(MAX_BYTES)
                 .weigher((CacheKey key, CachedAnswer answer) -> OVERHEAD + key.length() + answer.weight())
-                .expireAfter(Expiry.writing((CacheKey _, CachedAnswer answer) -> STALE.plusSeconds(answer.seconds())))
+                .expireAfter(new AfterWrite())
                 .ticker(nanoClock::getAsLong)
                 .executor(Runnable::run)
                 .build();

@@ -1,0 +1,5 @@
+/** Tests that Dunlin works as a dependency of the applications in {@code interop/consumers}. */
+@NullMarked
+package io.dunlin.interop.consumers;
+
+import org.jspecify.annotations.NullMarked;
