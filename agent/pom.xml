@@ -207,6 +207,13 @@
                     <globmapper from="*" to="META-INF/dunlin-agent/*.data" />
                   </firstmatchmapper>
                 </unzip>
+                <pathconvert property="packages" pathsep=" " dirsep=".">
+                  <sort>
+                    <dirset dir="${contents}/META-INF/dunlin-agent" includes="com/** io/** org/**" />
+                  </sort>
+                  <map from="${contents}${file.separator}META-INF${file.separator}dunlin-agent${file.separator}" to="" />
+                </pathconvert>
+                <echo file="${contents}/META-INF/dunlin-agent/packages" message="${packages}" />
                 <copy todir="${contents}/META-INF">
                   <fileset dir="${contents}/META-INF/dunlin-agent/licenses" includes="LICENSE NOTICE" />
                 </copy>

@@ -14,10 +14,11 @@ import java.net.MalformedURLException;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.net.URL;
+import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.Enumeration;
-import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -40,30 +41,25 @@ public final class AgentClassLoader extends ClassLoader {
     private static final String PREFIX = "META-INF/dunlin-agent/";
     private static final String SUFFIX = ".data";
 
+    /** The names of the packages, separated by spaces. Finding them among the entries would slow down the start. */
+    private static final String PACKAGES = "META-INF/dunlin-agent/packages";
+
     static {
         registerAsParallelCapable();
     }
 
     private final ZipFile jar;
     private final URL location;
-    private final Set<String> packages = new HashSet<>();
+    private final Set<String> packages;
 
     private AgentClassLoader(URL location) throws IOException, URISyntaxException {
         super("dunlin", getPlatformClassLoader());
         this.location = location;
         this.jar = new ZipFile(new File(location.toURI()));
-        String directory = "";
-        for (Enumeration<? extends ZipEntry> entries = jar.entries(); entries.hasMoreElements(); ) {
-            String name = entries.nextElement().getName();
-            int end = name.lastIndexOf('/');
-            boolean isNewDirectory = end != directory.length() || !name.startsWith(directory);
-            if (isNewDirectory
-                    && end > PREFIX.length()
-                    && name.startsWith(PREFIX)
-                    && name.endsWith(".class" + SUFFIX)) {
-                directory = name.substring(0, end);
-                packages.add(directory.substring(PREFIX.length()).replace('/', '.'));
-            }
+        try (InputStream in = jar.getInputStream(Objects.requireNonNull(jar.getEntry(PACKAGES), PACKAGES))) {
+            this.packages = Set.of(new String(in.readAllBytes(), StandardCharsets.UTF_8)
+                    .strip()
+                    .split(" "));
         }
     }
 

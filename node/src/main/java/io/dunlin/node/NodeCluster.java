@@ -94,7 +94,7 @@ final class NodeCluster {
                 (complete, listener) -> startGossip(complete, listener, ports),
                 withListenAddress,
                 self,
-                withAllocationCheck(onUpdates),
+                withAllocationCheck(onUpdates.andThen(this::wakeKeys)),
                 this::onMessage);
         shutdown.add(ShutdownSequence.Component.GOSSIP, member::close);
         context.join(member);
@@ -202,6 +202,18 @@ final class NodeCluster {
         keys = started;
         if (managers != null) {
             managers.onKeyRotationRequested(started::rotate);
+        }
+    }
+
+    private void wakeKeys(List<ClusterMember.Update> batch) {
+        ClusterKeys currentKeys = keys;
+        for (ClusterMember.Update update : batch) {
+            if (currentKeys != null
+                    && update instanceof ClusterMember.Update.Changed(var change)
+                    && change.row().table().equals(NodeRecord.TABLE)) {
+                currentKeys.onNodesChanged();
+                return;
+            }
         }
     }
 

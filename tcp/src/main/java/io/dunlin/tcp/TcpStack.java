@@ -435,4 +435,9 @@ public final class TcpStack {
     private void closeListeners() {
         listeners.values().stream().flatMap(List::stream).toList().forEach(TcpListener::close);
     }
+
+    /** Returns whether any port has a listener. */
+    public boolean hasListeners() {
+        return !listeners.isEmpty();
+    }
 }

@@ -281,4 +281,9 @@ public final class UdpStack extends Flows {
         closeFlows();
         ports.all().forEach(UdpPort::close);
     }
+
+    /** Returns whether any port is bound. */
+    public boolean hasPorts() {
+        return !ports.all().isEmpty();
+    }
 }

@@ -35,9 +35,6 @@ public final class Attachment implements AutoCloseable {
     /** How long to listen for a conflict: five rounds of gossip in the LAN profile. */
     private static final Duration CONFLICT_WAIT = Duration.ofSeconds(1);
 
-    /** The longest time that a backend can drain. The JVM's exit ends it sooner. */
-    private static final Duration DRAIN_TIME = Duration.ofDays(1);
-
     private final OverlayNode node;
     private final OverlayNetwork network;
     private final boolean hasManagers;
@@ -45,6 +42,7 @@ public final class Attachment implements AutoCloseable {
     private final Progress progress;
 
     private volatile @Nullable Endpoint endpoint;
+    private volatile @Nullable ServiceBackend backend;
 
     /**
      * Prepares an attachment.
@@ -71,7 +69,7 @@ public final class Attachment implements AutoCloseable {
         Endpoint attached = null;
         for (int attempt = 0; attached == null; attempt++) {
             try {
-                attached = tryAttach(wanted.sockets(), attempt);
+                attached = tryAttach(wanted, attempt);
             } catch (IllegalArgumentException e) {
                 throw new BadInput(e);
             } catch (IOException | IllegalStateException e) {
@@ -84,6 +82,9 @@ public final class Attachment implements AutoCloseable {
         while (service != null) {
             try {
                 define(service);
+                var started = new ServiceBackend(network, attached, service);
+                started.start();
+                backend = started;
                 break;
             } catch (IOException | IllegalStateException e) {
                 progress.blockedBy(OneLine.of(e));
@@ -102,18 +103,27 @@ public final class Attachment implements AutoCloseable {
             throw new IOException("the name \"" + wanted.name() + "\" is in use by an endpoint on node "
                     + namesake.get().node() + ": stop it, or choose another name");
         }
+        EndpointSpec spec = new EndpointSpec(
+                        wanted.name(),
+                        wanted.addresses(),
+                        wanted.device(),
+                        wanted.place(),
+                        List.of(),
+                        null,
+                        wanted.weight())
+                .sockets();
         if (!wanted.addresses().isEmpty()) {
             Optional<PeerEndpoint> holder = holderOf(wanted.addresses());
             if (holder.isPresent()) {
                 throw new IOException("address " + wanted.addresses() + " is in use by "
                         + holder.get().name() + " on node " + holder.get().node());
             }
-            return network.attach(wanted);
+            return network.attach(spec);
         }
         if (isOwnerPresent()) {
-            return network.attach(wanted);
+            return network.attach(spec);
         }
-        EndpointSpec spec = wanted;
+
         for (IpAddress address : spareAddresses(wanted.name() + "/" + node.name() + "/" + attempt)) {
             spec = spec.address(address.toString());
         }
@@ -212,9 +222,9 @@ public final class Attachment implements AutoCloseable {
 
     /** Stops new connections to the endpoint's service from reaching it. */
     public void drainService() {
-        Endpoint attached = endpoint;
-        if (attached != null && attached.spec().service() != null) {
-            network.services().drain(attached.spec().name(), DRAIN_TIME);
+        ServiceBackend current = backend;
+        if (current != null) {
+            current.drain();
         }
     }
 
@@ -225,6 +235,7 @@ public final class Attachment implements AutoCloseable {
         if (attached == null) {
             return;
         }
+        drainService();
         attached.socketHost().closeConnections();
         if (!keepsAddress) {
             attached.close();

@@ -11,9 +11,12 @@ import io.dunlin.agent.sockets.SocketPatches;
 import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.daemon.errors.ExitCode;
 import io.dunlin.daemon.errors.OneLine;
+import io.dunlin.node.NodeConfig;
+import io.dunlin.vxlan.io.linux.Linux;
 import java.io.IOException;
 import java.lang.instrument.Instrumentation;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
@@ -38,6 +41,9 @@ public final class Launcher {
 
     /** Bounds the exit if the node hangs. The node's own limits, for draining and for leaving, add up to less. */
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(15);
+
+    /** The JIT compilers keep their scratch memory in a pool, which the JVM empties every five seconds. */
+    private static final Duration COMPILER_MEMORY_LIFETIME = Duration.ofSeconds(6);
 
     private final Instrumentation instrumentation;
 
@@ -82,6 +88,7 @@ public final class Launcher {
         Thread starter = newThread("dunlin-start", starting);
         jvm.runAfterShutdownHooks(() -> stop(starter, node));
         starter.start();
+        Future<Optional<NativeHeap>> heap = submit("dunlin-link", () -> link(options));
 
         Overlay overlay = await(starting, patches, progress);
         JvmPatches prepared = patches.get();
@@ -91,7 +98,28 @@ public final class Launcher {
                 })
                 .get();
         Runtime.getRuntime().addShutdownHook(newThread("dunlin-drain", node::drainService));
+        // The start leaves tens of megabytes of garbage, which would stay resident in a program that allocates little.
+        System.gc();
+        heap.get().ifPresent(this::trimAfterStart);
         Console.notice(node.summary());
+    }
+
+    /** Links the native functions that the node will need, which takes long enough to deserve another processor. */
+    private static Optional<NativeHeap> link(AgentOptions options) {
+        Optional<NativeHeap> heap = Linux.isAvailable() ? Optional.of(new NativeHeap()) : Optional.empty();
+        if (options.keyFile().isPresent()) {
+            var _ = NodeConfig.Engine.AUTO.load();
+        }
+        return heap;
+    }
+
+    private void trimAfterStart(NativeHeap heap) {
+        heap.trim();
+        var _ = submit("dunlin-trim", () -> {
+            Thread.sleep(COMPILER_MEMORY_LIFETIME);
+            heap.trim();
+            return heap;
+        });
     }
 
     private static Overlay await(Future<Overlay> starting, Future<JvmPatches> patches, Progress progress)

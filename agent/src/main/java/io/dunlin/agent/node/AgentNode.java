@@ -118,14 +118,21 @@ public final class AgentNode {
                 || options.state().isPresent();
         var attached = new Attachment(node, network, swarm.isPresent(), keepsAddress, progress);
         resources.add(attached);
-        Endpoint endpoint =
-                attached.attach(options.service().map(wanted::service).orElse(wanted));
+        Optional<String> service = options.service().or(() -> Optional.ofNullable(wanted.service()));
+        Endpoint endpoint = attached.attach(service.map(wanted::service).orElse(wanted));
         attachment = attached;
         var overlay = new EndpointOverlay(network, endpoint, options.listensOnHost());
         resources.add(overlay);
 
-        Optional<ControlSocket> control =
-                new AgentControl(node, networks, cluster, swarm, networkName, endpoint.spec(), modules).open(plan);
+        Optional<ControlSocket> control = new AgentControl(
+                        node,
+                        networks,
+                        cluster,
+                        swarm,
+                        networkName,
+                        service.map(endpoint.spec()::service).orElse(endpoint.spec()),
+                        modules)
+                .open(plan);
         if (control.isPresent()) {
             resources.add(control.get());
             openMonitoringPorts(plan, control.get());

@@ -38,6 +38,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -116,6 +117,7 @@ public final class ClusterKeys {
     private final Agent<KeyMessage> agent;
     private final @Nullable KeyRingFile file;
     private final Rotation rotation;
+    private final AtomicBoolean isTickPending = new AtomicBoolean();
 
     // Confined to the agent's thread.
     private final Set<String> known = new HashSet<>();
@@ -170,7 +172,7 @@ public final class ClusterKeys {
                 LeaderRule.LONGEST_LIVED,
                 random,
                 new RotationEffects());
-        this.agent = new Agent<>("keys", thread, this::receive, () -> rotation.settle(nanoClock.getAsLong()), errors);
+        this.agent = new Agent<>("keys", thread, this::receive, this::settle, errors);
     }
 
     private static KeyRing read(KeyRingFile file) throws IOException {
@@ -202,6 +204,21 @@ public final class ClusterKeys {
 
     private void receive(KeyMessage message) {
         rotation.receive(message.from(), message.content().array(), nanoClock.getAsLong());
+    }
+
+    private void settle() {
+        rotation.settle(nanoClock.getAsLong());
+        updateStatus();
+    }
+
+    /** Starts key agreement with a new node without waiting for the next tick. Thread-safe. */
+    public void onNodesChanged() {
+        if (!isTickPending.getAndSet(true)) {
+            agent.execute(() -> {
+                isTickPending.set(false);
+                tick();
+            });
+        }
     }
 
     /** Rotates the key as soon as possible. Thread-safe. */
@@ -238,6 +255,9 @@ public final class ClusterKeys {
         if (!isRingSaved) {
             saveRing(rotation.ring());
         }
+    }
+
+    private void updateStatus() {
         peersWithoutKeys = members.stream()
                 .map(Member::name)
                 .filter(each -> !each.equals(name) && !table.outbound().containsKey(each) && node.vtepOf(each) != null)

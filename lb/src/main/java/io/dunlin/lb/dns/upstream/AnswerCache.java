@@ -22,7 +22,10 @@ final class AnswerCache {
     /** The estimated object overhead per entry, in bytes. */
     private static final int OVERHEAD = 256;
 
-    private final Cache<CacheKey, CachedAnswer> answers;
+    private final LongSupplier nanoClock;
+
+    /** Created on first use, because Caffeine loads slowly and initializes the application's logging. */
+    private volatile @Nullable Cache<CacheKey, CachedAnswer> answers;
 
     /** Does what {@code Expiry.writing} does, which is missing if an application's BOM pins Caffeine 3.1 or older. */
     private static final class AfterWrite implements Expiry<CacheKey, CachedAnswer> {
@@ -43,7 +46,26 @@ final class AnswerCache {
     }
 
     AnswerCache(LongSupplier nanoClock) {
-        answers = Caffeine.newBuilder()
+        this.nanoClock = nanoClock;
+    }
+
+    private Cache<CacheKey, CachedAnswer> answers() {
+        Cache<CacheKey, CachedAnswer> current = answers;
+        if (current != null) {
+            return current;
+        }
+        synchronized (this) {
+            current = answers;
+            if (current == null) {
+                current = newCache();
+                answers = current;
+            }
+            return current;
+        }
+    }
+
+    private Cache<CacheKey, CachedAnswer> newCache() {
+        return Caffeine.newBuilder()
                 .maximumWeight(MAX_BYTES)
                 .weigher((CacheKey key, CachedAnswer answer) -> OVERHEAD + key.length() + answer.weight())
                 .expireAfter(new AfterWrite())
@@ -54,24 +76,26 @@ final class AnswerCache {
 
     @Nullable
     CachedAnswer get(CacheKey question) {
-        return answers.getIfPresent(question);
+        return answers().getIfPresent(question);
     }
 
     void put(CacheKey question, CachedAnswer answer) {
-        answers.put(question, answer);
+        answers().put(question, answer);
     }
 
     void remove(CacheKey question) {
-        answers.invalidate(question);
+        answers().invalidate(question);
     }
 
     void clear() {
-        answers.invalidateAll();
+        if (answers != null) {
+            answers().invalidateAll();
+        }
     }
 
     /** Performs pending evictions and returns the number of entries. */
     long size() {
-        answers.cleanUp();
-        return answers.estimatedSize();
+        answers().cleanUp();
+        return answers().estimatedSize();
     }
 }

@@ -1,0 +1,64 @@
+package io.dunlin.agent.endpoint;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dunlin.lb.dns.Zone;
+import io.dunlin.lb.dns.ZoneSpec;
+import io.dunlin.vxlan.wire.IpAddress;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+class OverlayNamesTest {
+    private static final IpAddress ONE = IpAddress.parse("10.0.0.2");
+    private static final IpAddress TWO = IpAddress.parse("10.0.0.3");
+    private static final IpAddress VIP = IpAddress.parse("10.0.0.9");
+
+    private Optional<Zone> zone = Optional.of(Zone.of(ZoneSpec.named("Backend")).with(edit -> {
+        edit.putEndpoint("Web.1", List.of(ONE));
+        edit.putEndpoint("localhost", List.of(TWO));
+        edit.putService("web", List.of(VIP), List.of(ONE, TWO));
+    }));
+    private final OverlayNames names = new OverlayNames("Backend", () -> zone);
+
+    @Test
+    void namesResolveAsInTheNetworksDns() {
+        assertThat(names.lookup("WEB.1.")).contains(List.of(ONE));
+        assertThat(names.lookup("web.backend")).contains(List.of(VIP));
+        assertThat(names.lookup("tasks.web")).contains(List.of(ONE, TWO));
+        assertThat(names.lookup("tasks.web")).contains(List.of(TWO, ONE));
+        assertThat(names.nameOf(ONE)).contains("Web.1");
+        assertThat(names.nameOf(VIP)).contains("web");
+        assertThat(names.nameOf(IpAddress.parse("10.0.0.77"))).isEmpty();
+    }
+
+    @Test
+    void otherNamesBelongToTheHost() {
+        for (String name :
+                List.of("db", "1", "backend", "localhost", "example.org", "", ".", "a..b", "wéb", "x".repeat(300))) {
+            assertThat(names.lookup(name)).as(name).isEmpty();
+        }
+    }
+
+    @Test
+    void aQualifiedOrSeenNameNeverFallsBackToTheHost() {
+        assertThat(names.lookup("db.backend")).contains(List.of());
+        assertThat(names.lookup("web")).contains(List.of(VIP));
+
+        zone = Optional.empty();
+
+        assertThat(names.lookup("Web")).contains(List.of());
+    }
+
+    @Test
+    void theNameThatWasLeastRecentlyUsedIsForgottenFirst() {
+        names.remember("used");
+        names.remember("unused");
+        for (int i = 0; i < OverlayNames.MAX_REMEMBERED; i++) {
+            names.remember("job-" + i);
+            assertThat(names.lookup("used")).isPresent();
+        }
+
+        assertThat(names.lookup("unused")).isEmpty();
+    }
+}

@@ -1,0 +1,115 @@
+package io.dunlin.agent.options;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.dunlin.agent.log.Console;
+import io.dunlin.daemon.errors.BadInput;
+import io.dunlin.gossip.transport.HostPort;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class AgentOptionsTest {
+    @Test
+    void noOptionIsRequired() {
+        AgentOptions options = AgentOptions.parse("", Map.of("DUNLIN_TASK", "web.1", "DUNLIN_NAME", " "));
+
+        assertThat(options.name()).isEmpty();
+        assertThat(options.join()).isEmpty();
+        assertThat(options.isEncrypted()).isFalse();
+        assertThat(options.listensOnHost()).isTrue();
+        assertThat(options.timeout()).isEqualTo(Duration.ofSeconds(30));
+        assertThat(options.log()).isEqualTo(Console.Level.WARN);
+    }
+
+    @Test
+    void theEnvironmentMeansTheSameAsTheFlag() {
+        AgentOptions flag = AgentOptions.parse(
+                "name=web,network=backend,join=a,join=[fd00::1]:8000,service=www,encrypted,key-file=k,address=eth0:9000,listen=overlay,wait=90,log=info,",
+                Map.of());
+        AgentOptions environment = AgentOptions.parse(
+                "",
+                Map.of(
+                        "DUNLIN_NAME",
+                        "web",
+                        "DUNLIN_NETWORK",
+                        "backend",
+                        "DUNLIN_JOIN",
+                        "a, [fd00::1]:8000",
+                        "DUNLIN_SERVICE",
+                        "www",
+                        "DUNLIN_ENCRYPTED",
+                        "TRUE",
+                        "DUNLIN_KEY_FILE",
+                        "k\r\n",
+                        "DUNLIN_ADDRESS",
+                        "eth0:9000",
+                        "DUNLIN_LISTEN",
+                        "overlay",
+                        "DUNLIN_WAIT",
+                        "1m30s",
+                        "DUNLIN_LOG",
+                        "info"));
+
+        assertThat(environment).isEqualTo(flag);
+        assertThat(flag.join(7946)).containsExactly(new HostPort("a", 7946), new HostPort("fd00::1", 8000));
+        assertThat(flag.isEncrypted()).isTrue();
+        assertThat(flag.listensOnHost()).isFalse();
+        assertThat(flag.address()).contains(new HostPort("eth0", 9000));
+        assertThat(flag.mayNameHosts()).isTrue();
+    }
+
+    @Test
+    void theFlagReplacesAVariable() {
+        AgentOptions options = AgentOptions.parse("join=10.1.0.1,state=~/s", Map.of("DUNLIN_JOIN", "not valid!"));
+
+        assertThat(options.join()).containsExactly("10.1.0.1");
+        assertThat(options.state()).contains(Path.of(System.getProperty("user.home"), "s"));
+    }
+
+    @Test
+    void anErrorNamesTheVariable() {
+        assertThatThrownBy(() -> AgentOptions.parse("", Map.of("DUNLIN_WAIT", "soon")))
+                .hasMessageStartingWith("DUNLIN_WAIT: invalid duration");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            keyfile=k                      | did you mean key-file?
+            token=SWMTKN-1-secret          | did you mean token-file?
+            SWMTKN-1-abcdefghijklm-secret  | unknown option "SWMT..."
+            token-file=SWMTKN-1-secret     | not the secret itself
+            key-file=secretsecret=         | not the secret itself
+            token-file=-                   | standard input belongs to the application
+            join=host1,host2               | join=A,join=B
+            colour=red                     | expected one of name, network
+            name                           | needs a value, as in name=web
+            name=a,name=b                  | given twice
+            name=a b                       | option name:
+            name=localhost                 | cannot be resolved
+            service=10.0.0.1               | cannot be resolved
+            join=a:0                       | has port 0
+            join=fd00::1:7946              | ambiguous
+            address=0.0.0.0                | other nodes cannot reach
+            subnet=10.0.0.0/31             | too small
+            listen=host                    | expected both or overlay
+            encrypted=yes                  | expected true or false
+            wait=-1s                       | invalid duration
+            log=loud                       | expected error, warn, info or debug
+            encrypted                      | add key-file=FILE
+            token-file=t                   | add state=DIRECTORY
+            token-file=t,state=s,key-file=k | cannot be combined with option token-file
+            config=node.yaml,join=a        | set it in node.yaml
+            """)
+    void aMistakeIsExplainedWithoutRepeatingASecret(String flag, String message) {
+        assertThatThrownBy(() -> AgentOptions.parse(flag, Map.of()))
+                .isInstanceOf(BadInput.class)
+                .hasMessageContaining(message)
+                .hasMessageNotContaining("-secret")
+                .hasMessageNotContaining("secretsecret");
+    }
+}

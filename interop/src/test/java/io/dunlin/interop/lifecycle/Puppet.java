@@ -1,0 +1,154 @@
+package io.dunlin.interop.lifecycle;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.OutputStream;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.logging.LogManager;
+import org.jspecify.annotations.Nullable;
+
+/** A program that knows nothing of the overlay. It runs its arguments as commands, and then its lines of input. */
+public final class Puppet {
+    private static final int PORT = 7000;
+    private static final int TIMEOUT_MILLIS = 30_000;
+    private static final BufferedReader INPUT = new BufferedReader(new InputStreamReader(System.in, UTF_8));
+
+    private Puppet() {}
+
+    /** A log manager that takes effect only if nothing has initialized java.util.logging before {@code main}. */
+    public static final class OwnLogManager extends LogManager {}
+
+    public static void main(String[] arguments) throws IOException {
+        for (String command : arguments) {
+            if (command.equals("return")) {
+                return;
+            }
+            run(command);
+        }
+        System.out.println("ready as " + InetAddress.getLocalHost().getHostAddress());
+        for (String command = INPUT.readLine(); command != null; command = INPUT.readLine()) {
+            run(command);
+        }
+    }
+
+    private static void run(String command) {
+        String[] words = command.split(" ", -1);
+        try {
+            System.out.println(command + " -> " + result(words[0], words[words.length - 1]));
+        } catch (IOException e) {
+            System.out.println(command + " -> " + e);
+        }
+    }
+
+    private static Object result(String verb, String host) throws IOException {
+        return switch (verb) {
+            case "listen" -> listen();
+            case "resolve" -> InetAddress.getByName(host).getHostAddress();
+            case "reverse" -> InetAddress.ofLiteral(host).getCanonicalHostName();
+            case "call" -> call(host, TIMEOUT_MILLIS);
+            case "await" -> await(host, 1);
+            case "await-two" -> await(host, 2);
+            case "await-unknown" -> awaitUnknown(host);
+            case "upload" -> upload(host);
+            case "upload-on-exit" -> {
+                Runtime.getRuntime().addShutdownHook(new Thread(() -> {
+                    for (int i = 0; i < 100; i++) {
+                        run("call " + host);
+                    }
+                    run("upload " + host);
+                }));
+                yield "registered";
+            }
+            case "isolation" -> isolation();
+            case "exit" -> {
+                System.exit(3);
+                yield "";
+            }
+            default -> throw new IllegalArgumentException(verb);
+        };
+    }
+
+    /** Greets each client with this JVM's name, and reports how much the client sends, if anything. */
+    private static String listen() throws IOException {
+        var server = new ServerSocket(PORT, 50, InetAddress.getLocalHost());
+        Thread.ofPlatform().daemon().start(() -> {
+            while (!server.isClosed()) {
+                try (Socket client = server.accept()) {
+                    client.getOutputStream().write((InetAddress.getLocalHost().getHostName() + "\n").getBytes(UTF_8));
+                    long received = client.getInputStream().transferTo(OutputStream.nullOutputStream());
+                    if (received > 0) {
+                        System.out.println("received " + received);
+                    }
+                } catch (IOException e) {
+                    System.out.println("received " + e);
+                }
+            }
+        });
+        return "listening";
+    }
+
+    private static String call(String host, int timeoutMillis) throws IOException {
+        try (var socket = new Socket()) {
+            socket.connect(new InetSocketAddress(host, PORT), timeoutMillis);
+            socket.setSoTimeout(TIMEOUT_MILLIS);
+            return String.valueOf(new BufferedReader(new InputStreamReader(socket.getInputStream(), UTF_8)).readLine());
+        }
+    }
+
+    /** Calls until the given number of different servers have answered. */
+    private static Object await(String host, int servers) throws IOException {
+        var names = new TreeSet<String>();
+        for (long deadline = deadline(); names.size() < servers; ) {
+            try {
+                names.add(call(host, 1000));
+                pause(deadline, null);
+            } catch (IOException e) {
+                pause(deadline, e);
+            }
+        }
+        return names;
+    }
+
+    private static String awaitUnknown(String host) throws IOException {
+        for (long deadline = deadline(); !new InetSocketAddress(host, PORT).isUnresolved(); ) {
+            pause(deadline, null);
+        }
+        return "unknown";
+    }
+
+    private static long deadline() {
+        return System.nanoTime() + TimeUnit.SECONDS.toNanos(90);
+    }
+
+    private static void pause(long deadline, @Nullable IOException last) throws IOException {
+        if (System.nanoTime() - deadline > 0) {
+            throw new IOException("gave up, last failure: " + last, last);
+        }
+        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(50));
+    }
+
+    /** Writes two million bytes, and neither reads the greeting nor closes the socket. */
+    private static String upload(String host) throws IOException {
+        new Socket(host, PORT).getOutputStream().write(new byte[2_000_000]);
+        return "written";
+    }
+
+    private static String isolation() {
+        System.setProperty("java.util.logging.manager", OwnLogManager.class.getName());
+        ClassLoader loader = Thread.currentThread().getContextClassLoader();
+        return "logging=" + LogManager.getLogManager().getClass().getSimpleName()
+                + " native=" + Puppet.class.getModule().isNativeAccessEnabled()
+                + " open=" + Object.class.getModule().isOpen("java.lang", Puppet.class.getModule())
+                + " slf4j=" + loader.getResource("org/slf4j/Logger.class")
+                + " threads=" + Thread.activeCount();
+    }
+}

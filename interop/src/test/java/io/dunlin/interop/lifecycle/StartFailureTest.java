@@ -1,0 +1,83 @@
+package io.dunlin.interop.lifecycle;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dunlin.interop.lab.Child;
+import io.dunlin.interop.lab.Host;
+import io.dunlin.interop.lab.Jvm;
+import io.dunlin.interop.lab.Lab;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+@Tag("slow")
+class StartFailureTest {
+    static final String KEY = "MDEyMzQ1Njc4OWFiY2RlZjAxMjM0NTY3ODlhYmNkZWY=";
+
+    @RegisterExtension
+    final Lab lab = new Lab();
+
+    @Test
+    void eachObstacleIsOneMessageAndLeavesTheClusterAlone() throws IOException {
+        Host first = lab.loopbackHost();
+        Path key = first.write("key", KEY + "\n");
+        Child web = first.java(Puppet.class, "listen")
+                .agent("name=web,network=plain,key-file=" + key)
+                .start();
+        web.awaitLine("ready");
+        String join = "join=" + first.address();
+        Path otherKey = first.write("other", KEY.replace('M', 'N'));
+
+        assertFails(
+                1, "name=a,join=" + lab.loopbackHost().address(), "cannot reach the cluster at", "Connection refused");
+        assertFails(1, "name=a," + join + ",key-file=" + otherKey, "the key differs from the cluster's");
+        assertFails(1, "name=a," + join, "add key-file=FILE");
+        assertFails(
+                1,
+                "name=web," + join + ",key-file=" + key,
+                "the name \"web\" is in use by the node at " + first.address());
+        assertFails(
+                1, "name=a,encrypted," + join + ",key-file=" + key, "network \"plain\" already exists", "encrypted");
+        assertFails(2, "name=a,key-file=missing", "key file missing does not exist");
+
+        Path windowsKey =
+                Files.writeString(first.write("windows", ""), "\uFEFF" + KEY + "\r\n", StandardCharsets.UTF_16LE);
+        assertThat(lab.loopbackHost()
+                        .java(Puppet.class, "call web", "return")
+                        .agent(join + ",key-file=" + windowsKey)
+                        .run())
+                .contains("on network plain", "call web -> web");
+        assertThat(web.output()).doesNotContain("warning");
+    }
+
+    @Test
+    void aSecondAgentWithOtherOptionsIsRefused() {
+        Host host = lab.loopbackHost();
+        Child jvm = host.java(Puppet.class, "return")
+                .environment("JAVA_TOOL_OPTIONS", "-javaagent:" + Jvm.AGENT_JAR + "=name=one,address=" + host.address())
+                .agent("name=two")
+                .start();
+
+        assertThat(jvm.awaitExit()).isEqualTo(2);
+        assertThat(jvm.output()).contains("dunlin: one is ", "dunlin: error: the agent is given twice");
+    }
+
+    private void assertFails(int status, String options, String... message) {
+        Child jvm = lab.loopbackHost()
+                .java(Puppet.class)
+                .agent(options + ",wait=1s")
+                .start();
+
+        assertThat(jvm.awaitExit()).as(jvm.output()).isEqualTo(status);
+        assertThat(jvm.output().lines().filter(line -> !line.startsWith("dunlin: waiting up to")))
+                .singleElement()
+                .asString()
+                .startsWith("dunlin: error: ")
+                .contains(message)
+                .doesNotContain(KEY);
+    }
+}
