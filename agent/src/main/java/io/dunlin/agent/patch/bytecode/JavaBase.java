@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Access to the internals of {@code java.base}. Packages are opened only to the unnamed module of the agent's own class
- * loader, so the application gains no access. Each method throws {@link UnsupportedJdkException} if the JDK lacks what
+ * Access to the internals of {@code java.base}. Packages are opened only to the agent's own module, so
+ * the application gains no access. Each method throws {@link UnsupportedJdkException} if the JDK lacks what
  * it is asked for.
  */
 public final class JavaBase {

@@ -1,5 +1,6 @@
 package io.dunlin.agent.patch.bytecode;
 
+import io.dunlin.agent.log.Console;
 import java.lang.classfile.ClassFile;
 import java.lang.constant.ClassDesc;
 import java.lang.instrument.ClassFileTransformer;
@@ -137,7 +138,7 @@ public final class Patcher {
         private void fail(String className, UnsupportedJdkException e) {
             failure = e;
             if (verified) {
-                Warnings.print("another agent or a debugger has changed " + className
+                Console.warn("another agent or a debugger has changed " + className
                         + " so that it cannot be patched again, and it will bypass the overlay: " + e.getCause());
             }
         }

@@ -1,9 +1,9 @@
 package io.dunlin.agent.patch.netty;
 
+import io.dunlin.agent.log.Console;
 import io.dunlin.agent.patch.bytecode.ClassPatch;
 import io.dunlin.agent.patch.bytecode.HookClass;
 import io.dunlin.agent.patch.bytecode.JavaBase;
-import io.dunlin.agent.patch.bytecode.Warnings;
 import java.lang.classfile.ClassFile;
 import java.lang.classfile.ClassHierarchyResolver;
 import java.lang.constant.ClassDesc;
@@ -34,11 +34,11 @@ public final class NettyPatches {
     /** Starts to watch for Netty's classes. Can be called once in a JVM. */
     public static NettyPatches install(Instrumentation instrumentation, JavaBase javaBase) {
         HookClass hookClass = HookClass.define(javaBase, InetAddress.class, HOOK_CLASS);
-        Transformer transformer = new Transformer(Warnings::print);
+        Transformer transformer = new Transformer(Console::warn);
         // This also loads the classes that the transformer needs for every class, which it could not do safely itself.
         for (Class<?> loaded : instrumentation.getAllLoadedClasses()) {
             if (isTarget(loaded.getClassLoader(), loaded.getName().replace('.', '/'))) {
-                Warnings.print(loaded.getName() + " was loaded before the agent started, and will bypass the overlay:"
+                Console.warn(loaded.getName() + " was loaded before the agent started, and will bypass the overlay:"
                         + " put this agent first on the command line");
             }
         }

@@ -30,13 +30,7 @@ public final class FileTransfer {
             throws IOException {
         SocketChannel host = target.hostChannel();
         if (host != null) {
-            try {
-                return file.transferTo(position, count, host);
-            } finally {
-                if (!host.isOpen()) { // An interrupt closes only the channels that the JDK was given.
-                    target.close();
-                }
-            }
+            return file.transferTo(position, count, host);
         }
         ByteBuffer buffer = idle.poll();
         if (buffer == null) {
