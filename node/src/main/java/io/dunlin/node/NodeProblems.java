@@ -11,16 +11,23 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Reports the health problems that a node can detect locally, whether or not it belongs to a swarm.
  *
  * @param isRemoved tests whether a node has been removed from the swarm. This is needed because gossip keeps listing a
  *     removed node as failed for an hour
+ * @param outdated returns the members whose version cannot reach this node on its free port
  * @param wallClock the current time in milliseconds since the epoch
  */
 record NodeProblems(
-        OverlayNode node, ErrorLog errors, BufferBudget buffers, Predicate<String> isRemoved, LongSupplier wallClock)
+        OverlayNode node,
+        ErrorLog errors,
+        BufferBudget buffers,
+        Predicate<String> isRemoved,
+        Supplier<List<String>> outdated,
+        LongSupplier wallClock)
         implements Supplier<List<Problem>> {
     /** The time after which an unfinished key rotation is reported as a problem. A rotation normally takes seconds. */
     private static final Duration ROTATION_OVERDUE = Duration.ofMinutes(1);
@@ -31,6 +38,9 @@ record NodeProblems(
         node.peers().all().stream()
                 .filter(peer -> !isRemoved.test(peer.name()))
                 .forEach(peer -> ofPeer(peer).ifPresent(problems::add));
+        if (node.dataPathPort() != node.config().port()) {
+            problems.addAll(ofFreePort());
+        }
         for (OverlayNetwork network : node.networks()) {
             network.services()
                     .all()
@@ -65,6 +75,24 @@ record NodeProblems(
                     "gossip gets through, but workload traffic does not: check the UDP port of the data path"));
         }
         return Optional.empty();
+    }
+
+    /** Returns the peers that cannot reach this node because its data path listens on a free port. */
+    private List<Problem> ofFreePort() {
+        String cause = "cannot reach this node, whose data path is on port " + node.dataPathPort() + " instead of "
+                + node.config().port() + ": ";
+        Stream<Problem> members = outdated.get().stream()
+                .map(name -> new Problem(
+                        Problem.NODE, "node " + name, cause + "upgrade that node, or give this node its own address"));
+        Stream<Problem> remotes = node.networks().stream()
+                .flatMap(network -> network.remotes().stream())
+                .map(remote -> "VTEP " + remote.spec().vtep())
+                .distinct()
+                .map(vtep -> new Problem(
+                        Problem.NODE,
+                        vtep,
+                        cause + "static remotes do not learn ports, so give this node its own address"));
+        return Stream.concat(members, remotes).toList();
     }
 
     private static Optional<Problem> ofService(OverlayNetwork network, ServiceStatus service) {

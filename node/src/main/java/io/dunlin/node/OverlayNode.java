@@ -163,8 +163,8 @@ public final class OverlayNode implements AutoCloseable {
                     context.errors(),
                     context.bufferBudget(),
                     managers == null ? _ -> false : managers::isRemoved,
+                    this::outdatedMembers,
                     System::currentTimeMillis));
-            report.include(new FreePortProblems(this, context));
             cluster.start(options.ports(), this::learn);
         } catch (IOException | RuntimeException e) {
             shutdown.run();
@@ -450,6 +450,12 @@ public final class OverlayNode implements AutoCloseable {
     /** Returns a view of the other nodes in the cluster. Use it to list them or to wait for one to join. */
     public NodePeers peers() {
         return new NodePeers(context);
+    }
+
+    private List<String> outdatedMembers() {
+        synchronized (context.lock()) {
+            return context.peers().vteps().outdated();
+        }
     }
 
     private void updateHealthChecks() {
