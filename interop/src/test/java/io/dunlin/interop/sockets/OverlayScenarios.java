@@ -156,7 +156,7 @@ public final class OverlayScenarios {
             step("the failed bind has left nothing", () -> callBack(ECHO) + ", " + isFreeOnOverlay(ECHO));
             listener.bind(new InetSocketAddress(7200));
             step("a dropped socket is closed", () -> {
-                var _ = new Socket(own, 7200);
+                new Socket(own, 7200).setTcpNoDelay(true); // No variable may refer to the socket.
                 return HostScenarios.awaitEndOfStream(listener.accept());
             });
             step("several threads accept from both sides", () -> acceptConcurrently(listener));

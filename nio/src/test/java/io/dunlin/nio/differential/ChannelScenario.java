@@ -4,7 +4,6 @@ import static io.dunlin.nio.differential.End.LONG_MILLIS;
 import static java.nio.channels.SelectionKey.OP_ACCEPT;
 import static java.nio.channels.SelectionKey.OP_CONNECT;
 import static java.nio.channels.SelectionKey.OP_READ;
-import static java.nio.channels.SelectionKey.OP_WRITE;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -14,7 +13,6 @@ import java.net.Socket;
 import java.net.SocketAddress;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.SelectableChannel;
-import java.nio.channels.SelectionKey;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.channels.spi.SelectorProvider;
@@ -95,20 +93,9 @@ final class ChannelScenario implements SelectorOperations.Model, AutoCloseable {
     }
 
     @Override
-    public int ignoredOperations(SelectionKey key) {
-        SelectableChannel channel = key.channel();
-        // The JDK reports every operation of interest after a hang-up. Linux signals one for a socket that neither
-        // listens nor connects, whereas the overlay does not select such a channel; see docs/nio.md.
-        if (channel instanceof ServerSocketChannel listener) {
-            return listener.socket().isBound() ? 0 : OP_ACCEPT;
-        }
-        if (channel instanceof SocketChannel stream && !stream.isConnected()) {
-            return stream.isConnectionPending() ? 0 : stream.validOps();
-        }
-        // The arrival of a real hang-up cannot be awaited. Without OP_WRITE, the JDK also takes the writable socket for
-        // an event of OP_CONNECT, and overwrites the key's stale ready set with an empty one.
-        boolean mayHangUp = ends.stream().anyMatch(end -> channel.equals(end.channel) && end.becomesReadable());
-        return mayHangUp || (key.interestOps() & OP_WRITE) == 0 ? OP_CONNECT : 0;
+    public boolean mayHangUp(SelectableChannel channel) {
+        return ends.stream()
+                .anyMatch(end -> channel.equals(end.channel) && (end.peer == null || end.becomesReadable()));
     }
 
     @Override

@@ -12,6 +12,8 @@ import java.nio.channels.Pipe;
 import java.nio.channels.SelectableChannel;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.SocketChannel;
 import java.nio.channels.spi.SelectorProvider;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -26,8 +28,8 @@ final class SelectorOperations implements AutoCloseable {
 
     /** What the scenario knows about its TCP channels. */
     interface Model {
-        /** Returns the operations whose readiness is not compared for a key. */
-        int ignoredOperations(SelectionKey key);
+        /** Returns whether the connection of a channel may have ended or been refused. */
+        boolean mayHangUp(SelectableChannel channel);
 
         /** Waits for everything that is in transit to a registered channel. */
         void awaitArrivals();
@@ -87,12 +89,33 @@ final class SelectorOperations implements AutoCloseable {
         }
     }
 
+    /**
+     * Avoids the cases in which the JDK's selector reports more than the readiness of a channel; see docs/nio.md. Most
+     * come from a hang-up, after which the JDK replaces the ready set with the interest set.
+     */
     private void dropIgnoredInterests() {
         for (SelectionKey key : keys) {
-            if (key.isValid()) {
-                key.interestOpsAnd(~model.ignoredOperations(key));
+            if (!key.isValid()) {
+                continue;
+            }
+            boolean mayHangUp = model.mayHangUp(key.channel());
+            key.interestOpsAnd(~ignoredOperations(key, mayHangUp));
+            if (mayHangUp && (key.readyOps() & ~key.interestOps()) != 0) {
+                key.selector().selectedKeys().remove(key);
             }
         }
+    }
+
+    private static int ignoredOperations(SelectionKey key, boolean mayHangUp) {
+        // Linux signals a hang-up for a socket that neither listens nor connects.
+        if (key.channel() instanceof ServerSocketChannel listener) {
+            return listener.socket().isBound() ? 0 : OP_ACCEPT;
+        }
+        if (key.channel() instanceof SocketChannel stream && !stream.isConnected()) {
+            return stream.isConnectionPending() ? 0 : stream.validOps();
+        }
+        // Without OP_WRITE, the JDK takes a writable socket for an event of OP_CONNECT, and empties the ready set.
+        return mayHangUp || (key.interestOps() & OP_WRITE) == 0 ? OP_CONNECT : 0;
     }
 
     /** Makes the result of the next selection independent of timing. */

@@ -35,11 +35,11 @@ record TransferOperations(Dice dice, Transcript transcript) {
         return whole.position(MARGIN).slice().position(MARGIN).limit(MARGIN + size);
     }
 
-    private ByteBuffer[] buffers(int readOnlyOneIn) {
+    private ByteBuffer[] buffers(List<Integer> sizes, boolean mayBeReadOnly) {
         var buffers = new ByteBuffer[1 + dice.below(MAX_BUFFERS)];
         for (int i = 0; i < buffers.length; i++) {
-            ByteBuffer buffer = buffer(dice.any(SIZES));
-            buffers[i] = dice.oneIn(readOnlyOneIn) ? buffer.asReadOnlyBuffer() : buffer;
+            ByteBuffer buffer = buffer(dice.any(sizes));
+            buffers[i] = mayBeReadOnly && dice.oneIn(3) ? buffer.asReadOnlyBuffer() : buffer;
         }
         return buffers;
     }
@@ -58,7 +58,11 @@ record TransferOperations(Dice dice, Transcript transcript) {
     }
 
     private void call(String operation, Callable<?> code) {
-        if (dice.oneIn(25)) {
+        call(operation, true, code);
+    }
+
+    private void call(String operation, boolean mayInterrupt, Callable<?> code) {
+        if (mayInterrupt && dice.oneIn(25)) {
             transcript.callInterrupted(operation, dice.oneIn(2), code);
         } else {
             transcript.call(operation, code);
@@ -70,10 +74,12 @@ record TransferOperations(Dice dice, Transcript transcript) {
     void write(End end) throws IOException {
         End peer = end.peer;
         SocketChannel channel = end.channel();
+        // A write after shutdownOutput also consumes the report of a reset.
+        end.hasFailedToWrite |= peer != null && peer.isClosed && end.isConnected();
         boolean canSend = peer != null && end.isConnected() && !end.isOutputShutdown;
         if (peer != null && canSend) {
             if (peer.isClosed) {
-                end.hasFailedToWrite = true;
+
                 transcript.call(end.name + " write until it fails", () -> writeUntilFailure(channel));
                 return;
             }
@@ -86,7 +92,7 @@ record TransferOperations(Dice dice, Transcript transcript) {
                 return;
             }
         }
-        ByteBuffer[] buffers = buffers(4);
+        ByteBuffer[] buffers = buffers(SIZES, true);
         int before = remaining(buffers);
         String operation = end.name + " write " + describe(buffers);
         switch (dice.below(8)) {
@@ -179,13 +185,16 @@ record TransferOperations(Dice dice, Transcript transcript) {
                 return;
             }
         }
-        ByteBuffer[] buffers = buffers(20);
+        // Which of two errors a read reports, and whether an empty read reports one, is not compared.
+        boolean mayBeReset = peer != null && peer.isClosed;
+        boolean mayBeReadOnly = !mayBeReset && dice.oneIn(8);
+        ByteBuffer[] buffers = buffers(mayBeReset ? SIZES.subList(1, SIZES.size()) : SIZES, mayBeReadOnly);
         int before = remaining(buffers);
         String operation = end.name + " read " + describe(buffers);
         switch (dice.below(8)) {
-            case 0, 1, 2 -> call(operation + " first", () -> channel.read(buffers[0]));
-            case 3, 4 -> call(operation + " all", () -> channel.read(buffers));
-            case 5 -> call(operation + " second and third", () -> channel.read(buffers, 1, 2));
+            case 0, 1, 2 -> call(operation + " first", !mayBeReadOnly, () -> channel.read(buffers[0]));
+            case 3, 4 -> call(operation + " all", !mayBeReadOnly, () -> channel.read(buffers));
+            case 5 -> call(operation + " second and third", !mayBeReadOnly, () -> channel.read(buffers, 1, 2));
             default ->
                 call(end.name + " read stream", () -> {
                     var bytes = new byte[100];
