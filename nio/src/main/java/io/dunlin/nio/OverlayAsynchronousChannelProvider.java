@@ -27,25 +27,20 @@ public final class OverlayAsynchronousChannelProvider extends AsynchronousChanne
     private final Networks networks;
     private final ChannelGroup defaultGroup;
 
-    private OverlayAsynchronousChannelProvider(Networks networks) {
-        this.networks = networks;
+    private OverlayAsynchronousChannelProvider(Routing routing, AsynchronousChannelProvider host) {
+        this.networks = new Networks(routing, new OverlaySelectorProvider(routing.withoutHost()), host);
         this.defaultGroup = ChannelGroup.createDefault(this, networks);
     }
 
     /** Returns a provider whose channels all use the given socket stack, even for loopback addresses. */
     public static OverlayAsynchronousChannelProvider of(SocketHost sockets) {
-        return new OverlayAsynchronousChannelProvider(new Networks(
-                Routing.overlayOnly(sockets),
-                OverlaySelectorProvider.of(sockets),
-                AsynchronousChannelProvider.provider()));
+        return new OverlayAsynchronousChannelProvider(
+                Routing.overlayOnly(sockets), AsynchronousChannelProvider.provider());
     }
 
     /** Returns a provider whose channels choose between the socket stack and the host when they bind or connect. */
     public static OverlayAsynchronousChannelProvider of(SocketHost sockets, HostAccess access) {
-        return new OverlayAsynchronousChannelProvider(new Networks(
-                access.routing(sockets),
-                OverlaySelectorProvider.of(sockets, access.withWildcardOnHost(false)),
-                access.asynchronousChannels()));
+        return new OverlayAsynchronousChannelProvider(access.routing(sockets), access.asynchronousChannels());
     }
 
     @Override

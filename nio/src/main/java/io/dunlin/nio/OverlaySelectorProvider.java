@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 public final class OverlaySelectorProvider extends SelectorProvider {
     private final Routing routing;
 
-    private OverlaySelectorProvider(Routing routing) {
+    OverlaySelectorProvider(Routing routing) {
         this.routing = routing;
     }
 

@@ -12,7 +12,7 @@ import java.util.Objects;
 /**
  * The two networks between which an asynchronous channel chooses.
  *
- * @param overlay opens the channels on the overlay. Its wildcard listeners must not listen on the host
+ * @param overlay opens channels that use only the overlay
  * @param host opens the channels on the host
  */
 public record Networks(Routing routing, SelectorProvider overlay, AsynchronousChannelProvider host) {

@@ -65,6 +65,7 @@ public final class RoutedSocketChannel extends AsynchronousSocketChannel {
                 throw new AlreadyBoundException();
             }
             InetSocketAddress address = local == null ? new InetSocketAddress(0) : Networks.check(local);
+            // A client that lets the system choose its port must not fail because of the overlay.
             boolean isAnyLocal = address.getAddress().isAnyLocalAddress() && address.getPort() == 0;
             if ((isAnyLocal && routing.hasHost())
                     || routing.listenerSide(address.getAddress()) != Routing.Side.OVERLAY) {
@@ -148,9 +149,13 @@ public final class RoutedSocketChannel extends AsynchronousSocketChannel {
     private void chooseOverlay() throws IOException {
         AsynchronousSocketChannel host = delegate;
         if (boundOverlay == null) {
+            if (requested != null && !requested.getAddress().isAnyLocalAddress()) {
+                throw new BindException("Cannot assign requested address: the channel is bound to " + requested
+                        + " on the host, but an overlay destination needs the wildcard or the overlay address");
+            }
             boundOverlay = openOverlay(null);
-            if (requested != null && requested.getAddress().isAnyLocalAddress()) {
-                moveWildcardPort(host, boundOverlay);
+            if (requested != null) {
+                carryPortOver(host, boundOverlay);
             }
         }
         options.applyTo(boundOverlay);
@@ -164,7 +169,7 @@ public final class RoutedSocketChannel extends AsynchronousSocketChannel {
     private void chooseHost() throws IOException {
         if (boundOverlay != null) {
             if (Objects.requireNonNull(requested).getPort() != 0) {
-                moveWildcardPort(boundOverlay, delegate);
+                carryPortOver(boundOverlay, delegate);
             }
             boundOverlay.close();
             boundOverlay = null;
@@ -172,7 +177,7 @@ public final class RoutedSocketChannel extends AsynchronousSocketChannel {
     }
 
     /** Binds the same port on the other network. It must be free there only if the program has specified it. */
-    private void moveWildcardPort(NetworkChannel from, NetworkChannel to) throws IOException {
+    private void carryPortOver(NetworkChannel from, NetworkChannel to) throws IOException {
         try {
             to.bind(new InetSocketAddress(
                     ((InetSocketAddress) Objects.requireNonNull(from.getLocalAddress())).getPort()));

@@ -261,10 +261,11 @@ public final class OverlayDatagramChannel extends DatagramChannel implements Ove
             requirePeer();
             requireWritable(target);
             int start = target.position();
-            if (target.hasRemaining()) {
-                receive(target);
+            if (!target.hasRemaining() || receive(target) == null) {
+                return 0;
             }
-            return target.position() - start;
+            // Like the JDK, report an empty datagram as the end of the stream.
+            return target.position() == start ? -1 : target.position() - start;
         } finally {
             readLock.unlock();
         }

@@ -48,6 +48,11 @@ public final class Routing {
         return new Routing(sockets, host, overlay, listensOnHost);
     }
 
+    /** Returns rules like {@link #overlayOnly} that keep this object's provider of selectors. */
+    public Routing withoutHost() {
+        return new Routing(sockets, host, null, false);
+    }
+
     public SocketHost sockets() {
         return sockets;
     }

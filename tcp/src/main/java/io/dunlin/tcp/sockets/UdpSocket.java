@@ -242,6 +242,7 @@ public final class UdpSocket implements AutoCloseable {
     private void requirePortReachable() throws PortUnreachableException {
         if (port.takeRefusal()) {
             publishState();
+            changed.run();
             throw new PortUnreachableException();
         }
     }
