@@ -100,7 +100,8 @@ final class SelectorOperations implements AutoCloseable {
             }
             boolean mayHangUp = model.mayHangUp(key.channel());
             key.interestOpsAnd(~ignoredOperations(key, mayHangUp));
-            if (mayHangUp && (key.readyOps() & ~key.interestOps()) != 0) {
+            boolean isPending = key.channel() instanceof SocketChannel stream && stream.isConnectionPending();
+            if ((mayHangUp || isPending) && (key.readyOps() & ~key.interestOps()) != 0) {
                 key.selector().selectedKeys().remove(key);
             }
         }
@@ -178,7 +179,11 @@ final class SelectorOperations implements AutoCloseable {
             case 2 -> transcript.call(name + " interestOpsOr " + interests, () -> key.interestOpsOr(interests));
             case 3 -> transcript.call(name + " interestOpsAnd " + interests, () -> key.interestOpsAnd(interests));
             case 4 -> transcript.run(name + " cancel", key::cancel);
-            case 5 -> transcript.call(name + " readyOps", key::readyOps);
+            case 5 ->
+                transcript.call(name + " readyOps", () -> {
+                    int ready = key.readyOps();
+                    return key.selector().selectedKeys().contains(key) ? ready : "not selected";
+                });
             default ->
                 transcript.call(
                         name + " remove", () -> key.selector().selectedKeys().remove(key));
