@@ -64,7 +64,7 @@ public final class Lab implements BeforeAllCallback, AfterEachCallback, AfterAll
      * test is skipped if namespaces cannot be created.
      *
      * <p>The host has a default route, so that a packet that misses the overlay appears on the underlay. It ends at the
-     * bridge. The host's DNS server refuses every query.
+     * bridge. The host has no DNS server, so it resolves only the names in {@code /etc/hosts}.
      */
     public synchronized Host namespaceHost(String name) {
         String address = UNDERLAY_SUBNET + ++hosts;
@@ -73,8 +73,8 @@ public final class Lab implements BeforeAllCallback, AfterEachCallback, AfterAll
         String namespace = network.path(name).getFileName().toString();
         try {
             Path etc = Files.createDirectories(Path.of("/etc/netns", namespace));
-            Path resolver = Files.writeString(etc.resolve("resolv.conf"), "nameserver 127.0.0.1\n");
-            Files.setPosixFilePermissions(resolver, PosixFilePermissions.fromString("rw-r--r--"));
+            makeReadable(Files.writeString(etc.resolve("resolv.conf"), "nameserver 127.0.0.1\n"));
+            makeReadable(Files.writeString(etc.resolve("nsswitch.conf"), "hosts: files\n"));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

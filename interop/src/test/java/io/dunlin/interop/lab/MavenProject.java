@@ -80,7 +80,7 @@ public final class MavenProject {
         String[] jars =
                 Files.readString(target.resolve("class-path.txt")).strip().split(File.pathSeparator, -1);
         return Stream.concat(
-                        Stream.of(target.resolve("classes")),
+                        Stream.of(target.resolve("classes")).filter(Files::exists),
                         Stream.of(jars).filter(jar -> !jar.isEmpty()).map(Path::of))
                 .toList();
     }
