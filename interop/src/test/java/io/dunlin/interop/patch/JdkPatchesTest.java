@@ -76,6 +76,20 @@ class JdkPatchesTest {
     }
 
     @Test
+    void aConfiguredSelectorProviderOpensTheHostsChannels() {
+        String output = lab.loopbackHost()
+                .java(SelectorProviderProbe.class)
+                .options(
+                        "--add-exports=java.base/sun.nio.ch=ALL-UNNAMED",
+                        "-Djava.nio.channels.spi.SelectorProvider=" + SelectorProviderProbe.class.getName())
+                .agent("name=web,network=backend")
+                .run();
+
+        assertThat(output.lines())
+                .contains("host connections by the configured provider: 1", "overlay connection: true");
+    }
+
+    @Test
     void theJdkTreatsTheAgentsChannelsLikeItsOwn() {
         String output = lab.loopbackHost()
                 .java(ChannelsProbe.class)
