@@ -27,6 +27,7 @@ import java.net.Socket;
 import java.net.URI;
 import java.rmi.registry.LocateRegistry;
 import java.rmi.registry.Registry;
+import java.util.HashMap;
 import java.util.List;
 import javax.net.ssl.SSLSocketFactory;
 
@@ -162,6 +163,7 @@ public final class OverlayScenarios {
             step("several threads accept from both sides", () -> acceptConcurrently(listener));
         }
         step("close frees the overlay's port", () -> isFreeOnOverlay(7200));
+        step("port 0 avoids the overlay's ports", this::bindAmongTakenPorts);
         try (var listener = new ServerSocket(0, 50, own)) {
             listener.setSoTimeout(20);
             step("accept timeout", listener::accept);
@@ -173,6 +175,29 @@ public final class OverlayScenarios {
     private boolean isFreeOnOverlay(int port) throws IOException {
         try (var listener = new ServerSocket(port, 1, own)) {
             return listener.isBound();
+        }
+    }
+
+    /** Takes a tenth of the ephemeral ports on the overlay, so that the host chooses some of them. */
+    private boolean bindAmongTakenPorts() throws IOException {
+        var taken = new HashMap<Integer, ServerSocket>();
+        try {
+            for (int port = 40_000; port < 43_000; port++) {
+                taken.put(port, new ServerSocket(port, 1, own));
+            }
+            for (int i = 0; i < 200; i++) {
+                try (ServerSocket listener = new ServerSocket().setOption(TCP_KEEPIDLE, 11)) {
+                    listener.bind(null);
+                    if (taken.containsKey(listener.getLocalPort()) || listener.getOption(TCP_KEEPIDLE) != 11) {
+                        return false;
+                    }
+                }
+            }
+            return true;
+        } finally {
+            for (ServerSocket listener : taken.values()) {
+                listener.close();
+            }
         }
     }
 

@@ -122,6 +122,7 @@ class OverlaySocketsNamespaceTest {
             a dropped socket is closed: yes
             several threads accept from both sides: 100
             close frees the overlay's port: true
+            port 0 avoids the overlay's ports: true
             accept timeout: SocketTimeoutException: Accept timed out
             interrupted virtual accept: SocketException: Closed by interrupt, interrupted true
             datagram to the overlay: overlay from SERVER
