@@ -200,7 +200,7 @@
                 <delete dir="${contents}" quiet="true" />
                 <delete file="${agent}" quiet="true" />
                 <unzip src="${project.build.directory}/contents.jar" dest="${contents}">
-                  <patternset excludes="META-INF/MANIFEST.MF **/package-info.class" />
+                  <patternset includes="**/*.* META-INF/*" excludes="META-INF/MANIFEST.MF **/package-info.class **/CertPathReviewer*" />
                   <firstmatchmapper>
                     <regexpmapper from="^io/dunlin/agent/[^/]+\.class$" to="\0" handledirsep="true" />
                     <globmapper from="META-INF/*" to="META-INF/dunlin-agent/licenses/*" handledirsep="true" />

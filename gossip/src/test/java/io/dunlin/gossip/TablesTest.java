@@ -64,6 +64,30 @@ class TablesTest {
     }
 
     @Test
+    void synchronizingRepairsBothSidesAtOnceAndThenConfirms() {
+        cluster.pushPullInterval = Duration.ofHours(1);
+        start(2);
+        cluster.loss = 1;
+        put("n0", "a", "1");
+        put("n1", "b", "2");
+        cluster.run(SECOND.multipliedBy(10));
+        assertThat(synchronize("n0", "n1")).as("without a response").isFalse();
+
+        cluster.loss = 0;
+        assertThat(synchronize("n0", "n1")).as("while the rows differ").isFalse();
+        assertThat(rows("n0")).containsExactly("a=1", "b=2").isEqualTo(rows("n1"));
+        assertThat(synchronize("n0", "n1")).isTrue();
+        assertThat(synchronize("n0", "stranger")).isTrue();
+    }
+
+    private boolean synchronize(String node, String with) {
+        var result = cluster.node(node).tables.synchronize(with);
+        cluster.run(Duration.ofMillis(300));
+        assertThat(result).isDone();
+        return result.join();
+    }
+
+    @Test
     void antiEntropySurvivesTemporaryMemoryExhaustion() {
         cluster.pushPullInterval = Duration.ofHours(1);
         start(5);

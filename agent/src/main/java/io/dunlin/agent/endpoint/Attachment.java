@@ -236,6 +236,8 @@ public final class Attachment implements AutoCloseable {
             return;
         }
         drainService();
+        ClassLoader agent = Attachment.class.getClassLoader();
+        attached.socketHost().haltThreadsExcept(thread -> agent.equals(thread.getContextClassLoader()));
         attached.socketHost().closeConnections();
         if (!keepsAddress) {
             attached.close();

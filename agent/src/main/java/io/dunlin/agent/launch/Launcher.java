@@ -138,7 +138,10 @@ public final class Launcher {
 
     /** Stops the node on a thread of its own, because the exiting thread may be interrupted or hold any lock. */
     private void stop(Thread starter, AgentNode node) {
-        starter.interrupt();
+        if (starter.isAlive()) {
+            Console.mute();
+            starter.interrupt();
+        }
         Thread stopper = newThread("dunlin-stop", node::close);
         stopper.start();
         long deadline = System.nanoTime() + STOP_TIMEOUT.toNanos();

@@ -40,7 +40,7 @@ public final class Console {
     private static final Set<String> DEMOTED = ConcurrentHashMap.newKeySet();
 
     private static volatile Level threshold = Level.WARN;
-    private static volatile boolean hasFailed;
+    private static volatile boolean isMuted;
 
     private Console() {}
 
@@ -49,7 +49,7 @@ public final class Console {
     }
 
     static boolean isEnabled(Level level) {
-        return level.compareTo(threshold) <= 0 && !hasFailed;
+        return level.compareTo(threshold) <= 0 && !isMuted;
     }
 
     /** Treats warnings that contain the text as debug messages, because the agent reports the matter in its own way. */
@@ -72,10 +72,17 @@ public final class Console {
         log(Level.INFO, message, null);
     }
 
-    /** Prints why the JVM cannot start, and silences whatever the node would report while it is torn down. */
+    /** Prints nothing further. After an aborted start, the node would only report the effects of being torn down. */
+    public static void mute() {
+        isMuted = true;
+    }
+
+    /** Prints why the JVM cannot start, as the last message. */
     public static void fatal(String message) {
-        hasFailed = true;
-        print(Level.ERROR.label + message);
+        if (!isMuted) {
+            mute();
+            print(Level.ERROR.label + message);
+        }
     }
 
     /** Prints a message. The same warning or error is printed at most once a minute, and a stack trace only for debugging. */

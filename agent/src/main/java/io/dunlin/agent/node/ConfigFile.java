@@ -5,6 +5,7 @@ import io.dunlin.agent.options.AgentOptions;
 import io.dunlin.daemon.config.NodeFile;
 import io.dunlin.daemon.config.NodePlan;
 import io.dunlin.daemon.errors.BadInput;
+import io.dunlin.daemon.lifecycle.MonitoringPorts;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.reconcile.DesiredNetwork;
 import java.nio.file.Path;
@@ -26,7 +27,7 @@ record ConfigFile(NodePlan plan, Optional<String> network, EndpointSpec endpoint
      * @throws BadInput if the file is invalid, or does not identify one network and one endpoint
      */
     static ConfigFile read(Path path, AgentOptions options) {
-        NodePlan plan = NodeFile.read(path);
+        NodePlan plan = MonitoringPorts.blockConfigured(NodeFile.read(path));
         plan.warnings().forEach(Console::warn);
         if (plan.docker().isPresent()) {
             throw new BadInput(

@@ -67,6 +67,21 @@ public final class MonitoringPorts implements AutoCloseable {
                 rules = rules.closeHostPort(address.getPort());
             }
         }
+        return withRules(plan, rules);
+    }
+
+    /** Like {@link #blockForWorkloads}, for a node that starts before the ports of its configuration are opened. */
+    public static NodePlan blockConfigured(NodePlan plan) {
+        GatewayRules rules = plan.options().gateway();
+        for (Optional<HostPort> address : List.of(plan.metrics(), plan.ui())) {
+            if (address.isPresent() && address.get().port() != 0) {
+                rules = rules.closeHostPort(address.get().port());
+            }
+        }
+        return withRules(plan, rules);
+    }
+
+    private static NodePlan withRules(NodePlan plan, GatewayRules rules) {
         return new NodePlan(
                 plan.location(),
                 plan.settings(),

@@ -28,10 +28,11 @@ class ExitTest {
                 second.java(Puppet.class, "upload web", "return").agent(options).run();
         assertThat(web.awaitValue("received ")).isEqualTo("2000000");
 
-        Child exited = second.java(Puppet.class, "upload web.backend", "exit")
+        Child exited = second.java(Puppet.class, "read-forever client", "upload web.backend", "exit")
                 .agent(options)
                 .start();
         assertThat(exited.awaitExit()).isEqualTo(3);
+        assertThat(exited.output()).contains("-> reading").doesNotContain("woke up");
         assertThat(web.awaitValue("received ")).isEqualTo("2000000");
 
         Child terminated =

@@ -68,6 +68,7 @@ public final class Puppet {
                 }));
                 yield "registered";
             }
+            case "read-forever" -> readForever(host);
             case "isolation" -> isolation();
             case "exit" -> {
                 System.exit(3);
@@ -140,6 +141,22 @@ public final class Puppet {
     private static String upload(String host) throws IOException {
         new Socket(host, PORT).getOutputStream().write(new byte[2_000_000]);
         return "written";
+    }
+
+    /** Leaves a thread blocked in a read, which must not notice that the JVM exits. */
+    private static String readForever(String host) throws IOException {
+        try (var server = new ServerSocket(0, 1, InetAddress.getLocalHost())) {
+            var socket = new Socket(host, server.getLocalPort());
+            var _ = server.accept();
+            Thread.ofPlatform().daemon().start(() -> {
+                try {
+                    System.out.println("woke up with " + socket.getInputStream().read());
+                } catch (IOException e) {
+                    System.out.println("woke up with " + e);
+                }
+            });
+        }
+        return "reading";
     }
 
     private static String isolation() {

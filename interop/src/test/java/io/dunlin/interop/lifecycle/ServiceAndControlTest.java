@@ -58,7 +58,7 @@ class ServiceAndControlTest {
                   - name: backend
                     subnets: [10.231.8.0/24]
                     endpoints: [{name: db.1, addresses: [10.231.8.9], service: db}]
-                    services: [{name: db, ports: ["7000"], strategy: least-flows}]
+                    services: [{name: db, ports: ["7000"]}]
                 """.formatted(host.address()));
         Child db = host.java(Puppet.class, "isolation", "listen")
                 .agentVerbatim("config=" + file)
@@ -71,13 +71,15 @@ class ServiceAndControlTest {
                         .agent("join=" + host.address())
                         .run())
                 .contains("call db -> db.1");
-        assertThat(host.overlayNode("service", "ls").run()).contains("least-flows");
+        assertThat(host.overlayNode("service", "ls").run()).contains("backend/db", "7000/tcp", "1 of 1");
     }
 
     @Test
     void aJvmJoinsASwarmAndResumesWithoutTheToken() {
         Host manager = lab.loopbackHost();
-        manager.overlayNode("run", "--name", "manager").start().awaitLine("no node runs here yet");
+        manager.overlayNode("run", "--name", "manager", "--state", "state")
+                .start()
+                .awaitLine("no node runs here yet");
         String init = manager.overlayNode(
                         "swarm", "init", "--advertise-addr", manager.address(), "--listen-addr", manager.address())
                 .run();

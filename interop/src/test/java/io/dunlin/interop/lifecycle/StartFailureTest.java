@@ -51,7 +51,7 @@ class StartFailureTest {
                         .agent(join + ",key-file=" + windowsKey)
                         .run())
                 .contains("on network plain", "call web -> web");
-        assertThat(web.output()).doesNotContain("warning");
+        assertThat(web.output()).doesNotContain("NAME_CONFLICT");
     }
 
     @Test

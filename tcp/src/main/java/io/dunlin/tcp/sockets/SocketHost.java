@@ -23,6 +23,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import javax.net.ServerSocketFactory;
 import javax.net.SocketFactory;
@@ -94,6 +95,9 @@ public final class SocketHost implements AutoCloseable {
     private volatile boolean isClosed;
 
     private volatile boolean isDetached;
+
+    /** Selects the threads that may still use the stack while the JVM exits, or null for all threads. */
+    private volatile @Nullable Predicate<Thread> survivors;
 
     /** Whether {@link #closeConnections} has taken over the connections from their sockets. */
     private volatile boolean isExiting;
@@ -230,7 +234,23 @@ public final class SocketHost implements AutoCloseable {
 
     void lock() {
         lock.lock();
+        haltUnlessSurvivor();
         advanceTime();
+    }
+
+    /** Never returns in a thread that {@link #haltThreadsExcept} has excluded. */
+    private void haltUnlessSurvivor() {
+        Predicate<Thread> allowed = survivors;
+        if (allowed == null || allowed.test(Thread.currentThread())) {
+            return;
+        }
+        while (lock.isHeldByCurrentThread()) {
+            lock.unlock();
+        }
+        while (true) {
+            Thread.interrupted();
+            LockSupport.park(this);
+        }
     }
 
     private void advanceTime() {
@@ -309,6 +329,7 @@ public final class SocketHost implements AutoCloseable {
             condition.await();
             return nanos;
         } finally {
+            haltUnlessSurvivor();
             advanceTime();
         }
     }
@@ -377,6 +398,7 @@ public final class SocketHost implements AutoCloseable {
 
     void requireOpen() throws SocketException {
         if (isClosed || isExiting) {
+            haltUnlessSurvivor();
             throw new SocketException("Socket closed");
         }
     }
@@ -494,6 +516,17 @@ public final class SocketHost implements AutoCloseable {
         } finally {
             unlock();
         }
+    }
+
+    /**
+     * Blocks all other threads forever when they next use this stack, or wake up in it. Call this only just before the
+     * JVM halts, ahead of {@link #closeConnections}. A kernel ends a process's threads before it closes their sockets, so
+     * they never see those sockets fail, and never log errors or reconnect.
+     *
+     * @param allowed selects the threads that continue, which must include the node's own
+     */
+    public void haltThreadsExcept(Predicate<Thread> allowed) {
+        survivors = allowed;
     }
 
     boolean isExiting() {
