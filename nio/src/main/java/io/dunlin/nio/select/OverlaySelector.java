@@ -65,18 +65,21 @@ public final class OverlaySelector extends AbstractSelector {
         requireOpen();
         var key = new OverlayKey(this, channel, ops);
         key.attach(attachment);
-        if (channel instanceof OverlaySelectable) {
-            key.start();
-        } else {
-            KeyOrder.registerBehindNextKey(channel, key::start);
-        }
+        // The key is added first, because a concurrent selection may report, cancel and remove it once it has started.
         keys.add(key);
-        if (!isOpen()) {
+        try {
+            if (channel instanceof OverlaySelectable) {
+                key.start();
+            } else {
+                KeyOrder.registerBehindNextKey(channel, key::start);
+            }
+            requireOpen();
+            return key;
+        } catch (RuntimeException e) {
             keys.remove(key);
             key.stop();
-            throw new ClosedSelectorException();
+            throw e;
         }
-        return key;
     }
 
     @Override

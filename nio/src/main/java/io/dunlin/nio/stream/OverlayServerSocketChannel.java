@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 public final class OverlayServerSocketChannel extends ServerSocketChannel implements OverlaySelectable {
     private static final int DEFAULT_BACKLOG = 50;
 
-    /** How many of the overlay's free ports are tried on the host before binding port 0 fails. */
+    /** How many of the host's free ports are tried on the overlay before binding port 0 fails. */
     private static final int PORT_ATTEMPTS = 64;
 
     private final Routing routing;
@@ -117,7 +117,7 @@ public final class OverlayServerSocketChannel extends ServerSocketChannel implem
                 return this;
             }
             onHost.configureBlocking(false);
-            if (side == Routing.Side.BOTH) {
+            if (side == Routing.Side.BOTH && !routing.sockets().isClosed()) {
                 bindBoth(onHost, wanted, capacity);
             } else {
                 onHost.bind(wanted, capacity);
@@ -128,24 +128,39 @@ public final class OverlayServerSocketChannel extends ServerSocketChannel implem
         return this;
     }
 
-    /** Binds one port on both networks. The overlay comes first, because only its binding can be undone. */
+    /** Binds one port on both networks. */
     private void bindBoth(ServerSocketChannel onHost, InetSocketAddress wanted, int backlog) throws IOException {
         for (int attempt = 1; ; attempt++) {
-            int port = overlay.listen(wanted, backlog);
-            boolean isBound = false;
             try {
-                onHost.bind(new InetSocketAddress(wanted.getAddress(), port), backlog);
-                isBound = true;
+                bindPort(onHost, wanted.getPort() == 0 ? freeOnHost(wanted) : wanted, backlog);
                 return;
             } catch (BindException e) {
                 if (wanted.getPort() != 0 || attempt == PORT_ATTEMPTS) {
-                    throw Routing.hostRefused(e, port);
-                }
-            } finally {
-                if (!isBound) {
-                    overlay.stop();
+                    throw e;
                 }
             }
+        }
+    }
+
+    /** Lets the kernel choose a port, so that its port range and its reserved ports are respected. */
+    private InetSocketAddress freeOnHost(InetSocketAddress wildcard) throws IOException {
+        try (SocketChannel probe = routing.host().openSocketChannel()) {
+            return new InetSocketAddress(
+                    wildcard.getAddress(), probe.bind(wildcard).socket().getLocalPort());
+        }
+    }
+
+    /** Binds the overlay first, because only that binding can be undone. */
+    private void bindPort(ServerSocketChannel onHost, InetSocketAddress address, int backlog) throws IOException {
+        overlay.listen(address, backlog);
+        try {
+            onHost.bind(address, backlog);
+        } catch (IOException | RuntimeException e) {
+            overlay.stop();
+            if (e instanceof BindException refused) {
+                throw Routing.hostRefused(refused, address.getPort());
+            }
+            throw e;
         }
     }
 

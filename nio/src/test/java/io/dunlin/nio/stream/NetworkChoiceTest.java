@@ -127,6 +127,11 @@ class NetworkChoiceTest {
         assertThatThrownBy(accepting.result()::get).hasCauseInstanceOf(AsynchronousCloseException.class);
         workloads.own(workloads.web.openSocketChannel()).connect(at(HOST, both));
         assertThat(workloads.own(both.accept()).isConnected()).isTrue();
+        assertThat(workloads
+                        .own(workloads.web.openServerSocketChannel())
+                        .bind(null)
+                        .getLocalAddress())
+                .isNotNull();
     }
 
     @Test
