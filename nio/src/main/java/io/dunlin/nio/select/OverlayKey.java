@@ -187,7 +187,8 @@ final class OverlayKey extends AbstractSelectionKey {
         }
         if (overlayOps() != 0) {
             selector.enqueue(this);
-            // An event that arrived while this thread was queuing the key may have woken the selector too early. As with
+            // An event that arrived while this thread was queuing the key may have woken the selector too early. As
+            // with
             // the JDK, operations that were just added do not affect a selection in progress.
             if ((overlayOps() & previous) != 0) {
                 selector.rescan();

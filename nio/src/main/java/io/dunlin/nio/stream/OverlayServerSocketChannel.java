@@ -16,6 +16,7 @@ import java.net.ProtocolFamily;
 import java.net.ServerSocket;
 import java.net.SocketAddress;
 import java.net.SocketOption;
+import java.net.StandardSocketOptions;
 import java.nio.channels.AlreadyBoundException;
 import java.nio.channels.AsynchronousCloseException;
 import java.nio.channels.ClosedChannelException;
@@ -132,7 +133,8 @@ public final class OverlayServerSocketChannel extends ServerSocketChannel implem
     private void bindBoth(ServerSocketChannel onHost, InetSocketAddress wanted, int backlog) throws IOException {
         for (int attempt = 1; ; attempt++) {
             try {
-                bindPort(onHost, wanted.getPort() == 0 ? freeOnHost(wanted) : wanted, backlog);
+                boolean mayShare = wanted.getPort() != 0 && extras.get(StandardSocketOptions.SO_REUSEPORT);
+                bindPort(onHost, wanted.getPort() == 0 ? freeOnHost(wanted) : wanted, backlog, mayShare);
                 return;
             } catch (BindException e) {
                 if (wanted.getPort() != 0 || attempt == PORT_ATTEMPTS) {
@@ -151,8 +153,17 @@ public final class OverlayServerSocketChannel extends ServerSocketChannel implem
     }
 
     /** Binds the overlay first, because only that binding can be undone. */
-    private void bindPort(ServerSocketChannel onHost, InetSocketAddress address, int backlog) throws IOException {
-        overlay.listen(address, backlog);
+    private void bindPort(ServerSocketChannel onHost, InetSocketAddress address, int backlog, boolean mayShare)
+            throws IOException {
+        try {
+            overlay.listen(address, backlog);
+        } catch (BindException e) {
+            // The overlay cannot share a port, so its first listener keeps it. Programs with one listener per thread
+            // must still start.
+            if (!mayShare) {
+                throw e;
+            }
+        }
         try {
             onHost.bind(address, backlog);
         } catch (IOException | RuntimeException e) {

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.management.ThreadMXBean;
 import io.dunlin.nio.stream.TwoWorkloads.Pair;
+import io.dunlin.tcp.sockets.SocketHost;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.net.InetAddress;
@@ -21,6 +22,7 @@ import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.Callable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -141,20 +143,36 @@ class ChannelTransferTest {
         pair.server().configureBlocking(false).register(selector, OP_READ);
         ByteBuffer target = isDirect ? ByteBuffer.allocateDirect(1000) : ByteBuffer.allocate(1000);
         ByteBuffer source = target.asReadOnlyBuffer();
-        var threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
-        // The best batch counts, because contention for the stack's lock allocates a queue node now and then.
-        long least = Long.MAX_VALUE;
-        for (int batch = 0; batch < 500 && least > 0; batch++) {
-            long before = threads.getCurrentThreadAllocatedBytes();
-            for (int i = 0; i < 5; i++) {
-                pair.client().write(source.clear());
-                for (target.clear(); target.hasRemaining(); pair.server().read(target)) {
-                    selector.select(_ -> {});
-                }
-            }
-            least = Math.min(least, threads.getCurrentThreadAllocatedBytes() - before);
+        pair.client().configureBlocking(false);
+        Callable<Integer> write = () -> pair.client().write(source);
+        Callable<Integer> read =
+                () -> selector.selectNow(_ -> {}) + pair.server().read(target);
+        int allocatingRounds = 0;
+        for (int i = -100; i < 100; i++) {
+            source.clear();
+            target.clear();
+            long bytes = allocatedBy(write, workloads.appEndpoint.socketHost());
+            selector.select(_ -> {});
+            bytes += allocatedBy(read, workloads.webEndpoint.socketHost());
+            assertThat(target.hasRemaining()).isFalse();
+            allocatingRounds += i >= 0 && bytes > 0 ? 1 : 0;
         }
-        assertThat(least).isZero();
+        // A few rounds may allocate, if a stall has let the connection release its buffers or the JIT compiler runs.
+        assertThat(allocatingRounds).isLessThan(10);
+    }
+
+    /** Measures a call with the stack's lock already held, because waiting for the lock allocates a queue node. */
+    private static long allocatedBy(Callable<?> call, SocketHost sockets) {
+        var threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        return sockets.withTcp(_ -> {
+            long before = threads.getCurrentThreadAllocatedBytes();
+            try {
+                call.call();
+            } catch (Exception e) {
+                throw new AssertionError(e);
+            }
+            return threads.getCurrentThreadAllocatedBytes() - before;
+        });
     }
 
     @Test

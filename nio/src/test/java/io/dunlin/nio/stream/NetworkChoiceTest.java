@@ -65,6 +65,17 @@ class NetworkChoiceTest {
     }
 
     @Test
+    void wildcardListenersCanShareAPortAndTheFirstServesTheOverlay() throws IOException {
+        ServerSocketChannel first = workloads.own(workloads.web.openServerSocketChannel());
+        ServerSocketChannel second = workloads.own(workloads.web.openServerSocketChannel());
+        first.setOption(StandardSocketOptions.SO_REUSEPORT, true).bind(null);
+        assertThatThrownBy(() -> second.bind(first.getLocalAddress())).isInstanceOf(BindException.class);
+        second.setOption(StandardSocketOptions.SO_REUSEPORT, true).bind(first.getLocalAddress());
+        client().connect(at(WEB, second));
+        assertThat(workloads.own(first.accept()).getLocalAddress()).isEqualTo(at(WEB, first));
+    }
+
+    @Test
     void aPortThatTheHostRefusesIsExplainedAndTheChannelStaysUnbound() throws IOException {
         ServerSocketChannel other = workloads.own(ServerSocketChannel.open()).bind(new InetSocketAddress(HOST, 0));
         ServerSocketChannel listener = workloads.own(workloads.web.openServerSocketChannel());
