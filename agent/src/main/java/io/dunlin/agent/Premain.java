@@ -23,6 +23,9 @@ public final class Premain {
     public static void premain(String flag, Instrumentation instrumentation) {
         String options = flag == null ? "" : flag;
         String version = System.getProperty("java.specification.version", "unknown");
+        if (isInheritedByCommandLine()) {
+            return;
+        }
         if (!isRecentEnough(version)) {
             exit(
                     BAD_INPUT,
@@ -51,6 +54,14 @@ public final class Premain {
         } catch (ReflectiveOperationException | LinkageError e) {
             exit(FAILED, "the agent's jar is damaged: " + e);
         }
+    }
+
+    /** A shell that sets the agent for every JVM also passes it to {@code overlay-node status}, which needs no node. */
+    private static boolean isInheritedByCommandLine() {
+        String inherited = System.getenv("JAVA_TOOL_OPTIONS") + " " + System.getenv("JDK_JAVA_OPTIONS");
+        return inherited.contains("-javaagent:")
+                && System.getProperty("sun.java.command", "")
+                        .matches("(?s)(io\\.dunlin\\.cli\\.\\w+|\\S*overlay-node\\.jar)( .*)?");
     }
 
     private static boolean isRecentEnough(String version) {

@@ -34,6 +34,7 @@ public final class UdpStack extends Flows {
     private final Memory packet;
     private final UdpPaths paths;
     private final UdpPortTable ports = new UdpPortTable();
+    private int lowestBound = Integer.MAX_VALUE;
     private final RateLimit icmpErrorLimit = new RateLimit(MAX_ICMP_ERRORS_PER_SECOND);
 
     /**
@@ -78,7 +79,11 @@ public final class UdpStack extends Flows {
         }
         int number = port == 0 ? freePort() : port;
         var bound = new UdpPort(this, address, number, isShared, changed);
-        return number != 0 && ports.add(bound) ? bound : null;
+        if (number == 0 || !ports.add(bound)) {
+            return null;
+        }
+        lowestBound = Math.min(lowestBound, number);
+        return bound;
     }
 
     /** Returns a random free ephemeral port (RFC 6056), or 0 if there is none. */
@@ -282,8 +287,8 @@ public final class UdpStack extends Flows {
         ports.all().forEach(UdpPort::close);
     }
 
-    /** Returns whether any port is bound. */
-    public boolean hasPorts() {
-        return !ports.all().isEmpty();
+    /** Returns whether a port with a lower number than the given one has ever been bound. */
+    public boolean hasBoundPortBelow(int number) {
+        return lowestBound < number;
     }
 }

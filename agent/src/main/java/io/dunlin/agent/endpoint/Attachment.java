@@ -4,6 +4,7 @@ import io.dunlin.agent.log.Console;
 import io.dunlin.agent.log.Progress;
 import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.daemon.errors.OneLine;
+import io.dunlin.lb.dns.Zone;
 import io.dunlin.node.Endpoint;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.OverlayNetwork;
@@ -12,6 +13,8 @@ import io.dunlin.node.PeerEndpoint;
 import io.dunlin.node.PeerStatus;
 import io.dunlin.node.ServiceSpec;
 import io.dunlin.node.ServiceStatus;
+import io.dunlin.tcp.TcpConnection;
+import io.dunlin.tcp.sockets.SocketHost;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.time.Duration;
@@ -34,6 +37,8 @@ public final class Attachment implements AutoCloseable {
 
     /** How long to listen for a conflict: five rounds of gossip in the LAN profile. */
     private static final Duration CONFLICT_WAIT = Duration.ofSeconds(1);
+
+    private static final Duration DELIVERY_POLL_INTERVAL = Duration.ofMillis(10);
 
     private final OverlayNode node;
     private final OverlayNetwork network;
@@ -228,18 +233,51 @@ public final class Attachment implements AutoCloseable {
         }
     }
 
-    /** Ends the connections that the application has left open, and waits until their data has arrived. */
-    @Override
-    public void close() throws IOException {
+    /**
+     * Ends the connections that the application has left open, and waits until their data has arrived.
+     *
+     * @param stallLimit how long to wait for live peers that accept no more data
+     */
+    public void deliver(Duration stallLimit) throws InterruptedException {
         Endpoint attached = endpoint;
         if (attached == null) {
             return;
         }
         drainService();
+        SocketHost sockets = attached.socketHost();
         ClassLoader agent = Attachment.class.getClassLoader();
-        attached.socketHost().haltThreadsExcept(thread -> agent.equals(thread.getContextClassLoader()));
-        attached.socketHost().closeConnections();
-        if (!keepsAddress) {
+        sockets.haltThreadsExcept(thread -> agent.equals(thread.getContextClassLoader()));
+        sockets.closeConnections();
+        long least = Long.MAX_VALUE;
+        long progressedAt = System.nanoTime();
+        for (long left = undelivered(attached); left > 0; left = undelivered(attached)) {
+            if (left < least) {
+                least = left;
+                progressedAt = System.nanoTime();
+            } else if (Duration.ofNanos(System.nanoTime() - progressedAt).compareTo(stallLimit) >= 0) {
+                return;
+            }
+            Thread.sleep(DELIVERY_POLL_INTERVAL);
+        }
+    }
+
+    /** Counts the unacknowledged bytes for live peers. A peer that has left or failed has no name in the zone. */
+    private long undelivered(Endpoint attached) {
+        Optional<Zone> zone = network.services().zone();
+        return attached.socketHost()
+                .withTcp(tcp -> tcp.connections().stream()
+                        .filter(connection -> !attached.spec().addresses().contains(connection.remoteAddress()))
+                        .filter(connection -> zone.flatMap(names -> names.nameOf(connection.remoteAddress()))
+                                .isPresent())
+                        .mapToLong(TcpConnection::unacknowledgedBytes)
+                        .sum());
+    }
+
+    /** Releases the address, unless it is kept for the next JVM. Closing the node removes the endpoint in any case. */
+    @Override
+    public void close() throws IOException {
+        Endpoint attached = endpoint;
+        if (attached != null && !keepsAddress) {
             attached.close();
         }
     }

@@ -8,17 +8,21 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.SequencedSet;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 
 /**
  * Decides which names belong to the overlay, and resolves them from the network's DNS zone.
  *
  * <p>A name stays the overlay's while its owner is down. Otherwise the host's DNS could answer in its place, and the
- * application would send in plaintext to a stranger. That applies to every name that ends in the network's name, and to
+ * application would send in plaintext to a stranger. That applies to names that are qualified with the network, and to
  * the unqualified names that this JVM has seen. Thread-safe.
  */
 final class OverlayNames {
     /** The limit on remembered names. The one that was least recently seen or resolved is forgotten first. */
     static final int MAX_REMEMBERED = 16_384;
+
+    /** The usual forms of a name: {@code web}, {@code tasks.web}, and a replica such as {@code web.1}. */
+    private static final Pattern WORKLOAD = Pattern.compile("(tasks\\.)?[^.]+(\\.\\d+)?");
 
     private final String suffix;
     private final Supplier<Optional<Zone>> zone;
@@ -45,7 +49,15 @@ final class OverlayNames {
             remember(name);
             return found;
         }
-        return name.endsWith(suffix) || refresh(name) ? Optional.of(List.of()) : Optional.empty();
+        return isQualified(name) || refresh(name) ? Optional.of(List.of()) : Optional.empty();
+    }
+
+    /** A network may be called like a real domain, such as "internal" or "dev", whose longer names stay the host's. */
+    private boolean isQualified(String name) {
+        return name.endsWith(suffix)
+                && WORKLOAD.matcher(name)
+                        .region(0, name.length() - suffix.length())
+                        .matches();
     }
 
     /** Returns the unqualified name of the endpoint or service that has the address. */

@@ -5,7 +5,6 @@ import io.dunlin.lb.Backend;
 import io.dunlin.node.Endpoint;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.tcp.TcpStack;
-import io.dunlin.tcp.UdpStack;
 import io.dunlin.tcp.sockets.SocketHost;
 import java.time.Duration;
 import java.util.List;
@@ -20,6 +19,11 @@ final class ServiceBackend {
 
     /** The longest time that a backend can drain. The JVM's exit ends it sooner. */
     private static final Duration DRAIN_TIME = Duration.ofDays(1);
+
+    private static final int FIRST_EPHEMERAL_PORT = 32_768;
+
+    /** A UDP port in the ephemeral range is usually a client's, so it counts only if nothing else listens by then. */
+    private static final Duration CLIENT_PORT_DELAY = Duration.ofMinutes(1);
 
     private final OverlayNetwork network;
     private final Endpoint endpoint;
@@ -48,10 +52,9 @@ final class ServiceBackend {
 
     private void registerWhenListening() {
         SocketHost sockets = endpoint.socketHost();
+        long begin = System.nanoTime();
         try {
-            while (!sockets.withTcp(TcpStack::hasListeners)
-                    && !sockets.withUdp(UdpStack::hasPorts)
-                    && !sockets.isClosed()) {
+            while (!isListening(sockets, begin) && !sockets.isClosed()) {
                 Thread.sleep(POLL_INTERVAL);
             }
             register();
@@ -59,6 +62,11 @@ final class ServiceBackend {
             Console.warn("this JVM does not become a backend of service " + service
                     + ", because its thread was interrupted");
         }
+    }
+
+    private static boolean isListening(SocketHost sockets, long begin) {
+        int limit = System.nanoTime() - begin < CLIENT_PORT_DELAY.toNanos() ? FIRST_EPHEMERAL_PORT : Integer.MAX_VALUE;
+        return sockets.withTcp(TcpStack::hasListeners) || sockets.withUdp(udp -> udp.hasBoundPortBelow(limit));
     }
 
     private synchronized void register() {

@@ -45,6 +45,9 @@ public final class Launcher {
     /** The JIT compilers keep their scratch memory in a pool, which the JVM empties every five seconds. */
     private static final Duration COMPILER_MEMORY_LIFETIME = Duration.ofSeconds(6);
 
+    /** Bounds the exit if a peer reads the remaining data very slowly. */
+    private static final Duration DELIVERY_TIMEOUT = Duration.ofMinutes(10);
+
     private final Instrumentation instrumentation;
 
     /** The node's threads inherit this group, so that the application does not count or interrupt them as its own. */
@@ -142,9 +145,14 @@ public final class Launcher {
             Console.mute();
             starter.interrupt();
         }
-        Thread stopper = newThread("dunlin-stop", node::close);
+        runBounded("delivering the remaining data", node::deliver, DELIVERY_TIMEOUT);
+        runBounded("stopping the node", node::close, STOP_TIMEOUT);
+    }
+
+    private void runBounded(String activity, Runnable step, Duration limit) {
+        Thread stopper = newThread("dunlin-stop", step);
         stopper.start();
-        long deadline = System.nanoTime() + STOP_TIMEOUT.toNanos();
+        long deadline = System.nanoTime() + limit.toNanos();
         while (stopper.isAlive() && deadline - System.nanoTime() > 0) {
             try {
                 stopper.join(POLL_MILLIS);
@@ -153,7 +161,7 @@ public final class Launcher {
             }
         }
         if (stopper.isAlive()) {
-            Console.warn("the node did not stop within " + STOP_TIMEOUT.toSeconds() + " s");
+            Console.warn("gave up " + activity + " after " + limit.toSeconds() + " s");
         }
     }
 

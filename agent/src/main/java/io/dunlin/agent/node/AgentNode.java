@@ -259,7 +259,19 @@ public final class AgentNode {
         }
     }
 
-    /** Delivers the data that the application has written, and then leaves the cluster. */
+    /** Closes the application's connections, and waits as long as their peers keep accepting the remaining data. */
+    public void deliver() {
+        Attachment current = attachment;
+        try {
+            if (current != null) {
+                current.deliver(options.timeout());
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Leaves the cluster and stops the node. */
     public void close() {
         resources.close();
     }

@@ -32,7 +32,7 @@ import java.util.Optional;
 
 /** A cluster without managers, which the node joins through its seeds or founds. */
 final class GossipCluster implements Cluster {
-    static final String DEFAULT_NETWORK = "default";
+    static final String DEFAULT_NETWORK = "overlay";
 
     /**
      * The LAN profile with two shorter intervals. Faster gossip halves the waits for conflicts and for leaving. Members

@@ -34,7 +34,7 @@ import java.util.Optional;
  * @param address the underlay address or interface, with the gossip port or 0
  * @param subnets the network's subnets, which apply if this JVM creates it
  * @param listensOnHost whether a listener on the wildcard address also accepts connections on the host
- * @param timeout how long to wait for the endpoint to become usable
+ * @param timeout how long to wait for the endpoint to become usable, and at the exit for a peer that has stopped reading
  * @param log the least severe messages to print
  */
 public record AgentOptions(

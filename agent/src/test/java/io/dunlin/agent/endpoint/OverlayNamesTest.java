@@ -34,8 +34,18 @@ class OverlayNamesTest {
 
     @Test
     void otherNamesBelongToTheHost() {
-        for (String name :
-                List.of("db", "1", "backend", "localhost", "example.org", "", ".", "a..b", "wéb", "x".repeat(300))) {
+        for (String name : List.of(
+                "db",
+                "1",
+                "backend",
+                "localhost",
+                "example.org",
+                "host.docker.backend",
+                "",
+                ".",
+                "a..b",
+                "wéb",
+                "x".repeat(300))) {
             assertThat(names.lookup(name)).as(name).isEmpty();
         }
     }
@@ -43,6 +53,8 @@ class OverlayNamesTest {
     @Test
     void aQualifiedOrSeenNameNeverFallsBackToTheHost() {
         assertThat(names.lookup("db.backend")).contains(List.of());
+        assertThat(names.lookup("db.2.backend")).contains(List.of());
+        assertThat(names.lookup("tasks.db.backend")).contains(List.of());
         assertThat(names.lookup("web")).contains(List.of(VIP));
 
         zone = Optional.empty();

@@ -45,7 +45,7 @@ class AgentJarTest {
 
         assertThat(output.lines())
                 .containsExactly(
-                        "dunlin: web is 10.231.7.2 on network default; others can use join=" + host.address() + ":7946",
+                        "dunlin: web is 10.231.7.2 on network overlay; others can use join=" + host.address() + ":7946",
                         "isolation -> logging=OwnLogManager native=false open=false slf4j=null threads=1");
     }
 

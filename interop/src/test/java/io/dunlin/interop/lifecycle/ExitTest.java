@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.interop.lab.Child;
 import io.dunlin.interop.lab.Host;
+import io.dunlin.interop.lab.Jvm;
 import io.dunlin.interop.lab.Lab;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -35,6 +36,11 @@ class ExitTest {
         assertThat(exited.output()).contains("-> reading").doesNotContain("woke up");
         assertThat(web.awaitValue("received ")).isEqualTo("2000000");
 
+        web.send("stall-once");
+        web.awaitLine("armed");
+        second.java(Puppet.class, "upload-little web", "return").agent(options).run();
+        assertThat(web.awaitValue("received ")).as("a reader that pauses").isEqualTo("200000");
+
         Child terminated =
                 second.java(Puppet.class, "upload-on-exit web").agent(options).start();
         String address = terminated.awaitValue("ready as ");
@@ -47,7 +53,9 @@ class ExitTest {
 
         web.send("await-unknown client.backend");
         web.awaitLine("await-unknown client.backend -> unknown");
-        assertThat(first.overlayNode("status").run())
+        assertThat(first.overlayNode("status")
+                        .environment("JAVA_TOOL_OPTIONS", "-javaagent:" + Jvm.AGENT_JAR + "=not-for-this-command")
+                        .run())
                 .as("the client has left, not failed")
                 .contains("everything is up", "no known peers");
     }

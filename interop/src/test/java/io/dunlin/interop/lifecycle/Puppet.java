@@ -12,6 +12,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.logging.LogManager;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +22,11 @@ public final class Puppet {
     private static final int PORT = 7000;
     private static final int TIMEOUT_MILLIS = 30_000;
     private static final BufferedReader INPUT = new BufferedReader(new InputStreamReader(System.in, UTF_8));
+
+    /** Longer than the drain timeout of a node. */
+    private static final int STALL_SECONDS = 8;
+
+    private static final AtomicInteger readDelaySeconds = new AtomicInteger();
 
     private Puppet() {}
 
@@ -58,7 +64,7 @@ public final class Puppet {
             case "await" -> await(host, 1);
             case "await-two" -> await(host, 2);
             case "await-unknown" -> awaitUnknown(host);
-            case "upload" -> upload(host);
+            case "upload" -> upload(host, 2_000_000);
             case "upload-on-exit" -> {
                 Runtime.getRuntime().addShutdownHook(new Thread(() -> {
                     for (int i = 0; i < 100; i++) {
@@ -69,6 +75,11 @@ public final class Puppet {
                 yield "registered";
             }
             case "read-forever" -> readForever(host);
+            case "stall-once" -> {
+                readDelaySeconds.set(STALL_SECONDS);
+                yield "armed";
+            }
+            case "upload-little" -> upload(host, 200_000);
             case "isolation" -> isolation();
             case "exit" -> {
                 System.exit(3);
@@ -85,6 +96,7 @@ public final class Puppet {
             while (!server.isClosed()) {
                 try (Socket client = server.accept()) {
                     client.getOutputStream().write((InetAddress.getLocalHost().getHostName() + "\n").getBytes(UTF_8));
+                    LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(readDelaySeconds.getAndSet(0)));
                     long received = client.getInputStream().transferTo(OutputStream.nullOutputStream());
                     if (received > 0) {
                         System.out.println("received " + received);
@@ -137,9 +149,9 @@ public final class Puppet {
         LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(50));
     }
 
-    /** Writes two million bytes, and neither reads the greeting nor closes the socket. */
-    private static String upload(String host) throws IOException {
-        new Socket(host, PORT).getOutputStream().write(new byte[2_000_000]);
+    /** Writes data, and neither reads the greeting nor closes the socket. */
+    private static String upload(String host, int bytes) throws IOException {
+        new Socket(host, PORT).getOutputStream().write(new byte[bytes]);
         return "written";
     }
 

@@ -85,6 +85,8 @@ class ServiceAndControlTest {
                 .run();
         manager.overlayNode("network", "create", "--attachable", "--opt", "encrypted", "backend")
                 .run();
+        manager.overlayNode("service", "create", "--network", "backend", "--name", "www")
+                .run();
         Host host = lab.loopbackHost();
         String join = ",join=" + manager.address() + ",token-file=" + host.write("token", init);
 

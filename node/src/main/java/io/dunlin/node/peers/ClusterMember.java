@@ -91,7 +91,9 @@ public final class ClusterMember implements AutoCloseable {
         this.nodes = gossip.tables().table(NodeRecord.TABLE);
         this.endpoints = gossip.tables().table(EndpointRecord.TABLE);
         this.services = gossip.tables().table(ServiceRecord.TABLE);
-        this.dispatcher = Thread.ofVirtual()
+        // An application that keeps all carrier threads busy would starve a virtual thread.
+        this.dispatcher = Thread.ofPlatform()
+                .daemon()
                 .name("dunlin-peers-" + gossip.config().name())
                 .unstarted(() -> dispatch(learn));
     }
