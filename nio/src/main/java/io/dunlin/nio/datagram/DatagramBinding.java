@@ -2,6 +2,7 @@ package io.dunlin.nio.datagram;
 
 import static java.net.StandardSocketOptions.SO_RCVBUF;
 import static java.net.StandardSocketOptions.SO_REUSEADDR;
+import static java.net.StandardSocketOptions.SO_REUSEPORT;
 
 import io.dunlin.nio.routing.Routing;
 import io.dunlin.nio.select.Readiness;
@@ -78,6 +79,9 @@ final class DatagramBinding {
 
     /** Returns whether a datagram that arrived on the given network may be delivered. */
     boolean accepts(boolean isFromOverlay, InetAddress sender) {
+        if (!isFromOverlay && routing.isOverlay(sender)) {
+            return false; // The program would mistake this datagram for authenticated traffic of the overlay.
+        }
         KnownPeers peers = isFromOverlay ? overlayPeers : hostPeers;
         return peers == null || peers.accepts(sender);
     }
@@ -176,10 +180,14 @@ final class DatagramBinding {
         // As in the JDK, the IPv4 wildcard includes IPv6 unless the channel was opened for IPv4 only.
         InetAddress own = address.getAddress().isAnyLocalAddress() && !isIpv4Only ? null : address.getAddress();
         int receiveBufferSize = receiveBufferSize();
-        UdpSocket opened =
-                routing.sockets().udpSockets().bind(own, address.getPort(), host.getOption(SO_REUSEADDR), changed);
+        UdpSocket opened = routing.sockets().udpSockets().bind(own, address.getPort(), sharesPort(), changed);
         opened.setReceiveBufferSize(receiveBufferSize);
         return opened;
+    }
+
+    private boolean sharesPort() throws IOException {
+        return host.getOption(SO_REUSEADDR)
+                || (host.supportedOptions().contains(SO_REUSEPORT) && host.getOption(SO_REUSEPORT));
     }
 
     private void use(UdpSocket opened) {
@@ -262,7 +270,7 @@ final class DatagramBinding {
             local = bindHost(wildcard(0), false);
         } else if (!isOnHost) {
             // A fixed port is not taken from other programs on the host, unless the channel is willing to share it.
-            boolean keepsPort = isClient || host.getOption(SO_REUSEADDR);
+            boolean keepsPort = isClient || sharesPort();
             try {
                 bindHost(wildcard(keepsPort ? bound.getPort() : 0), !isClient);
             } catch (BindException taken) {

@@ -4,6 +4,7 @@ import static io.dunlin.nio.EndpointPair.FIRST;
 import static io.dunlin.nio.EndpointPair.HOST_ACCESS;
 import static io.dunlin.nio.EndpointPair.SECOND;
 import static java.net.StandardSocketOptions.IP_MULTICAST_IF;
+import static java.net.StandardSocketOptions.SO_REUSEPORT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -245,6 +246,25 @@ class DatagramRoutingTest {
 
         channel.socket().connect(at(SECOND, onOverlay));
         exchange(channel, onOverlay, SECOND);
+    }
+
+    @Test
+    void aDatagramFromTheHostWithAnOverlaySourceAddressIsDropped() throws IOException {
+        InetAddress claimed = InetAddress.ofLiteral("127.0.188.77");
+        DatagramChannel server =
+                open(provider(HostAccess.except(claimed::equals))).bind(null);
+        DatagramChannel impostor = open(SelectorProvider.provider()).bind(new InetSocketAddress(claimed, 0));
+        send(impostor, "forged", at(LOOPBACK, server));
+        exchange(onHost, server, LOOPBACK);
+    }
+
+    @Test
+    void channelsWithReusePortShareAPortAndTheNewestReceivesFromTheOverlay() throws IOException {
+        DatagramChannel older = open(provider).setOption(SO_REUSEPORT, true).bind(new InetSocketAddress(PORT));
+        DatagramChannel newer = open(provider).setOption(SO_REUSEPORT, true).bind(new InetSocketAddress(PORT));
+        exchange(onOverlay, newer, FIRST);
+        newer.close();
+        exchange(onOverlay, older, FIRST);
     }
 
     @Test

@@ -51,6 +51,10 @@ final class DatagramScenario implements AutoCloseable {
     private final Transcript transcript;
     private final List<Peer> peers = new ArrayList<>();
     private final List<DatagramChannel> markers = new ArrayList<>();
+
+    /** The channels that have replaced their peer. When they disconnect, the JDK fails to restore a wildcard address. */
+    private final List<DatagramChannel> reconnected = new ArrayList<>();
+
     private int sends;
 
     DatagramScenario(List<Host> hosts, long seed, Transcript transcript) {
@@ -174,18 +178,29 @@ final class DatagramScenario implements AutoCloseable {
 
     private void connect(Peer peer, Peer other) {
         DatagramChannel channel = peer.channel();
+        if (peers.stream()
+                .anyMatch(each -> !each.equals(peer)
+                        && each.port() == peer.port()
+                        && each.channel().isOpen())) {
+            return; // Connecting reorders the kernel's tables, which decide among channels that share a port.
+        }
         switch (dice.below(3)) {
             case 0 ->
                 transcript.run(peer.name() + " connect to " + other.name(), () -> channel.connect(other.address()));
             case 1 -> {
+                if (channel.isConnected()) {
+                    reconnected.add(channel);
+                }
                 clearError(peer);
                 transcript.run(
                         peer.name() + " socket connect to " + other.name(),
                         () -> channel.socket().connect(other.address()));
             }
             default -> {
-                clearError(peer);
-                transcript.run(peer.name() + " disconnect", channel::disconnect);
+                if (!reconnected.contains(channel)) {
+                    clearError(peer);
+                    transcript.run(peer.name() + " disconnect", channel::disconnect);
+                }
             }
         }
     }
