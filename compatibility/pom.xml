@@ -33,6 +33,18 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <!-- Needed by the released jars of gossip and netty. -->
+      <groupId>io.netty</groupId>
+      <artifactId>netty-transport</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <!-- Needed by the node jar of release 0.2.0. -->
+      <groupId>io.netty</groupId>
+      <artifactId>netty-codec-haproxy</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <!-- An optional dependency that is part of the API of io.dunlin.metrics. -->
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-core</artifactId>

@@ -19,9 +19,9 @@ public record ClusterStats(int members, int nodes, int endpoints, long conflicts
         MALFORMED,
         /** The key of the gossip table row does not match the record stored in that row. */
         KEY,
-        /** The VTEP address has the wrong IP version, is this node's own, or is not a valid host address. */
+        /** The VTEP address has the wrong IP version, is this node's own, is not a valid host address, or was taken over by another node. */
         VTEP,
-        /** The other node uses a different data-path port. */
+        /** The other node uses a different data-path port, or a free port that is not valid. */
         PORT,
         /** The announced IP address is not valid for an endpoint or service of the network. */
         ADDRESS

@@ -135,7 +135,15 @@ final class NodeContext {
         this.clients = new ExternalClients(entropy.nextLong());
         var shared = new ServiceFlows(flows, services.table(), services.served(), clients);
         this.prober = new PathProber(
-                config.name(), dataPath, () -> dataPaths().port(), standIns, entropy, nanoClock, wallClock, errors);
+                config.name(),
+                dataPath,
+                config.port(),
+                () -> dataPaths().port(),
+                standIns,
+                entropy,
+                nanoClock,
+                wallClock,
+                errors);
         shutdown.add(ShutdownSequence.Component.PROBES, prober::stop);
         PortPolicy policy = config.gossip() == null ? PortPolicy.FIXED : ports;
         var search = PortSearch.dataPath(config.name(), policy, config.port(), NodeConfig.VXLAN_PORT);
@@ -146,7 +154,7 @@ final class NodeContext {
         var vteps = new PeerVteps(dataPath, reachedAt, config.port(), dataPaths.port(), refusals);
         this.peers = new GossipedPeers(config.name(), vteps, refusals, services);
         this.devices = new Devices(platform, dataPaths.all(), config.offloads());
-        this.gateway = new NodeGateway(gatewayRules, this::isFreeGossipPort, platform::ping, nanoClock, entropy);
+        this.gateway = new NodeGateway(gatewayRules, this::isFreePortInUse, platform::ping, nanoClock, entropy);
         shutdown.add(ShutdownSequence.Component.HOST_SOCKETS, this::closeHostSockets);
     }
 
@@ -237,10 +245,16 @@ final class NodeContext {
         pendingRouteEdits.clear();
     }
 
-    /** Returns whether a member listens for gossip on this free port. Like the configured port, it is closed to egress. */
-    boolean isFreeGossipPort(int port) {
+    /**
+     * Returns whether this node or a peer listens on this free port, for gossip or for the data path. Like the configured
+     * ports, it is closed to egress.
+     */
+    boolean isFreePortInUse(int port) {
         ClusterMember current = member;
-        return PortSearch.isInFreeRange(port) && current != null && current.isMemberPort(port);
+        return PortSearch.isInFreeRange(port)
+                && (port == dataPaths.port()
+                        || standIns.hasPort(port)
+                        || current != null && current.isMemberPort(port));
     }
 
     private void sweepFlows() {

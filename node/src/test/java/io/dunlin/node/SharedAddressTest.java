@@ -351,13 +351,19 @@ class SharedAddressTest {
     }
 
     @Test
-    void theFreeGossipPortsOfMembersAreClosedToEgress() throws IOException {
+    void theFreePortsOfMembersAreClosedToEgress() throws IOException {
         OverlayNode a = start(config("a", SHARED));
-        int port =
-                start(config("b", SHARED, SHARED)).gossipAddress().orElseThrow().port();
+        OverlayNode b = start(config("b", SHARED, SHARED));
+        int gossipPort = b.gossipAddress().orElseThrow().port();
+        int dataPathPort = b.dataPathPort();
 
-        await(() -> a.context().isFreeGossipPort(port));
-        assertThat(a.context().isFreeGossipPort(port + 2)).isFalse();
+        assertThat(b.context().isFreePortInUse(dataPathPort)).isTrue();
+        await(() -> a.context().isFreePortInUse(gossipPort) && a.context().isFreePortInUse(dataPathPort));
+        assertThat(a.context().isFreePortInUse(gossipPort + 2)).isFalse();
+        assertThat(a.context().isFreePortInUse(dataPathPort + 2)).isFalse();
+
+        b.close();
+        await(() -> !a.context().isFreePortInUse(dataPathPort));
     }
 
     @Test

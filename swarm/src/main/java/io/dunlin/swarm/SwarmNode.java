@@ -1,10 +1,8 @@
 package io.dunlin.swarm;
 
 import io.dunlin.gossip.transport.HostPort;
-import io.dunlin.node.NodeOptions;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.OverlayNode;
-import io.dunlin.node.PortPolicy;
 import io.dunlin.swarm.assembly.EmbeddedNode;
 import io.dunlin.swarm.assembly.SwarmBackup;
 import io.dunlin.swarm.assembly.SwarmMembership;
@@ -154,8 +152,7 @@ public final class SwarmNode implements AutoCloseable {
         try {
             preparation.run(membership);
             membership.activate();
-            OverlayNode overlay =
-                    membership.startNode(config.node(), options(config, membership), config.advertisedAddress());
+            OverlayNode overlay = membership.startNode(config.node(), config.options(), config.advertisedAddress());
             started.push(overlay::close);
             var node = new EmbeddedNode(membership, overlay, membership::startAgent, config.agent());
             started.push(node);
@@ -171,20 +168,6 @@ public final class SwarmNode implements AutoCloseable {
             }
             throw e;
         }
-    }
-
-    /**
-     * Returns the options of the overlay node. A worker on a manager's address leaves the default ports to the manager
-     * even while they are free, because the manager could not restart without them.
-     */
-    private static NodeOptions options(SwarmConfig config, SwarmMembership membership) {
-        boolean isBesideManager = membership.status().managers().stream()
-                .anyMatch(manager -> manager.host().equals(config.advertisedAddress()));
-        boolean isSwarmPort = config.node().port() == membership.dataPathPort();
-        if (!isSwarmPort) {
-            return config.options();
-        }
-        return config.options().ports(isBesideManager ? PortPolicy.FREE : PortPolicy.PREFERRED);
     }
 
     // ------------------------------------------------------------------ operations

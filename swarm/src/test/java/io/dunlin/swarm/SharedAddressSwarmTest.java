@@ -7,13 +7,18 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.NodeConfig;
+import io.dunlin.node.NodeOptions;
+import io.dunlin.node.OverlayNode;
+import io.dunlin.node.PortPolicy;
 import io.dunlin.node.PublishedPort;
 import io.dunlin.node.ServiceSpec;
+import io.dunlin.swarm.assembly.SwarmMembership;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.IpProtocol;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Path;
@@ -26,6 +31,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(180)
 class SharedAddressSwarmTest {
     private static final String HOST = "127.0.46.1";
+    private static final String OTHER = "127.0.46.2";
+    private static final int SWARM_PORT = 5046;
     private static final int PUBLISHED = 28_046;
 
     @TempDir
@@ -96,6 +103,60 @@ class SharedAddressSwarmTest {
             assertThat(worker.overlay().dataPathPort()).isBetween(46_000, 46_999);
             assertThat(manager.overlay().dataPathPort()).isEqualTo(4789);
             await(() -> manager.overlay().peers().freePort("worker").isPresent());
+        }
+    }
+
+    /** The daemon and the Java agent assemble their nodes from a membership, with options of their own. */
+    @Test
+    void everyKindOfWorkerSharesTheSwarmsPortAndLeavesItToAManager() throws IOException {
+        try (SwarmNode manager = SwarmNode.init(onSwarmPort("manager", HOST))) {
+            String token = manager.joinToken(SwarmRole.WORKER);
+            SwarmNode.join(onSwarmPort("beside", HOST), token, HOST).close();
+            SwarmNode.join(onSwarmPort("apart", OTHER), token, HOST).close();
+        }
+
+        assertThat(portOfWorker("beside", HOST, PortPolicy.AUTO)).isBetween(46_000, 46_999);
+        assertThat(portOfWorker("beside", HOST, PortPolicy.PREFERRED)).isBetween(46_000, 46_999);
+        assertThat(portOfWorker("beside", HOST, PortPolicy.FIXED)).isEqualTo(SWARM_PORT);
+        assertThat(portOfWorker("apart", OTHER, PortPolicy.AUTO)).isEqualTo(SWARM_PORT);
+        try (var _ = new DatagramSocket(SWARM_PORT, InetAddress.ofLiteral(OTHER))) {
+            assertThat(portOfWorker("apart", OTHER, PortPolicy.AUTO)).isBetween(46_000, 46_999);
+        }
+    }
+
+    @Test
+    void aDemotedManagerKeepsTheSwarmsPort() throws IOException {
+        try (SwarmNode manager = SwarmNode.init(onSwarmPort("manager", HOST))) {
+            String token = manager.joinToken(SwarmRole.MANAGER);
+            SwarmConfig config = onSwarmPort("former", OTHER);
+            try (SwarmMembership former = SwarmMembership.join(
+                    config.membership(), token, List.of(new InetSocketAddress(HOST, SwarmConfig.MANAGER_PORT)))) {
+                former.activate();
+                await(() -> former.status().isManager()
+                        && former.status().managers().size() == 2);
+                manager.swarm().setRole("former", SwarmRole.WORKER);
+                await(() -> !former.status().isManager());
+
+                try (OverlayNode node = former.startNode(config.node(), NodeOptions.DEFAULT, OTHER)) {
+                    assertThat(node.dataPathPort()).isEqualTo(SWARM_PORT);
+                }
+            }
+        }
+    }
+
+    private SwarmConfig onSwarmPort(String name, String address) {
+        return SwarmConfig.of(config(name).node().dataPath(address).port(SWARM_PORT), directory.resolve(name))
+                .listen(address);
+    }
+
+    /** Resumes a worker without {@link SwarmNode}, and returns the data-path port that it gets. */
+    private int portOfWorker(String name, String address, PortPolicy policy) throws IOException {
+        SwarmConfig config = onSwarmPort(name, address);
+        try (SwarmMembership membership = SwarmMembership.resume(config.membership())) {
+            membership.activate();
+            try (OverlayNode node = membership.startNode(config.node(), NodeOptions.DEFAULT.ports(policy), address)) {
+                return node.dataPathPort();
+            }
         }
     }
 

@@ -8,13 +8,16 @@ import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.node.records.NodeRecord;
 import java.io.IOException;
 import java.net.BindException;
+import java.net.DatagramSocket;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.SocketException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * The cluster settings that a temporary node needs before it can start. To discover them, the process briefly joins the
@@ -34,6 +37,9 @@ record ClusterDiscovery(GossipConfig gossip, int dataPathPort) {
      */
     private static final Duration NODE_RECORD_TIMEOUT = Duration.ofSeconds(10);
 
+    /** The time to wait for further records if the first ones are all from nodes that cannot reach a free port. */
+    private static final Duration MORE_RECORDS_TIMEOUT = Duration.ofSeconds(2);
+
     private static final int CONNECT_MILLIS = 1000;
 
     /**
@@ -41,7 +47,7 @@ record ClusterDiscovery(GossipConfig gossip, int dataPathPort) {
      *
      * @param gossip the gossip configuration of the new node, including its seeds
      * @param progress receives a progress message if no member responds at first
-     * @throws BadInput if the cluster rejects this node
+     * @throws BadInput if the cluster rejects this node, or needs a data-path port that is not available on this host
      */
     static ClusterDiscovery find(GossipConfig gossip, Consumer<String> progress)
             throws IOException, InterruptedException {
@@ -49,8 +55,12 @@ record ClusterDiscovery(GossipConfig gossip, int dataPathPort) {
             boolean isFound = false;
             try {
                 join(member, gossip.seeds(), progress);
-                int port = dataPathPort(member, gossip.seeds());
+                List<NodeRecord> nodes = awaitNodes(member, gossip.seeds());
+                int port = nodes.getFirst().port();
                 String host = gossip.listen().host();
+                if (nodes.stream().noneMatch(NodeRecord::reachesFreePorts)) {
+                    requireFree(host, port);
+                }
                 isFound = true;
                 int own = member.local().address().getPort();
                 return new ClusterDiscovery(gossip.listen(new HostPort(host, own).toString()), port);
@@ -114,20 +124,50 @@ record ClusterDiscovery(GossipConfig gossip, int dataPathPort) {
         }
     }
 
-    private static int dataPathPort(Gossip member, List<HostPort> seeds) throws InterruptedException {
-        long begin = System.nanoTime();
-        while (System.nanoTime() - begin < NODE_RECORD_TIMEOUT.toNanos()) {
-            Optional<NodeRecord> node = member.tables().table(NodeRecord.TABLE).rows().stream()
-                    .flatMap(row -> NodeRecord.decode(row.value()).stream())
-                    .findFirst();
-            if (node.isPresent()) {
-                return node.get().port();
+    /** Returns at least one node record, and enough of them to tell whether any node can reach a free port. */
+    private static List<NodeRecord> awaitNodes(Gossip member, List<HostPort> seeds) throws InterruptedException {
+        if (!awaitRecords(member, NODE_RECORD_TIMEOUT, nodes -> !nodes.isEmpty())
+                .isEmpty()) {
+            // A member without a data path has no record, so the wait for all members may time out.
+            List<NodeRecord> found = awaitRecords(
+                    member,
+                    MORE_RECORDS_TIMEOUT,
+                    nodes -> nodes.size() >= member.members().size() - 1
+                            || nodes.stream().anyMatch(NodeRecord::reachesFreePorts));
+            if (!found.isEmpty()) {
+                return found;
             }
-            Thread.sleep(POLL_INTERVAL);
         }
         throw new BadInput(
                 "the cluster at " + seeds
                         + " has no node with a data path: start one with \"overlay-node run\" (\"overlay-node gossip\" has none)");
+    }
+
+    /** Returns the node records once they are sufficient, or when the timeout has elapsed. */
+    private static List<NodeRecord> awaitRecords(
+            Gossip member, Duration timeout, Predicate<List<NodeRecord>> isSufficient) throws InterruptedException {
+        long begin = System.nanoTime();
+        while (true) {
+            List<NodeRecord> nodes = member.tables().table(NodeRecord.TABLE).rows().stream()
+                    .flatMap(row -> NodeRecord.decode(row.value()).stream())
+                    .toList();
+            if (isSufficient.test(nodes) || System.nanoTime() - begin >= timeout.toNanos()) {
+                return nodes;
+            }
+            Thread.sleep(POLL_INTERVAL);
+        }
+    }
+
+    private static void requireFree(String host, int port) {
+        try (var _ = new DatagramSocket(new InetSocketAddress(host, port))) {
+            // This only tests the port. The node binds it when it starts.
+        } catch (SocketException e) {
+            throw new BadInput(
+                    "the cluster's data path needs UDP port " + port + " on " + host + ", which is not available ("
+                            + e.getMessage()
+                            + "): omit --join to use the node that runs on this host, or pass another local address with --data-path-addr",
+                    e);
+        }
     }
 
     private static void leave(Gossip member) {

@@ -14,6 +14,7 @@ import io.dunlin.node.PeerPath;
 import io.dunlin.node.PeerStatus;
 import io.dunlin.node.PoolsStatus;
 import io.dunlin.node.PortPolicy;
+import io.dunlin.node.Problem;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.util.HashSet;
@@ -176,7 +177,22 @@ public final class TemporaryNode implements ForwardingNode {
                             + peer.path().vtep() + ": allow " + ports(peer) + " in both directions");
                 }
             }
+            for (Problem problem : problemsOfRejectedPeers()) {
+                if (reported.add(problem.subject())) {
+                    errors.accept(problem.subject() + " " + problem.detail());
+                }
+            }
         }
+    }
+
+    /** Returns the problems of members that are not listed as peers, because they cannot reach a free port. */
+    private List<Problem> problemsOfRejectedPeers() {
+        List<Problem> problems = node.health().problems();
+        List<String> listed =
+                node.peers().all().stream().map(peer -> "node " + peer.name()).toList();
+        return problems.stream()
+                .filter(problem -> problem.kind().equals(Problem.NODE) && !listed.contains(problem.subject()))
+                .toList();
     }
 
     private String ports(PeerStatus peer) {

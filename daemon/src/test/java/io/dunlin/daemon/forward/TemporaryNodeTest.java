@@ -6,8 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dunlin.daemon.errors.BadInput;
+import io.dunlin.gossip.Gossip;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.Profile;
+import io.dunlin.gossip.TableLimits;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.gossip.wire.KeyRing;
 import io.dunlin.node.EndpointSpec;
@@ -15,9 +17,14 @@ import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.NodeConfig;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.PeerStatus;
+import io.dunlin.node.records.NodeRecord;
+import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -32,6 +39,7 @@ class TemporaryNodeTest {
 
     private static final String CLUSTER_ADDRESS = "127.0.72.1";
     private static final String LOCAL_ADDRESS = "127.0.72.2";
+    private static final String RELEASED_ADDRESS = "127.0.72.3";
     private static final TemporaryNode.Readiness READINESS = node ->
             await(() -> node.waitsFor().toString(), () -> node.waitsFor().isEmpty());
 
@@ -162,6 +170,46 @@ class TemporaryNodeTest {
             });
             assertThat(echo(HostPort.parse(lines.take(), 0))).isEqualTo("there and back");
             assertThat(there.peers().freePort("laptop")).isPresent();
+        }
+    }
+
+    /** Starts a member that announces itself as release 0.2.0 does. */
+    private static Gossip startReleasedMember(String... seeds) throws IOException {
+        Gossip old = Gossip.start(
+                gossip("old", RELEASED_ADDRESS, 1).tables(TableLimits.DEFAULT).join(seeds));
+        var record = new NodeRecord(DATA_PATH_PORT, List.of(IpAddress.parse(RELEASED_ADDRESS)), 1);
+        old.tables().table(NodeRecord.TABLE).put("old", record.encode()).join();
+        return old;
+    }
+
+    @Test
+    void needsTheClustersPortIfNoNodeCanReachAFreePort() throws Exception {
+        GossipConfig laptop = gossip("laptop", LOCAL_ADDRESS, 1).join(RELEASED_ADDRESS);
+        try (Gossip _ = startReleasedMember()) {
+            try (var _ = new DatagramSocket(DATA_PATH_PORT, InetAddress.ofLiteral(LOCAL_ADDRESS))) {
+                assertThatThrownBy(() -> TemporaryNode.join(laptop, null, READINESS, lines::add))
+                        .isInstanceOf(BadInput.class)
+                        .hasMessageStartingWith("the cluster's data path needs UDP port 14789 on " + LOCAL_ADDRESS)
+                        .hasMessageContaining("omit --join");
+            }
+            assertThat(ClusterDiscovery.find(laptop, lines::add).dataPathPort()).isEqualTo(DATA_PATH_PORT);
+        }
+    }
+
+    @Test
+    void reportsAMemberThatCannotReachItsFreePort() throws Exception {
+        start(NetworkSpec.named("backend"));
+        GossipConfig beside = gossip("laptop", CLUSTER_ADDRESS, 1).join(CLUSTER_ADDRESS);
+        try (TemporaryNode laptop = TemporaryNode.join(beside, null, READINESS, lines::add);
+                Gossip _ = startReleasedMember(CLUSTER_ADDRESS)) {
+            Thread.ofVirtual().start(() -> {
+                try {
+                    laptop.forward("0", "web:80", false, (_, _) -> {}, lines::add);
+                } catch (IOException e) {
+                    lines.add("failed");
+                }
+            });
+            await(lines::toString, () -> lines.toString().contains("node old cannot reach this node"));
         }
     }
 }

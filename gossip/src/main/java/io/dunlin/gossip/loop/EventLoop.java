@@ -149,7 +149,10 @@ public final class EventLoop implements Executor {
         long deadline = elapsedNanos() + Math.clamp(delayNanos, 0, MAX_DELAY_NANOS);
         var entry = new TimerQueue.Entry(deadline, timerSequence.getAndIncrement(), task);
         changeTimers(() -> timers.add(entry));
-        return () -> changeTimers(() -> timers.remove(entry));
+        return () -> {
+            entry.cancel();
+            changeTimers(() -> timers.remove(entry));
+        };
     }
 
     private void changeTimers(Runnable change) {

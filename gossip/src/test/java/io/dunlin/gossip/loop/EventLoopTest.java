@@ -3,6 +3,7 @@ package io.dunlin.gossip.loop;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.dunlin.gossip.transport.Clock.Timer;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.Pipe;
@@ -63,6 +64,36 @@ class EventLoopTest {
 
         done.get();
         assertThat(loop.submit(() -> List.copyOf(events)).get()).containsExactly("first", "second", "third");
+    }
+
+    @Test
+    void aCancellationOnTheLoopMayOvertakeTheSchedulingOnAnotherThread() throws Exception {
+        var scheduled = new CompletableFuture<Timer>();
+        loop.execute(() -> scheduled.join().cancel());
+        scheduled.complete(loop.schedule(0, () -> events.add("canceled")));
+        loop.schedule(0, () -> done.complete(true));
+
+        done.get();
+        assertThat(events).isEmpty();
+    }
+
+    @Test
+    void aCancellationOnAnotherThreadStopsATimerThatIsAlreadyDue() throws Exception {
+        var running = new CompletableFuture<Boolean>();
+        var canceled = new CompletableFuture<Boolean>();
+        loop.schedule(HOUR, () -> {
+            running.complete(true);
+            canceled.join();
+        });
+        Timer timer = loop.schedule(HOUR, () -> events.add("canceled"));
+        loop.schedule(HOUR, () -> done.complete(true));
+        loop.execute(() -> now.addAndGet(HOUR));
+        running.get();
+        timer.cancel();
+        canceled.complete(true);
+
+        done.get();
+        assertThat(events).isEmpty();
     }
 
     @Test

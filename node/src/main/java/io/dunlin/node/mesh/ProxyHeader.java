@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * this header to convey the original client's address. An instance reads one header, which may span several reads. Not
  * thread-safe.
  *
- * <p>Version 1 (section 2.1) is a line such as {@code PROXY TCP4 192.0.2.1 192.0.2.2 56324 443}, ended by CRLF. Version 2
+ * <p>Version 1 (section 2.1) is a line such as {@code PROXY TCP4 192.0.2.1 192.0.2.2 56324 443}, ended by CRLF, which spaces may precede. Version 2
  * (section 2.2) is binary:
  *
  * <pre>
@@ -37,7 +37,11 @@ final class ProxyHeader {
 
     private static final byte[] V1_SIGNATURE = "PROXY ".getBytes(ISO_8859_1);
     private static final byte[] V2_SIGNATURE = "\r\n\r\n\0\r\nQUIT\n".getBytes(ISO_8859_1);
-    private static final Pattern V1_PORT = Pattern.compile("0|[1-9][0-9]{0,4}");
+
+    /** Section 2.1 forbids the sign and the leading zeros, but release 0.2.0 accepts them, as decimal numbers. */
+    private static final Pattern V1_PORT = Pattern.compile("\\+?0*[0-9]{1,5}");
+
+    private static final Pattern TRAILING_SPACES = Pattern.compile(" +\\z");
     private static final int MAX_PORT = 65_535;
 
     /** Zeros that the JDK tolerates in an IPv6 address: in a group of five digits, or in an embedded IPv4 address. */
@@ -117,12 +121,13 @@ final class ProxyHeader {
     }
 
     private static @Nullable ClientAddresses parseV1(String line) throws ProtocolException {
-        String[] fields = line.split(" ", -1);
-        if (fields[1].equals("UNKNOWN")) {
+        String[] fields = TRAILING_SPACES.matcher(line).replaceFirst("").split(" ", -1);
+        String protocol = fields.length > 1 ? fields[1] : "";
+        if (protocol.equals("UNKNOWN")) {
             return null;
         }
-        boolean isIpv4 = fields[1].equals("TCP4");
-        if (fields.length != 6 || !(isIpv4 || fields[1].equals("TCP6"))) {
+        boolean isIpv4 = protocol.equals("TCP4");
+        if (fields.length != 6 || !(isIpv4 || protocol.equals("TCP6"))) {
             throw invalid(quoted(line) + ": expected UNKNOWN, or TCP4 or TCP6 with two addresses and two ports");
         }
         return new ClientAddresses(
@@ -146,7 +151,7 @@ final class ProxyHeader {
 
     private static int parsePort(String text) throws ProtocolException {
         if (!V1_PORT.matcher(text).matches() || Integer.parseInt(text) > MAX_PORT) {
-            throw invalid("port " + quoted(text) + ": expected 0 to " + MAX_PORT + " without leading zeros");
+            throw invalid("port " + quoted(text) + ": expected 0 to " + MAX_PORT);
         }
         return Integer.parseInt(text);
     }

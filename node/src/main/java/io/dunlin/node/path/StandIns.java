@@ -2,7 +2,9 @@ package io.dunlin.node.path;
 
 import io.dunlin.vxlan.AddressMap;
 import io.dunlin.vxlan.wire.IpAddress;
+import io.dunlin.vxlan.wire.StandInAddress;
 import java.net.InetSocketAddress;
+import java.util.BitSet;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -19,8 +21,8 @@ public final class StandIns {
     record Entry(IpAddress standIn, IpAddress address, int port) {}
 
     /** An immutable mapping. Lookups do not allocate. */
-    record Snapshot(AddressMap<Entry> byStandIn, AddressMap<Entry> byListener) {
-        static final Snapshot EMPTY = new Snapshot(AddressMap.empty(), AddressMap.empty());
+    record Snapshot(AddressMap<Entry> byStandIn, AddressMap<Entry> byListener, BitSet ports) {
+        static final Snapshot EMPTY = new Snapshot(AddressMap.empty(), AddressMap.empty(), new BitSet());
 
         @Nullable
         Entry ofStandIn(long high, long low) {
@@ -47,18 +49,37 @@ public final class StandIns {
     public void replace(Map<IpAddress, InetSocketAddress> listeners) {
         AddressMap.Edit<Entry> byStandIn = Snapshot.EMPTY.byStandIn().edit();
         AddressMap.Edit<Entry> byListener = Snapshot.EMPTY.byListener().edit();
+        var ports = new BitSet();
         listeners.forEach((standIn, listener) -> {
             var entry = new Entry(standIn, IpAddress.of(listener.getAddress()), listener.getPort());
             byStandIn.put(0, standIn.high(), standIn.low(), entry);
             byListener.put(entry.port(), entry.address().high(), entry.address().low(), entry);
+            ports.set(entry.port());
         });
-        snapshot = listeners.isEmpty() ? null : new Snapshot(byStandIn.commit(), byListener.commit());
+        snapshot = listeners.isEmpty() ? null : new Snapshot(byStandIn.commit(), byListener.commit(), ports);
     }
 
     /** Returns the underlay address of a VTEP, which is the VTEP's own address unless that is a known stand-in. */
     public IpAddress addressOf(IpAddress vtep) {
         Entry entry = find(vtep);
         return entry == null ? vtep : entry.address();
+    }
+
+    /** Returns the port on which a VTEP listens, which is the cluster's port unless the VTEP is a known stand-in. */
+    public int portOf(IpAddress vtep, int clusterPort) {
+        Entry entry = find(vtep);
+        return entry == null ? clusterPort : entry.port();
+    }
+
+    /** Returns whether any peer listens on this free port. Does not allocate. */
+    public boolean hasPort(int port) {
+        Snapshot current = snapshot;
+        return current != null && current.ports().get(port);
+    }
+
+    /** Returns whether a VTEP is a stand-in address whose peer has left, or has lost its port. */
+    public boolean isUnmapped(IpAddress vtep) {
+        return StandInAddress.is(vtep.high()) && find(vtep) == null;
     }
 
     /** Describes a VTEP for the log, as {@code 192.0.2.1} or, for a stand-in, as {@code 192.0.2.1 port 46000}. */

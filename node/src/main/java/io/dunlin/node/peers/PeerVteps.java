@@ -3,6 +3,7 @@ package io.dunlin.node.peers;
 import io.dunlin.gossip.Row;
 import io.dunlin.node.ClusterStats;
 import io.dunlin.node.background.RejectionLog;
+import io.dunlin.node.platform.PortSearch;
 import io.dunlin.node.records.NodeRecord;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.StandInAddress;
@@ -81,13 +82,32 @@ public final class PeerVteps {
             }
             IpAddress standIn = StandInAddress.of(owner);
             var listener = new InetSocketAddress(address.toInetAddress(), free.port());
-            listeners.put(owner, new Listener(standIn, listener, row.generation(), false));
+            var claim = new Listener(standIn, listener, row.generation(), false);
+            reportCollisions(owner, claim);
+            listeners.put(owner, claim);
             hasChanged = true;
             return standIn;
         }
         rejections.reject(
                 ClusterStats.Refusal.VTEP, owner, "none of its VTEPs " + candidates + " is usable from " + dataPath);
         return null;
+    }
+
+    /** Reports each live peer that loses its port. That peer has just crashed, or one of the announcements is false. */
+    private void reportCollisions(String owner, Listener claim) {
+        listeners.forEach((other, listener) -> {
+            if (!listener.hasFailed() && listener.address().equals(claim.address())) {
+                boolean wins = PRECEDENCE.compare(claim, listener) < 0;
+                rejections.reject(
+                        ClusterStats.Refusal.VTEP,
+                        wins ? other : owner,
+                        "node " + (wins ? owner : other) + " has taken over its address "
+                                + IpAddress.of(claim.address().getAddress()) + " and port "
+                                + claim.address().getPort()
+                                + ", which is expected only after a crash; if both nodes are running, check the addresses"
+                                + " that they advertise");
+            }
+        });
     }
 
     private boolean isCompatible(String owner, NodeRecord node) {
@@ -97,6 +117,16 @@ public final class PeerVteps {
                     owner,
                     "data-path port mismatch: that node uses port " + node.port() + ", but this node uses port "
                             + clusterPort + "; all nodes must use the same port");
+            return false;
+        }
+        NodeRecord.FreePort free = node.freePort();
+        if (free != null && !PortSearch.isInFreeRange(free.port())) {
+            // The port could be a source port of an ordinary node, whose flows would be attributed to this peer.
+            rejections.reject(
+                    ClusterStats.Refusal.PORT,
+                    owner,
+                    "invalid free port " + free.port() + ": expected " + PortSearch.FIRST_FREE_PORT + " to "
+                            + PortSearch.LAST_FREE_PORT);
             return false;
         }
         if (isOnFreePort && !node.reachesFreePorts()) {

@@ -19,8 +19,12 @@ import java.util.stream.IntStream;
  * @param ports the ports to try
  */
 public record PortSearch(List<Integer> ports) {
-    private static final int FIRST_FREE_PORT = 46_000;
-    private static final int PORT_PAIRS = 500;
+    public static final int FIRST_FREE_PORT = 46_000;
+
+    /** Peers reject a data-path port outside the range, so the range is part of the protocol. */
+    public static final int LAST_FREE_PORT = 46_999;
+
+    private static final int PORT_PAIRS = (LAST_FREE_PORT - FIRST_FREE_PORT + 1) / 2;
 
     /** The number of free ports to try. It is reached only if most of the range is in use. */
     private static final int MAX_ATTEMPTS = 100;
@@ -61,7 +65,7 @@ public record PortSearch(List<Integer> ports) {
 
     /** Returns whether the port is in the range from which nodes take free ports. */
     public static boolean isInFreeRange(int port) {
-        return port >= FIRST_FREE_PORT && port < FIRST_FREE_PORT + 2 * PORT_PAIRS;
+        return port >= FIRST_FREE_PORT && port <= LAST_FREE_PORT;
     }
 
     /**

@@ -9,7 +9,6 @@ import io.dunlin.node.background.ErrorLog;
 import io.dunlin.node.path.PathMtus;
 import io.dunlin.node.path.ProbeStage;
 import io.dunlin.node.path.StandIns;
-import io.dunlin.node.peers.MembershipLog;
 import io.dunlin.node.records.NodeRecord;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
@@ -60,7 +59,7 @@ public final class PathProber implements ProbeStage.Prober {
 
     private final String name;
     private final IpAddress localAddress;
-    private final IntSupplier port;
+    private final PathMessages messages;
     private final StandIns standIns;
     private final RandomGenerator random;
     private final LongSupplier nanoClock;
@@ -84,12 +83,14 @@ public final class PathProber implements ProbeStage.Prober {
      *
      * @param name the node's name
      * @param localAddress the node's address on the underlay
+     * @param clusterPort the data-path port of ordinary nodes
      * @param port returns the port on which the data path listens, which is known before {@link #start}
      * @param random an unpredictable random source
      */
     public PathProber(
             String name,
             IpAddress localAddress,
+            int clusterPort,
             IntSupplier port,
             StandIns standIns,
             RandomGenerator random,
@@ -98,7 +99,7 @@ public final class PathProber implements ProbeStage.Prober {
             ErrorLog errors) {
         this.name = name;
         this.localAddress = localAddress;
-        this.port = port;
+        this.messages = new PathMessages(localAddress, clusterPort, port, standIns);
         this.standIns = standIns;
         this.random = random;
         this.nanoClock = nanoClock;
@@ -134,7 +135,7 @@ public final class PathProber implements ProbeStage.Prober {
                     change -> PEERS.info("node {}: {}", name, change));
         });
         mtus.onRejected(() -> agent.execute(() -> known().onPacketsTooBig(mtus.drainRejected())));
-        agent.repeat(PathSizes.POLL_INTERVAL, () -> known().poll());
+        agent.repeat(PathSizes.POLL_INTERVAL, () -> known().poll(standIns::isUnmapped));
         var watch = new UnderlayWatch(
                 localAddress, expectedMtu, underlay, change -> PEERS.warn("node {}: {}", name, change));
         agent.repeat(UnderlayWatch.POLL_INTERVAL, watch::poll);
@@ -182,7 +183,8 @@ public final class PathProber implements ProbeStage.Prober {
         }
         current.sizes().forEach(known()::found);
         known = current.all();
-        logChanges(current);
+        messages.blocked(current.drainBlocked()).forEach(message -> PEERS.warn("node {}: {}", name, message));
+        messages.recovered(current.drainRecovered()).forEach(message -> PEERS.info("node {}: {}", name, message));
     }
 
     /**
@@ -219,34 +221,6 @@ public final class PathProber implements ProbeStage.Prober {
             peers.add(new PeerPaths.Peer(row.owner(), vtep, number));
         }
         current.updatePeers(peers, now);
-    }
-
-    private void logChanges(PeerPaths current) {
-        List<PeerPaths.Peer> blocked = current.drainBlocked();
-        if (!blocked.isEmpty()) {
-            PEERS.warn(
-                    "node {}: UDP port {} is blocked between {} and {}, although gossip gets through: workloads cannot reach each other; check the"
-                            + " firewalls on and between these hosts",
-                    name,
-                    port.getAsInt(),
-                    localAddress,
-                    formatPeers(blocked));
-        }
-        List<PeerPaths.Peer> recovered = current.drainRecovered();
-        if (!recovered.isEmpty()) {
-            PEERS.info(
-                    "node {}: UDP port {} is open again between {} and {}",
-                    name,
-                    port.getAsInt(),
-                    localAddress,
-                    formatPeers(recovered));
-        }
-    }
-
-    private String formatPeers(List<PeerPaths.Peer> peers) {
-        return MembershipLog.names(peers.stream()
-                .map(peer -> peer.name() + " (" + standIns.describe(peer.vtep()) + ")")
-                .toList());
     }
 
     /** Returns the data-path reachability of each other node, keyed by node name. Thread-safe. */

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * Tracks the path MTU to each VTEP and publishes it to the workers. Two sources are combined: the path MTU that the
@@ -57,9 +58,15 @@ final class PathSizes {
         publish();
     }
 
-    /** Queries the kernel again for the VTEPs that have a reduced path MTU. */
-    void poll() {
-        if (!kernelMtus.isEmpty()) {
+    /**
+     * Queries the kernel again for the VTEPs that have a reduced path MTU.
+     *
+     * @param isGone tests for the VTEPs to forget, because they have no underlay address to query
+     */
+    void poll(Predicate<IpAddress> isGone) {
+        if (!kernelMtus.isEmpty() || !found.isEmpty()) {
+            kernelMtus.keySet().removeIf(isGone);
+            found.keySet().removeIf(isGone);
             List.copyOf(kernelMtus.keySet()).forEach(this::queryKernel);
             publish();
         }

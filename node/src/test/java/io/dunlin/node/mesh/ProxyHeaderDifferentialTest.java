@@ -40,12 +40,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ProxyHeaderDifferentialTest {
     private static final String SIGNATURE = "0d0a0d0a000d0a515549540a";
 
-    /** What Netty accepts although section 2.1 forbids it: a trailing space, a sign, or a leading zero in a decimal number. */
-    private static final Pattern FORBIDDEN =
-            Pattern.compile("(?s)PROXY TCP.*( \r\n| (\\+|0)[0-9]+[ \r]|:0[0-9]+\\.|\\.0[0-9]).*");
+    /** What Netty accepts although it is ambiguous: a leading zero, which may mean octal, in an embedded IPv4 address. */
+    private static final Pattern FORBIDDEN = Pattern.compile("(?s)PROXY TCP.*(:0[0-9]+\\.|\\.0[0-9]).*");
 
     /** What Netty refuses although it is valid: port 0, or an embedded IPv4 address with a prefix other than ::ffff. */
-    private static final Pattern ALLOWED = Pattern.compile("(?s)PROXY TCP.*( 0[ \r]|(?<! ::ffff):[0-9]+\\.).*");
+    private static final Pattern ALLOWED = Pattern.compile("(?s)PROXY TCP.*( \\+?0+[ \r]|(?<! ::ffff):[0-9]+\\.).*");
 
     private final Random random = new Random(46);
 
@@ -159,9 +158,19 @@ class ProxyHeaderDifferentialTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"80 443 ", "080 443", "80 +443"})
-    void onlyNettyAcceptsPortsThatTheSpecificationForbids(String ports) {
+    @ValueSource(strings = {"80 443 ", "80 443   ", "080 443", "00080 00443", "80 +443", "+000000000000080 443"})
+    void bothAcceptHarmlessDeviationsFromTheSpecification(String ports) {
         byte[] bytes = ("PROXY TCP4 192.0.2.1 192.0.2.2 " + ports + "\r\n").getBytes(ISO_8859_1);
+        var caller = new ClientAddresses(address("192.0.2.1", 80), address("192.0.2.2", 443));
+
+        assertThat(ours(bytes))
+                .isEqualTo(new Header(bytes.length, Optional.of(caller)))
+                .isEqualTo(nettys(bytes));
+    }
+
+    @Test
+    void onlyNettyAcceptsALeadingZeroInAnEmbeddedIpv4Address() {
+        byte[] bytes = "PROXY TCP6 ::ffff:192.0.2.010 ::1 80 443\r\n".getBytes(ISO_8859_1);
 
         assertThat(ours(bytes)).isNull();
         assertThat(nettys(bytes)).isNotNull();

@@ -98,6 +98,11 @@ class ProxyHeaderTest {
             strings = {
                 "GET / HTTP/1.1\r\n",
                 "PROXY TCP4 192.168.0.1\r\n",
+                "PROXY  \r\n",
+                "PROXY TCP4 192.168.0.1 192.168.0.11 -80 443\r\n",
+                "PROXY TCP4 192.168.0.1 192.168.0.11 + 443\r\n",
+                "PROXY TCP4 192.168.0.1 192.168.0.11 80  443\r\n",
+                "PROXY TCP4 192.168.0.1 192.168.0.11 4294967376 443\r\n",
                 "PROXY TCP4 192.168.0.1 192.168.0.11 70000 443\r\n",
                 "PROXY TCP4 2001:db8::1 192.168.0.11 56324 443\r\n",
                 "PROXY TCP6 fe80::1%eth0 fe80::2 56324 443\r\n",

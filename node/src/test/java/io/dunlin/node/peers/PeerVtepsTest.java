@@ -94,4 +94,27 @@ class PeerVtepsTest {
         assertThat(onFreePort.announced(row("a", 2, HOST, PORT))).isEqualTo(HOST);
         assertThat(onFreePort.outdated()).isEmpty();
     }
+
+    @Test
+    void aFreePortOutsideTheRangeIsRejected() {
+        for (int port : new int[] {45_999, 47_000, 49_152}) {
+            assertThat(ordinary.announced(row("a", 1, HOST, port))).isNull();
+        }
+        assertThat(standIns()).isEmpty();
+        assertThat(ordinary.announced(row("a", 1, HOST, 46_999))).isEqualTo(A);
+        assertThat(rejections.counts()).isEqualTo(Map.of(Refusal.PORT, 3L));
+    }
+
+    @Test
+    void takingThePortOfALiveNodeIsCounted() {
+        ordinary.announced(row("a", 1, HOST, 46_000));
+        ordinary.announced(row("a", 2, HOST, 46_000));
+        ordinary.announced(row("b", 3, HOST, 46_002));
+        ordinary.failed("b");
+        ordinary.announced(row("c", 4, HOST, 46_002));
+        assertThat(rejections.counts()).isEmpty();
+
+        ordinary.announced(row("d", 5, HOST, 46_000));
+        assertThat(rejections.counts()).isEqualTo(Map.of(Refusal.VTEP, 1L));
+    }
 }

@@ -192,6 +192,8 @@ public final class SwarmMembership implements Closeable {
      * Starts an overlay node as a swarm member. The node's workloads are blocked from reaching the manager port.
      *
      * @param config the node's configuration; its name and gossip settings are replaced by those of the swarm
+     * @param options the node's options. A manager always uses {@link PortPolicy#FIXED}, and a worker on a manager's
+     *     address takes free ports unless its policy is {@code FIXED}
      * @param advertise the IP address at which other nodes currently reach this host; the managers are notified if it
      *     has changed
      */
@@ -202,13 +204,36 @@ public final class SwarmMembership implements Closeable {
             complete = complete.keys(
                     complete.keys().ringFile(SwarmSettings.usableRing(settings.directory(), settings.log())));
         }
-        // A manager must have the default gossip port, because the other nodes join gossip through the managers.
-        PortPolicy ports = status().isManager() ? PortPolicy.FIXED : options.ports();
         return OverlayNode.start(
                 complete,
                 options.gateway(options.gateway().closePort(settings.listen().port()))
-                        .ports(ports),
+                        .ports(portPolicy(config, options.ports(), advertise)),
                 new SwarmManagers(membership, host));
+    }
+
+    /** Adapts the requested port policy to the node's role and address. */
+    private PortPolicy portPolicy(NodeConfig config, PortPolicy requested, String advertise) {
+        // A manager must have the default gossip port, because the other nodes join gossip through the managers.
+        if (status().isManager() || requested == PortPolicy.FIXED) {
+            return PortPolicy.FIXED;
+        }
+        if (config.port() != dataPathPort()) {
+            return requested;
+        }
+        // A manager on this address could not restart without its ports, so leave them to it even while they are free.
+        if (hasManagerAt(advertise)) {
+            return PortPolicy.FREE;
+        }
+        // The swarm's port is the default for its members, whatever its number.
+        return requested == PortPolicy.AUTO ? PortPolicy.PREFERRED : requested;
+    }
+
+    /** Returns whether another node at this address is a manager. A worker also knows the addresses of former managers. */
+    private boolean hasManagerAt(String address) {
+        return view().managers().stream()
+                .filter(manager -> !manager.equals(membership.node()))
+                .flatMap(manager -> membership.find(manager).stream())
+                .anyMatch(at -> at.getHostString().equals(address));
     }
 
     /** Starts the agent for a node that {@link #startNode} has returned. Close the agent before the node. */

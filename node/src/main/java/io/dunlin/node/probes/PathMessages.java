@@ -1,0 +1,56 @@
+package io.dunlin.node.probes;
+
+import io.dunlin.node.path.StandIns;
+import io.dunlin.node.peers.MembershipLog;
+import io.dunlin.vxlan.wire.IpAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.function.IntSupplier;
+
+/**
+ * Formats the log messages about blocked and recovered paths. A message names the ports that a firewall must allow, so
+ * there is one for each port on which the affected peers listen.
+ */
+final class PathMessages {
+    private final IpAddress localAddress;
+    private final int clusterPort;
+    private final IntSupplier ownPort;
+    private final StandIns standIns;
+
+    PathMessages(IpAddress localAddress, int clusterPort, IntSupplier ownPort, StandIns standIns) {
+        this.localAddress = localAddress;
+        this.clusterPort = clusterPort;
+        this.ownPort = ownPort;
+        this.standIns = standIns;
+    }
+
+    List<String> blocked(List<PeerPaths.Peer> peers) {
+        return format(
+                peers,
+                "blocked",
+                ", although gossip gets through: workloads cannot reach each other; check the firewalls on and between"
+                        + " these hosts");
+    }
+
+    List<String> recovered(List<PeerPaths.Peer> peers) {
+        return format(peers, "open again", "");
+    }
+
+    private List<String> format(List<PeerPaths.Peer> peers, String state, String advice) {
+        var byPort = new TreeMap<Integer, List<String>>();
+        for (PeerPaths.Peer peer : peers) {
+            byPort.computeIfAbsent(standIns.portOf(peer.vtep(), clusterPort), _ -> new ArrayList<>())
+                    .add(peer.name() + " (" + standIns.describe(peer.vtep()) + ")");
+        }
+        var messages = new ArrayList<String>();
+        byPort.forEach((port, names) -> messages.add(subject(port) + " " + state + " between " + localAddress + " and "
+                + MembershipLog.names(names) + advice));
+        return messages;
+    }
+
+    private String subject(int peerPort) {
+        int own = ownPort.getAsInt();
+        return own == peerPort ? "UDP port " + own + " is" : "UDP ports " + own + " and " + peerPort + " are";
+    }
+}
