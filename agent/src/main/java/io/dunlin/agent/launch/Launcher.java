@@ -65,6 +65,7 @@ public final class Launcher {
 
     /** Returns when the application can start. Otherwise, prints one message and exits. */
     public static void launch(String flag, Instrumentation instrumentation) {
+        PremainExit.install(instrumentation);
         try {
             AgentOptions options = AgentOptions.parse(flag, System.getenv());
             Console.setLevel(options.log());

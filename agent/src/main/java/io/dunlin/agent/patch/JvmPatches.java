@@ -49,7 +49,7 @@ public final class JvmPatches {
         for (PatchGroup group : groups) {
             patches.addAll(group.prepare(javaBase));
         }
-        Patcher patcher = Patcher.apply(instrumentation, javaBase, patches);
+        Patcher patcher = Patcher.apply(instrumentation, javaBase, "DunlinHooks", patches);
         for (PatchGroup group : groups) {
             patcher.connect(group.earlyHooks());
         }

@@ -1,6 +1,7 @@
 package io.dunlin.interop.patch;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertTimeout;
 
 import io.dunlin.interop.lab.Child;
 import io.dunlin.interop.lab.Host;
@@ -9,6 +10,7 @@ import io.dunlin.interop.lab.Lab;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -130,7 +132,9 @@ class JdkPatchesTest {
                 .agent("name=web,network=backend")
                 .start();
 
-        assertThat(refused.awaitExit()).isNotZero();
+        refused.awaitLine("does not support JDK");
+        // Since JDK 26, an ordinary exit from premain takes a minute.
+        assertThat(assertTimeout(Duration.ofSeconds(45), refused::awaitExit)).isOne();
         assertThat(refused.output())
                 .containsPattern("does not support JDK \\d+")
                 .contains("java.net.NetworkInterface.isPointToPoint()Z is missing")

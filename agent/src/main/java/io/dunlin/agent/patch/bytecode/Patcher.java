@@ -29,8 +29,7 @@ import org.jspecify.annotations.Nullable;
  * </ol>
  */
 public final class Patcher {
-    private static final String HOOK_CLASS_NAME = "sun.nio.ch.DunlinHooks";
-    private static final ClassDesc HOOK_CLASS = ClassDesc.of(HOOK_CLASS_NAME);
+    private static final String HOOK_PACKAGE = "sun.nio.ch";
 
     private final List<Patch> patches;
     private final HookClass hookClass;
@@ -42,19 +41,21 @@ public final class Patcher {
     }
 
     /**
-     * Applies the patches. Can be called once in a JVM.
+     * Applies the patches.
      *
+     * @param name the simple name of the hook class, which begins with {@code Dunlin} and can be used once in a JVM
      * @throws UnsupportedJdkException unless every patch was applied
      */
-    public static Patcher apply(Instrumentation instrumentation, JavaBase javaBase, List<Patch> patches) {
-        HookClass hookClass = HookClass.define(javaBase, JavaBase.load("sun.nio.ch.Net"), HOOK_CLASS);
-        transform(instrumentation, List.copyOf(patches));
+    public static Patcher apply(Instrumentation instrumentation, JavaBase javaBase, String name, List<Patch> patches) {
+        ClassDesc hooks = ClassDesc.of(HOOK_PACKAGE, name);
+        HookClass hookClass = HookClass.define(javaBase, JavaBase.load(HOOK_PACKAGE + ".Net"), hooks);
+        transform(instrumentation, List.copyOf(patches), hooks);
         return new Patcher(List.copyOf(patches), hookClass);
     }
 
-    /** Returns whether this is the class whose frame lies between a patched method and its hook. */
+    /** Returns whether this is a class whose frame lies between a patched method and its hook. */
     public static boolean isHookClass(Class<?> type) {
-        return type.getName().equals(HOOK_CLASS_NAME);
+        return type.getName().startsWith(HOOK_PACKAGE + ".Dunlin");
     }
 
     /** Makes the patched methods call these hooks, in addition to those connected earlier. Not thread-safe. */
@@ -76,8 +77,8 @@ public final class Patcher {
         }
     }
 
-    static void transform(Instrumentation instrumentation, List<Patch> patches) {
-        Transformer transformer = new Transformer(patches);
+    static void transform(Instrumentation instrumentation, List<Patch> patches, ClassDesc hookClass) {
+        Transformer transformer = new Transformer(patches, hookClass);
         instrumentation.addTransformer(transformer, true);
         List<Class<?>> loadedEarlier = new ArrayList<>();
         for (String target : transformer.targets) {
@@ -98,6 +99,7 @@ public final class Patcher {
 
     private static final class Transformer implements ClassFileTransformer {
         private final List<Patch> patches;
+        private final ClassDesc hookClass;
 
         /** Class names in the JVM's internal form, with slashes. */
         private final Set<String> targets = new HashSet<>();
@@ -106,7 +108,8 @@ public final class Patcher {
         private volatile @Nullable UnsupportedJdkException failure;
         private volatile boolean verified;
 
-        Transformer(List<Patch> patches) {
+        Transformer(List<Patch> patches, ClassDesc hookClass) {
+            this.hookClass = hookClass;
             this.patches = patches;
             for (Patch patch : patches) {
                 targets.add(patch.className().replace('.', '/'));
@@ -126,7 +129,7 @@ public final class Patcher {
             }
             String className = name.replace('/', '.');
             try {
-                byte[] result = ClassPatch.apply(ClassFile.of(), classFile, patches, HOOK_CLASS);
+                byte[] result = ClassPatch.apply(ClassFile.of(), classFile, patches, hookClass);
                 patched.add(name);
                 return result;
             } catch (RuntimeException | LinkageError e) {

@@ -3,6 +3,7 @@ package io.dunlin.agent.patch.bytecode;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 
+import java.lang.constant.ClassDesc;
 import java.lang.instrument.ClassFileTransformer;
 import java.lang.instrument.Instrumentation;
 import java.lang.instrument.UnmodifiableClassException;
@@ -25,37 +26,34 @@ class PatcherTest {
 
     @Test
     void aJdkWithAllTargetsIsAccepted() {
-        assertThatNoException().isThrownBy(() -> Patcher.transform(simulate(Jvm.TRANSFORMS), List.of(VALID)));
+        assertThatNoException().isThrownBy(() -> apply(Jvm.TRANSFORMS, List.of(VALID)));
     }
 
     @Test
     void aMissingMethodIsRefused() {
         List<Patch> patches = List.of(VALID, Patch.before("java.net.InetAddress.getRemoteHost()V"));
 
-        assertRefused(
-                () -> Patcher.transform(simulate(Jvm.TRANSFORMS), patches),
-                "java.net.InetAddress.getRemoteHost()V is missing");
+        assertRefused(() -> apply(Jvm.TRANSFORMS, patches), "java.net.InetAddress.getRemoteHost()V is missing");
     }
 
     @Test
     void aNativeMethodIsRefused() {
         List<Patch> patches = List.of(Patch.before("java.lang.Object.hashCode()I"));
 
-        assertRefused(() -> Patcher.transform(simulate(Jvm.TRANSFORMS), patches), "has no bytecode");
+        assertRefused(() -> apply(Jvm.TRANSFORMS, patches), "has no bytecode");
     }
 
     @Test
     void aMissingClassIsRefused() {
         List<Patch> patches = List.of(Patch.before("java.net.Inet8Address.run()V"));
 
-        assertRefused(
-                () -> Patcher.transform(simulate(Jvm.TRANSFORMS), patches), "class java.net.Inet8Address is missing");
+        assertRefused(() -> apply(Jvm.TRANSFORMS, patches), "class java.net.Inet8Address is missing");
     }
 
     @Test
     void aJvmThatDoesNotChangeTheClassIsRefused() {
-        assertRefused(() -> Patcher.transform(simulate(Jvm.IGNORES), List.of(VALID)), "java.net.InetAddress");
-        assertRefused(() -> Patcher.transform(simulate(Jvm.REFUSES), List.of(VALID)), "java.net.InetAddress");
+        assertRefused(() -> apply(Jvm.IGNORES, List.of(VALID)), "java.net.InetAddress");
+        assertRefused(() -> apply(Jvm.REFUSES, List.of(VALID)), "java.net.InetAddress");
     }
 
     @Test
@@ -66,6 +64,10 @@ class PatcherTest {
         assertRefused(() -> javaBase.field(InetAddress.class, "holder", int.class), "int java.net.InetAddress.holder");
         assertRefused(() -> javaBase.method(InetAddress.class, "paint"), "java.net.InetAddress.paint()");
         assertRefused(() -> javaBase.constructor(InetAddress.class, long.class), "java.net.InetAddress with [long]");
+    }
+
+    private static void apply(Jvm jvm, List<Patch> patches) {
+        Patcher.transform(simulate(jvm), patches, ClassDesc.of("sun.nio.ch.DunlinHooks"));
     }
 
     private static void assertRefused(ThrowingCallable action, String problem) {
