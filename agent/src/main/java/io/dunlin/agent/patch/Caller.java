@@ -13,7 +13,7 @@ import java.util.stream.Stream;
  *
  * <p>The nearest frame outside the JDK decides. A search of the whole stack would cost more, and would mistake the
  * application for the agent whenever the agent calls it back, as with a completion handler. A thread that runs nothing
- * but JDK code belongs to whoever it inherited its context class loader from.
+ * but JDK code is attributed by its context class loader, which it inherits from its creator.
  */
 public final class Caller {
     private static final ClassLoader AGENT = Caller.class.getClassLoader();
