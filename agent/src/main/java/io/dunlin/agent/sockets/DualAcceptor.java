@@ -134,12 +134,10 @@ final class DualAcceptor implements Closeable {
         }
 
         private void start() {
-            // A platform thread waits in the system call itself, which saves the hand-over from the JDK's poller.
-            Thread.Builder builder = listener.isOverlay()
-                    ? Thread.ofVirtual()
-                    : Thread.ofPlatform().daemon();
-            Thread thread = builder.name(
-                            "dunlin-accept-" + (listener.isOverlay() ? "overlay-" : "host-") + listener.localPort())
+            // A virtual thread would stall while the program's own occupy all carriers.
+            Thread thread = Thread.ofPlatform()
+                    .daemon()
+                    .name("dunlin-accept-" + (listener.isOverlay() ? "overlay-" : "host-") + listener.localPort())
                     .inheritInheritableThreadLocals(false)
                     .unstarted(this::run);
             thread.setContextClassLoader(null);

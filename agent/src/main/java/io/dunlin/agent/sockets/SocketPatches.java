@@ -1,5 +1,7 @@
 package io.dunlin.agent.sockets;
 
+import static io.dunlin.agent.sockets.OverlayBypass.DIRECT;
+
 import io.dunlin.agent.patch.Caller;
 import io.dunlin.agent.patch.Overlay;
 import io.dunlin.agent.patch.PatchGroup;
@@ -14,6 +16,7 @@ import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetSocketAddress;
 import java.net.Proxy;
+import java.net.ProxySelector;
 import java.net.ServerSocket;
 import java.net.SocketImpl;
 import java.net.URI;
@@ -38,12 +41,12 @@ public final class SocketPatches implements PatchGroup {
     private static final Patch CREATE_DATAGRAM_SOCKET = Patch.afterCall(
             "java.net.DatagramSocket.createDelegate(Ljava/net/SocketAddress;Ljava/lang/Class;)Ljava/net/DatagramSocket;",
             "socket");
+    private static final Patch DEFAULT_SELECTOR =
+            Patch.after("java.net.ProxySelector.getDefault()Ljava/net/ProxySelector;");
     private static final Patch SELECT_PROXY =
             Patch.after("sun.net.spi.DefaultProxySelector.select(Ljava/net/URI;)Ljava/util/List;");
     private static final Patch SELECT_SOCKS_PROXY =
             Patch.afterCall("java.net.SocksSocketImpl.connect(Ljava/net/SocketAddress;I)V", "select");
-
-    private static final List<Proxy> DIRECT = List.of(Proxy.NO_PROXY);
 
     private @Nullable PlatformSockets platform;
 
@@ -53,7 +56,13 @@ public final class SocketPatches implements PatchGroup {
         if (!DatagramSockets.canBeDelegates()) {
             throw new UnsupportedJdkException("the delegate of java.net.DatagramSocket cannot be replaced", null);
         }
-        return List.of(CREATE_SOCKET, CREATE_ACCEPTED_SOCKET, CREATE_DATAGRAM_SOCKET, SELECT_PROXY, SELECT_SOCKS_PROXY);
+        return List.of(
+                CREATE_SOCKET,
+                CREATE_ACCEPTED_SOCKET,
+                CREATE_DATAGRAM_SOCKET,
+                DEFAULT_SELECTOR,
+                SELECT_PROXY,
+                SELECT_SOCKS_PROXY);
     }
 
     @Override
@@ -69,6 +78,8 @@ public final class SocketPatches implements PatchGroup {
                 values -> hooks.matchListener((ServerSocket) values[0], (SocketImpl) values[1]),
                 CREATE_DATAGRAM_SOCKET,
                 values -> hooks.createDatagramSocket((DatagramSocket) values[2]),
+                DEFAULT_SELECTOR,
+                values -> hooks.defaultSelector((ProxySelector) values[0]),
                 SELECT_PROXY,
                 values -> hooks.selectProxy((URI) values[1], values[2]),
                 SELECT_SOCKS_PROXY,
@@ -105,10 +116,19 @@ public final class SocketPatches implements PatchGroup {
             return DatagramSockets.open(channels);
         }
 
+        /** Overrides a default selector of the program for {@code HttpClient} and {@code HttpURLConnection}. */
+        @Nullable
+        ProxySelector defaultSelector(@Nullable ProxySelector selector) {
+            if (selector == null || selector.getClass().getName().equals("sun.net.spi.DefaultProxySelector")) {
+                return null;
+            }
+            return OverlayBypass.isAskedByJdkClient() ? new OverlayBypass(selector, router) : null;
+        }
+
         /** Overrides the system properties and the system's proxy settings. */
         @Nullable
         List<Proxy> selectProxy(URI uri, Object selected) {
-            return !DIRECT.equals(selected) && router.isOverlay(hostOf(uri)) ? DIRECT : null;
+            return !DIRECT.equals(selected) && router.isOverlay(OverlayBypass.hostOf(uri)) ? DIRECT : null;
         }
 
         /**
@@ -118,17 +138,6 @@ public final class SocketPatches implements PatchGroup {
         @Nullable
         List<Proxy> selectSocksProxy(InetSocketAddress remote, Object selected) {
             return !DIRECT.equals(selected) && router.leadsToOverlay(remote) ? DIRECT : null;
-        }
-
-        /** Returns the host of a URI, also if it has an underscore, for which {@link URI#getHost} returns null. */
-        private static String hostOf(URI uri) {
-            if (uri.getHost() != null) {
-                return uri.getHost();
-            }
-            String authority = uri.getAuthority();
-            String hostAndPort = authority.substring(authority.indexOf('@') + 1);
-            int colon = hostAndPort.lastIndexOf(':');
-            return colon < 0 ? hostAndPort : hostAndPort.substring(0, colon);
         }
     }
 }

@@ -19,6 +19,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.MulticastSocket;
 import java.net.Proxy;
+import java.net.ProxySelector;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketOption;
@@ -307,6 +308,11 @@ public final class HostScenarios {
         System.setProperty("http.proxyHost", LOOPBACK.getHostAddress());
         System.setProperty("http.proxyPort", String.valueOf(http));
         step("http.proxyHost", () -> get("http://service.invalid/"));
+        System.clearProperty("http.proxyHost");
+        ProxySelector.setDefault(ProxySelector.of(new InetSocketAddress(LOOPBACK, http)));
+        step("installed selector", () -> get("http://service.invalid/"));
+        ProxySelector.setDefault(null);
+        step("no selector", () -> get("http://" + LOOPBACK.getHostAddress() + ":" + http + "/"));
     }
 
     static String get(String url) throws IOException {

@@ -25,6 +25,9 @@ import java.net.ProxySelector;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.rmi.registry.LocateRegistry;
 import java.rmi.registry.Registry;
 import java.util.HashMap;
@@ -48,6 +51,7 @@ public final class OverlayScenarios {
         System.in.read();
         scenarios.clients();
         scenarios.proxies();
+        scenarios.installedSelector();
         scenarios.boundClients();
         scenarios.listeners();
         scenarios.datagrams();
@@ -110,6 +114,24 @@ public final class OverlayScenarios {
             var proxy = new Proxy(Proxy.Type.SOCKS, new InetSocketAddress(server, SOCKS));
             return connect(new Socket(proxy), new InetSocketAddress(server, UNUSED));
         });
+    }
+
+    /** Installs a default selector that sends everything to the decoy. */
+    private void installedSelector() {
+        ProxySelector original = ProxySelector.getDefault();
+        ProxySelector installed = ProxySelector.of(new InetSocketAddress(LOOPBACK, Decoy.PROXY));
+        ProxySelector.setDefault(installed);
+        String url = "http://server:" + HTTP + "/";
+        step("the program sees its selector", () -> installed.equals(ProxySelector.getDefault()));
+        step("HttpURLConnection with that selector", () -> HostScenarios.get(url));
+        step("HttpClient with that selector", () -> {
+            try (HttpClient client = HttpClient.newHttpClient()) {
+                return client.send(HttpRequest.newBuilder(URI.create(url)).build(), BodyHandlers.ofString())
+                        .body()
+                        .strip();
+            }
+        });
+        ProxySelector.setDefault(original);
     }
 
     private static String connect(Socket socket, InetSocketAddress remote) throws IOException {

@@ -102,6 +102,9 @@ class OverlaySocketsNamespaceTest {
             name left to the proxy: overlay sees CLIENT
             overlay address under a name of the host: overlay sees CLIENT
             explicit proxy on the overlay: SOCKS to SERVER:7001
+            the program sees its selector: true
+            HttpURLConnection with that selector: GET / HTTP/1.1
+            HttpClient with that selector: GET / HTTP/1.1
             0.0.0.0 to SERVER: overlay sees CLIENT, same port true
             0.0.0.0 to 127.0.0.1: host, same port true
             CLIENT to SERVER: overlay sees CLIENT, same port true
