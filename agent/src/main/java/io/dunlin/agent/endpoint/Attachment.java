@@ -83,6 +83,7 @@ public final class Attachment implements AutoCloseable {
             }
         }
         endpoint = attached;
+        attached.socketHost().usePlatformTimerThread();
         String service = wanted.service();
         while (service != null) {
             try {

@@ -144,9 +144,9 @@ class ChannelTransferTest {
         ByteBuffer target = isDirect ? ByteBuffer.allocateDirect(1000) : ByteBuffer.allocate(1000);
         ByteBuffer source = target.asReadOnlyBuffer();
         pair.client().configureBlocking(false);
-        Callable<Integer> write = () -> pair.client().write(source);
-        Callable<Integer> read =
-                () -> selector.selectNow(_ -> {}) + pair.server().read(target);
+        Callable<Boolean> write = () -> pair.client().write(source) > 0;
+        Callable<Boolean> read =
+                () -> selector.selectNow(_ -> {}) + pair.server().read(target) > 0;
         int allocatingRounds = 0;
         for (int i = -100; i < 100; i++) {
             source.clear();

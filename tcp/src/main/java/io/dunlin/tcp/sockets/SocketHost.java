@@ -61,7 +61,7 @@ public final class SocketHost implements AutoCloseable {
     private final TcpSockets tcpSockets;
     private final UdpSockets udpSockets;
     private final Reassembly fragments;
-    private final Thread thread;
+    private volatile Thread thread;
 
     /**
      * Identifies this socket stack in the node's shared IP reassembly buffer, so that its fragments are kept separate
@@ -173,11 +173,47 @@ public final class SocketHost implements AutoCloseable {
 
     /** Runs the timer thread, which fires the connections' timers while no packets arrive. */
     private void run() {
-        while (!isDetached) {
-            LockSupport.parkNanos(scheduleSleep());
-            lock();
-            wakeupTime = 0;
-            unlock();
+        Thread self = Thread.currentThread();
+        boolean isFailing = false;
+        while (!isDetached && self.equals(thread)) {
+            try {
+                LockSupport.parkNanos(scheduleSleep());
+                lock();
+                wakeupTime = 0;
+                unlock();
+                isFailing = false;
+            } catch (RuntimeException | Error e) {
+                // The application may have exhausted the heap for a moment, and the timers must outlive that.
+                if (!isFailing) {
+                    isFailing = true;
+                    report(e);
+                }
+                LockSupport.parkNanos(MIN_SLEEP);
+            }
+        }
+        LockSupport.unpark(thread); // A successor must schedule its wakeup again, which this thread may have replaced.
+    }
+
+    private static void report(Throwable failure) {
+        try {
+            Thread.currentThread().getUncaughtExceptionHandler().uncaughtException(Thread.currentThread(), failure);
+        } catch (OutOfMemoryError e) {
+            // The report needs memory too, and the timers matter more.
+        }
+    }
+
+    /**
+     * Moves the TCP timers from a virtual thread to a platform daemon thread, so that retransmissions are not delayed
+     * when the application's virtual threads keep all carrier threads busy. Idempotent.
+     */
+    public synchronized void usePlatformTimerThread() {
+        Thread previous = thread;
+        if (previous.isVirtual() && !isDetached) {
+            Thread next = Thread.ofPlatform().daemon().name(previous.getName()).unstarted(this::run);
+            next.setContextClassLoader(previous.getContextClassLoader());
+            thread = next;
+            next.start();
+            LockSupport.unpark(previous);
         }
     }
 
@@ -234,8 +270,13 @@ public final class SocketHost implements AutoCloseable {
 
     void lock() {
         lock.lock();
-        haltUnlessSurvivor();
-        advanceTime();
+        try {
+            haltUnlessSurvivor();
+            advanceTime();
+        } catch (RuntimeException | Error e) {
+            lock.unlock(); // The caller's finally block has not been entered yet.
+            throw e;
+        }
     }
 
     /** Never returns in a thread that {@link #haltThreadsExcept} has excluded. */

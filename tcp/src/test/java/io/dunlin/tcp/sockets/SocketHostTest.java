@@ -1,0 +1,69 @@
+package io.dunlin.tcp.sockets;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.dunlin.tcp.BufferBudget;
+import io.dunlin.vxlan.io.MemoryDevice;
+import io.dunlin.vxlan.packet.PacketBatch;
+import io.dunlin.vxlan.wire.IpAddress;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Tests that a socket stack survives an error on a thread that runs its timers. */
+@Timeout(60)
+class SocketHostTest {
+    private static final IpAddress NEAR = IpAddress.parse("10.0.0.1");
+    private static final IpAddress FAR = IpAddress.parse("10.0.0.2");
+    private static final InetSocketAddress SERVICE = new InetSocketAddress(FAR.toInetAddress(), 80);
+
+    /** Selects the thread for which the clock throws once. */
+    private final AtomicReference<@Nullable Predicate<Thread>> victim = new AtomicReference<>();
+
+    private final SocketHosts hosts = new SocketHosts(this::clock, new Random(1), BufferBudget.ofHeap());
+    private final MemoryDevice here = new MemoryDevice("here", 1450);
+    private final SocketHost near = hosts.open("near-of-test", here, List.of(NEAR), _ -> List.of(), new Routes() {});
+    private final PacketBatch batch = new PacketBatch(64, 65_535);
+
+    private long clock() {
+        Predicate<Thread> current = victim.get();
+        if (current != null && current.test(Thread.currentThread()) && victim.compareAndSet(current, null)) {
+            throw new OutOfMemoryError("simulated by the test");
+        }
+        return System.nanoTime();
+    }
+
+    @AfterEach
+    void close() {
+        near.close();
+    }
+
+    @Test
+    void anErrorWhileTheLockIsAcquiredReleasesIt() {
+        victim.set(Thread.currentThread()::equals);
+        assertThatThrownBy(near::lock).isInstanceOf(OutOfMemoryError.class);
+        assertThat(CompletableFuture.supplyAsync(() -> near.withTcp(_ -> true))).succeedsWithin(Duration.ofSeconds(30));
+    }
+
+    @Test
+    void aPlatformTimerThreadSurvivesAnErrorAndRetransmits() throws Exception {
+        victim.set(thread -> !thread.isVirtual() && thread.getName().equals("dunlin-sockets-near-of-test"));
+        near.usePlatformTimerThread();
+        near.tcpSockets().connect(SERVICE, null, () -> {});
+        assertThat(here.receive(batch)).as("the SYN, which is lost").isOne();
+        // Nothing takes the stack's lock while the test waits, so only the timer thread can send the SYN again.
+        var retransmitted = new CompletableFuture<Thread>();
+        here.signalTo(() -> retransmitted.complete(Thread.currentThread()));
+        retransmitted.get();
+        assertThat(victim.get()).isNull();
+    }
+}
