@@ -147,6 +147,10 @@ final class TableSync {
         CompletableFuture<Boolean> comparison = comparisons.remove(theirs.sender());
         if (comparison != null) {
             comparison.complete(differing == 0);
+            if (differing != 0) {
+                // An announced digest is fetched at once, whereas the others leave time for gossip.
+                sendDigests(theirs.sender(), List.of(store.local().digest()));
+            }
         }
         if (differing == 0 || !peers.isMember(theirs.sender())) {
             return;

@@ -63,6 +63,7 @@ final class SwarmCluster implements Cluster {
         SwarmMembership opened = SwarmMembership.exists(directory) ? resume() : join();
         resources.add(opened);
         membership = opened;
+        progress.advance();
         progress.blockedBy("no manager of the swarm has sent this node its configuration");
         opened.awaitLostAssignments();
         opened.activate();

@@ -2,7 +2,6 @@ package io.dunlin.cluster.identity;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.StringReader;
 import java.io.StringWriter;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
@@ -12,15 +11,18 @@ import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import org.bouncycastle.util.io.pem.PemObject;
-import org.bouncycastle.util.io.pem.PemReader;
 import org.bouncycastle.util.io.pem.PemWriter;
 
 /** Encodes and parses keys and certificates in PEM format (RFC 7468). */
 final class Pem {
     private static final String CERTIFICATE = "CERTIFICATE";
     private static final String KEY = "PRIVATE KEY";
+
+    private static final String BEGIN = "-----BEGIN ";
+    private static final String DASHES = "-----";
 
     private Pem() {}
 
@@ -61,8 +63,8 @@ final class Pem {
     static Content read(String encode) throws IOException {
         var keys = new ArrayList<PrivateKey>();
         var certificates = new ArrayList<X509Certificate>();
-        try (var reader = new PemReader(new StringReader(encode))) {
-            for (PemObject object = reader.readPemObject(); object != null; object = reader.readPemObject()) {
+        try {
+            for (PemObject object : blocks(encode)) {
                 if (object.getType().equals(KEY)) {
                     keys.add(
                             KeyFactory.getInstance("EC").generatePrivate(new PKCS8EncodedKeySpec(object.getContent())));
@@ -74,6 +76,26 @@ final class Pem {
             throw new IOException("invalid PEM: expected certificates and private keys");
         }
         return new Content(List.copyOf(keys), List.copyOf(certificates));
+    }
+
+    /**
+     * Splits text into its blocks, and ignores what is between them. Bouncy Castle's reader is not used, because it
+     * initializes {@code java.util.logging} before an application that runs with the Java agent has configured it.
+     */
+    private static List<PemObject> blocks(String text) throws IOException {
+        var blocks = new ArrayList<PemObject>();
+        for (int begin = text.indexOf(BEGIN); begin >= 0; ) {
+            int labelEnd = text.indexOf(DASHES, begin + BEGIN.length());
+            String label = text.substring(begin + BEGIN.length(), labelEnd < 0 ? text.length() : labelEnd);
+            int end = labelEnd < 0 ? -1 : text.indexOf("-----END " + label + DASHES, labelEnd + DASHES.length());
+            if (end < 0) {
+                throw new IOException("invalid PEM: a block has no end");
+            }
+            String base64 = text.substring(labelEnd + DASHES.length(), end).replaceAll("\\s", "");
+            blocks.add(new PemObject(label, Base64.getDecoder().decode(base64)));
+            begin = text.indexOf(BEGIN, end);
+        }
+        return blocks;
     }
 
     static X509Certificate certificate(byte[] bytes) throws GeneralSecurityException {

@@ -43,7 +43,7 @@ class AgentJarTest {
                 .options("--limit-modules=java.instrument,java.logging")
                 .run();
 
-        assertThat(output.lines())
+        assertThat(output.lines().filter(line -> !line.startsWith("dunlin: waiting up to")))
                 .containsExactly(
                         "dunlin: web is 10.231.7.2 on network overlay; others can use join=" + host.address() + ":7946",
                         "isolation -> logging=OwnLogManager native=false open=false slf4j=null threads=1");

@@ -85,8 +85,7 @@ class ServiceAndControlTest {
                 .run();
         manager.overlayNode("network", "create", "--attachable", "--opt", "encrypted", "backend")
                 .run();
-        manager.overlayNode("service", "create", "--network", "backend", "--name", "www")
-                .run();
+        manager.overlayNode("service", "create", "--network", "backend", "www").run();
         Host host = lab.loopbackHost();
         String join = ",join=" + manager.address() + ",token-file=" + host.write("token", init);
 
@@ -102,7 +101,7 @@ class ServiceAndControlTest {
                 .start();
         assertThat(client.awaitValue("call web -> ")).isEqualTo("web");
         assertThat(client.awaitValue("call www -> ")).isEqualTo("web");
-        assertThat(host.overlayNode("status", "--node", "web").run()).contains("worker");
+        assertThat(host.overlayNode("status", "--node", "web").run()).contains("manager", "client", "backend/www");
 
         web.kill();
         web = host.java(Puppet.class, "listen")

@@ -66,6 +66,18 @@ class StartFailureTest {
         assertThat(jvm.output()).contains("dunlin: one is ", "dunlin: error: the agent is given twice");
     }
 
+    @Test
+    void aSignalEndsTheWaitQuietly() {
+        Child jvm = lab.loopbackHost()
+                .java(Puppet.class)
+                .agent("wait=10m,join=" + lab.loopbackHost().address())
+                .start();
+        jvm.awaitLine("waiting up to 600 s: cannot reach the cluster");
+
+        assertThat(jvm.terminate()).isEqualTo(143);
+        assertThat(jvm.output()).doesNotContain("error", "Exception");
+    }
+
     private void assertFails(int status, String options, String... message) {
         Child jvm = lab.loopbackHost()
                 .java(Puppet.class)
