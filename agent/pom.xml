@@ -217,7 +217,14 @@
                 <copy todir="${contents}/META-INF">
                   <fileset dir="${contents}/META-INF/dunlin-agent/licenses" includes="LICENSE NOTICE" />
                 </copy>
-                <jar destfile="${agent}" filesonly="true" level="9" modificationtime="${project.build.outputTimestamp}">
+                <!-- A zip file stores local times. Ant reads this format as one, so the time zone has no effect. -->
+                <loadresource property="stamp">
+                  <string value="${project.build.outputTimestamp}" />
+                  <filterchain>
+                    <replaceregex pattern="(\d+)-(\d+)-(\d+)T.*" replace="\2/\3/\1 12:00 PM" />
+                  </filterchain>
+                </loadresource>
+                <jar destfile="${agent}" filesonly="true" level="9" modificationtime="${stamp}">
                   <manifest>
                     <attribute name="Created-By" value="Dunlin" />
                     <attribute name="Implementation-Title" value="Dunlin agent" />
