@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
  * Decides which names belong to the overlay, and resolves them from the network's DNS zone.
  *
  * <p>A name stays the overlay's while its owner is down. Otherwise the host's DNS could answer in its place, and the
- * application would send in plaintext to a stranger. That applies to names that are qualified with the network, and to
+ * application would send in plaintext to an unrelated host. That applies to names that are qualified with the network, and to
  * the unqualified names that this JVM has seen. Thread-safe.
  */
 final class OverlayNames {

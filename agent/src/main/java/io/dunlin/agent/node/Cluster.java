@@ -23,7 +23,7 @@ sealed interface Cluster permits GossipCluster, SwarmCluster {
      */
     String awaitNetwork(OverlayNode node, Optional<String> requested) throws InterruptedException;
 
-    /** Starts to apply the cluster's services to the node's open networks, if that is not done by gossip alone. */
+    /** Starts to apply the cluster's services to the node's open networks, unless gossip does that. */
     Optional<SwarmControl> follow(OverlayNode node, NetworkReconciler networks);
 
     /** Returns the node's swarm membership, or empty without a swarm. */
