@@ -2,13 +2,10 @@
  * Provides NIO channels and selectors on top of an endpoint's TCP and UDP stacks. Start with
  * {@link io.dunlin.nio.OverlaySelectorProvider}.
  */
-@SuppressWarnings("module") // the qualified export names io.dunlin.agent, which is compiled later
 module io.dunlin.nio {
     requires transitive io.dunlin.tcp;
     requires jdk.net;
     requires static transitive org.jspecify;
 
     exports io.dunlin.nio;
-    exports io.dunlin.nio.stream to
-            io.dunlin.agent;
 }

@@ -21,8 +21,10 @@ final class OverlayKey extends AbstractSelectionKey {
     /** Null if the channel is one of the JDK's. */
     private final @Nullable Readiness readiness;
 
+    /** Null unless the channel is one of the JDK's. */
+    private final @Nullable CloseGuard guard;
+
     private final Object lock = new Object();
-    private final AtomicBoolean isCancellationSeen = new AtomicBoolean();
 
     // Written under the lock.
     private volatile int interestOps;
@@ -45,14 +47,25 @@ final class OverlayKey extends AbstractSelectionKey {
         this.selector = selector;
         this.channel = channel;
         this.readiness = channel instanceof OverlaySelectable own ? own.readiness() : null;
+        this.guard = readiness == null ? new CloseGuard(this, channel.provider()) : null;
         this.interestOps = ops;
     }
 
-    /** Subscribes to the channel's sources of readiness. */
-    void start() {
-        SelectableChannel host = readiness == null ? channel : readiness.add(this);
-        if (host != null) {
-            watch(host);
+    /**
+     * Subscribes to the channel's sources of readiness.
+     *
+     * @throws ClosedChannelException if the channel is one of the JDK's, and has just been closed
+     */
+    void start() throws ClosedChannelException {
+        if (guard != null) {
+            guard.install();
+            synchronized (lock) {
+                hostKey = channel.register(selector.host(), interestOps, this);
+            }
+        }
+        SelectableChannel attached = readiness == null ? null : readiness.add(this);
+        if (attached != null) {
+            watch(attached);
         }
         if (overlayOps() != 0) {
             selector.enqueue(this);
@@ -63,6 +76,9 @@ final class OverlayKey extends AbstractSelectionKey {
     void stop() {
         if (readiness != null) {
             readiness.remove(this);
+        }
+        if (guard != null) {
+            guard.removeKeys();
         }
     }
 
@@ -124,10 +140,9 @@ final class OverlayKey extends AbstractSelectionKey {
      */
     @Override
     public Selector selector() {
-        if (!isValid() && isCancellationSeen.compareAndSet(false, true)) {
-            if (readiness == null) {
-                // The JDK releases a closed channel's descriptor only if its own key is the last to be deregistered.
-                selector.removeFromChannel(this);
+        if (!isValid()) {
+            if (guard != null) {
+                guard.removeKeys();
             }
             cancelHostKey();
         }
@@ -187,9 +202,8 @@ final class OverlayKey extends AbstractSelectionKey {
         }
         if (overlayOps() != 0) {
             selector.enqueue(this);
-            // An event that arrived while this thread was queuing the key may have woken the selector too early. As
-            // with
-            // the JDK, operations that were just added do not affect a selection in progress.
+            // An event that arrived while this thread was queuing the key may have woken the selector too early.
+            // As with the JDK, operations that were just added do not affect a selection in progress.
             if ((overlayOps() & previous) != 0) {
                 selector.rescan();
             }

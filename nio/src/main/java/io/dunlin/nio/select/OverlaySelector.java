@@ -2,6 +2,7 @@ package io.dunlin.nio.select;
 
 import java.io.IOException;
 import java.nio.channels.CancelledKeyException;
+import java.nio.channels.ClosedChannelException;
 import java.nio.channels.ClosedSelectorException;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
@@ -68,18 +69,23 @@ public final class OverlaySelector extends AbstractSelector {
         // The key is added first, because a concurrent selection may report, cancel and remove it once it has started.
         keys.add(key);
         try {
-            if (channel instanceof OverlaySelectable) {
-                key.start();
-            } else {
-                KeyOrder.registerBehindNextKey(channel, key::start);
-            }
+            key.start();
             requireOpen();
             return key;
-        } catch (RuntimeException e) {
+        } catch (ClosedChannelException | RuntimeException e) {
             keys.remove(key);
             key.stop();
-            throw e;
+            throw rethrow(e);
         }
+    }
+
+    /**
+     * Throws an exception that {@link #register} cannot declare, although its only caller does. Returning a key for a
+     * closed JDK channel instead would keep the channel's descriptor open.
+     */
+    @SuppressWarnings("unchecked")
+    private static <E extends Exception> RuntimeException rethrow(Exception e) throws E {
+        throw (E) e;
     }
 
     @Override
@@ -106,10 +112,6 @@ public final class OverlaySelector extends AbstractSelector {
     /** Makes a blocked selection look for ready keys again, without ending it. */
     void rescan() {
         sleeper.wake();
-    }
-
-    void removeFromChannel(OverlayKey key) {
-        deregister(key);
     }
 
     // ------------------------------------------------------------------ selection

@@ -60,7 +60,7 @@ final class LoopbackQueue {
     }
 
     /** Delivers all queued packets, including any replies that are queued during delivery. */
-    void deliverTo(SocketHost host) {
+    void deliverTo(PacketInput input) {
         while (!isEmpty() && packets != null && current != null) {
             int bytes = packets.i32(head);
             packets.copyTo(current, head + Integer.BYTES, 0, bytes);
@@ -69,7 +69,7 @@ final class LoopbackQueue {
                 head = 0;
                 tail = 0;
             }
-            host.take(current, bytes);
+            input.take(current, bytes);
         }
     }
 }

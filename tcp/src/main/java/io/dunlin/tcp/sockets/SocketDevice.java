@@ -48,6 +48,9 @@ final class SocketDevice implements PacketDevice, Outlet {
 
     private final ByteBuffer singleBytes = single.segment().asByteBuffer();
 
+    /** A view of the UDP stack's output buffer, created when the first datagram is sent. Guarded by the stack's lock. */
+    private ByteBuffer udpPacket = ByteBuffer.allocate(0);
+
     /** The batch that the worker is currently filling, or null between polls. */
     private @Nullable PacketBatch batch;
 
@@ -129,6 +132,18 @@ final class SocketDevice implements PacketDevice, Outlet {
         }
     }
 
+    /** Sends a packet from the UDP stack's output buffer. */
+    void sendDatagram(Memory packet, int bytes) {
+        if (LoopbackQueue.isLoopback(packet, 0)) {
+            loopback.add(packet, 0, bytes);
+            return;
+        }
+        if (udpPacket.capacity() == 0) {
+            udpPacket = packet.segment().asByteBuffer();
+        }
+        sendSingle(udpPacket.limit(bytes).position(0));
+    }
+
     /** Sends a packet through the queue. If the queue is full, the packet is dropped. */
     void sendSingle(ByteBuffer packet) {
         if (!host.isDetached()) {
@@ -176,12 +191,12 @@ final class SocketDevice implements PacketDevice, Outlet {
                 int head = arrived.headLength(i);
                 memory.copyTo(single, arrived.head(i, k), 0, head);
                 memory.copyTo(single, arrived.body(i, k), head, arrived.bodyLength(i, k));
-                host.take(single, head + arrived.bodyLength(i, k));
+                host.input().take(single, head + arrived.bodyLength(i, k));
             }
-        } else if (!host.take(arrived, i)) {
+        } else if (!host.input().take(arrived, i)) {
             Segmenter.completeChecksum(arrived, i);
             memory.copyTo(single, arrived.start(i), 0, arrived.length(i));
-            host.take(single, arrived.length(i));
+            host.input().take(single, arrived.length(i));
         }
     }
 

@@ -5,21 +5,16 @@ import io.dunlin.tcp.SctpRelay;
 import io.dunlin.tcp.TcpStack;
 import io.dunlin.tcp.UdpStack;
 import io.dunlin.vxlan.io.MemoryDevice;
-import io.dunlin.vxlan.packet.PacketBatch;
 import io.dunlin.vxlan.wire.IpAddress;
-import io.dunlin.vxlan.wire.Memory;
 import java.io.InterruptedIOException;
 import java.net.BindException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketException;
 import java.net.UnknownHostException;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
-import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -34,15 +29,6 @@ import org.jspecify.annotations.Nullable;
  * timer thread. Thread-safe. A virtual thread that blocks on a socket does not pin its carrier thread.
  */
 public final class SocketHost implements AutoCloseable {
-    private static final long MAX_SLEEP = TimeUnit.SECONDS.toNanos(10);
-
-    /**
-     * The timer thread's minimum sleep time, which is also the longest that this thread can delay a timer. While
-     * traffic is flowing, expired timers are run by whichever thread acquires the lock, because waking the timer thread
-     * costs more than processing a packet.
-     */
-    private static final long MIN_SLEEP = TimeUnit.MILLISECONDS.toNanos(4);
-
     /**
      * The number of worker polls after which a queued packet is guaranteed to have been sent. The first poll may have
      * checked the queue before the packet was added, the second drains the queue, and the third shows that the second
@@ -54,39 +40,17 @@ public final class SocketHost implements AutoCloseable {
     private final Names names;
     private final LongSupplier nanoClock;
     private final long origin;
-    private final ReentrantLock lock = new ReentrantLock();
+    private final StackLock lock;
+    private final TimerThread timer;
     private final TcpStack tcp;
     private final UdpStack udp;
     private final SctpRelay sctp;
     private final TcpSockets tcpSockets;
     private final UdpSockets udpSockets;
-    private final Reassembly fragments;
-    private volatile Thread thread;
+    private final PacketInput input;
 
-    /**
-     * Identifies this socket stack in the node's shared IP reassembly buffer, so that its fragments are kept separate
-     * from those of other stacks.
-     */
-    private final Object fragmentScope = new Object();
-
-    /** Signaled whenever the lock is released while {@link #activityWaiters} is positive. */
-    private final Condition activity = lock.newCondition();
-
-    // Guarded by the lock.
-
-    /** A {@link ByteBuffer} view of the UDP stack's output buffer. Created lazily when the first packet is sent. */
-    private ByteBuffer udpPacket = ByteBuffer.allocate(0);
-
-    /** The time at which the timer thread is scheduled to wake up. */
-    private long wakeupTime;
-
-    /** The time at which the socket stack's lock was last acquired. */
-    private long lockedAt;
-
-    /** The number of times that the data path worker has polled for outgoing packets. */
+    /** The number of times that the data path worker has polled for outgoing packets. Guarded by the lock. */
     private long polls;
-
-    private int activityWaiters;
 
     /**
      * Whether the socket stack is closed, so that socket operations fail. Packets are still processed until the stack
@@ -95,9 +59,6 @@ public final class SocketHost implements AutoCloseable {
     private volatile boolean isClosed;
 
     private volatile boolean isDetached;
-
-    /** Selects the threads that may still use the stack while the JVM exits, or null for all threads. */
-    private volatile @Nullable Predicate<Thread> survivors;
 
     /** Whether {@link #closeConnections} has taken over the connections from their sockets. */
     private volatile boolean isExiting;
@@ -143,92 +104,39 @@ public final class SocketHost implements AutoCloseable {
         this.names = names;
         this.nanoClock = node.nanoClock();
         this.origin = nanoClock.getAsLong();
-        this.fragments = node.fragments();
         this.tcp = new TcpStack(addresses, device.mtu(), random, this.device, node.budget());
-        this.udp = new UdpStack(addresses, device.mtu(), random, this::send);
+        this.udp = new UdpStack(addresses, device.mtu(), random, this.device::sendDatagram);
         this.sctp = new SctpRelay(addresses, device.mtu(), random, this.device::sendSingle);
         udp.chargeTo(node.budget());
         sctp.chargeTo(node.budget());
+        this.input = new PacketInput(this, tcp, udp, sctp, node.fragments());
+        var mutex = new ReentrantLock();
+        this.timer = new TimerThread("dunlin-sockets-" + name, this, mutex);
+        this.lock = new StackLock(this, this.device, timer, mutex);
         this.tcpSockets = new TcpSockets(this, addresses, routes, random);
         this.udpSockets = new UdpSockets(this, addresses, routes);
-        this.thread = Thread.ofVirtual().name("dunlin-sockets-" + name).unstarted(this::run);
-        thread.start();
+        timer.start();
         device.handOver(this.device);
     }
 
-    private long now() {
+    /** Returns the time of the protocol stacks, in nanoseconds since this object was created. */
+    long now() {
         return nanoClock.getAsLong() - origin;
-    }
-
-    private void send(Memory packet, int bytes) {
-        if (LoopbackQueue.isLoopback(packet, 0)) {
-            device.loopback().add(packet, 0, bytes);
-            return;
-        }
-        if (udpPacket.capacity() == 0) {
-            udpPacket = packet.segment().asByteBuffer();
-        }
-        device.sendSingle(udpPacket.limit(bytes).position(0));
-    }
-
-    /** Runs the timer thread, which fires the connections' timers while no packets arrive. */
-    private void run() {
-        Thread self = Thread.currentThread();
-        boolean isFailing = false;
-        while (!isDetached && self.equals(thread)) {
-            try {
-                LockSupport.parkNanos(scheduleSleep());
-                lock();
-                wakeupTime = 0;
-                unlock();
-                isFailing = false;
-            } catch (RuntimeException | Error e) {
-                // The application may have exhausted the heap for a moment, and the timers must outlive that.
-                if (!isFailing) {
-                    isFailing = true;
-                    report(e);
-                }
-                LockSupport.parkNanos(MIN_SLEEP);
-            }
-        }
-        LockSupport.unpark(thread); // A successor must schedule its wakeup again, which this thread may have replaced.
-    }
-
-    private static void report(Throwable failure) {
-        try {
-            Thread.currentThread().getUncaughtExceptionHandler().uncaughtException(Thread.currentThread(), failure);
-        } catch (OutOfMemoryError e) {
-            // The report needs memory too, and the timers matter more.
-        }
     }
 
     /**
      * Moves the TCP timers from a virtual thread to a platform daemon thread, so that retransmissions are not delayed
      * when the application's virtual threads keep all carrier threads busy. Idempotent.
      */
-    public synchronized void usePlatformTimerThread() {
-        Thread previous = thread;
-        if (previous.isVirtual() && !isDetached) {
-            Thread next = Thread.ofPlatform().daemon().name(previous.getName()).unstarted(this::run);
-            next.setContextClassLoader(previous.getContextClassLoader());
-            thread = next;
-            next.start();
-            LockSupport.unpark(previous);
-        }
-    }
-
-    private long scheduleSleep() {
-        lock.lock();
-        try {
-            long now = now();
-            wakeupTime = Math.clamp(tcp.due(), now + MIN_SLEEP, now + MAX_SLEEP);
-            return wakeupTime - now;
-        } finally {
-            lock.unlock();
-        }
+    public void usePlatformTimerThread() {
+        timer.moveToPlatformThread();
     }
 
     // ------------------------------------------------------------------ called by the device, under the lock
+
+    PacketInput input() {
+        return input;
+    }
 
     /** Resumes sending, because the worker is polling for packets. */
     void resume() {
@@ -236,30 +144,6 @@ public final class SocketHost implements AutoCloseable {
         tcp.resume(now());
         tcpSockets.afterPoll();
         udpSockets.afterPoll();
-    }
-
-    /** Processes a possibly coalesced TCP packet. Returns false if the packet is not TCP. */
-    boolean take(PacketBatch batch, int index) {
-        return tcp.take(batch, index, now());
-    }
-
-    /** Processes a single packet or fragment of any protocol. */
-    void take(Memory packet, int bytes) {
-        long now = now();
-        if (!Reassembly.isFragment(packet, bytes)) {
-            take(packet, bytes, now);
-            return;
-        }
-        Memory whole = fragments.add(fragmentScope, packet, bytes, now);
-        if (whole != null) {
-            take(whole, whole.size(), now);
-        }
-    }
-
-    private void take(Memory packet, int bytes, long now) {
-        tcp.take(packet, bytes, now);
-        udp.take(packet, bytes, now);
-        sctp.take(packet, bytes);
     }
 
     // ------------------------------------------------------------------ called by sockets
@@ -270,109 +154,15 @@ public final class SocketHost implements AutoCloseable {
 
     void lock() {
         lock.lock();
-        try {
-            haltUnlessSurvivor();
-            advanceTime();
-        } catch (RuntimeException | Error e) {
-            lock.unlock(); // The caller's finally block has not been entered yet.
-            throw e;
-        }
-    }
-
-    /** Never returns in a thread that {@link #haltThreadsExcept} has excluded. */
-    private void haltUnlessSurvivor() {
-        Predicate<Thread> allowed = survivors;
-        if (allowed == null || allowed.test(Thread.currentThread())) {
-            return;
-        }
-        while (lock.isHeldByCurrentThread()) {
-            lock.unlock();
-        }
-        while (true) {
-            Thread.interrupted();
-            LockSupport.park(this);
-        }
-    }
-
-    private void advanceTime() {
-        lockedAt = now();
-        if (tcp.due() <= lockedAt) {
-            tcp.tick(lockedAt);
-        } else {
-            tcp.at(lockedAt);
-        }
     }
 
     void unlock() {
-        boolean isTimerEarlier;
-        boolean hasOutput;
-        try {
-            if (lock.getHoldCount() == 1) {
-                device.loopback().deliverTo(this);
-            }
-            if (activityWaiters > 0) {
-                activity.signalAll();
-            }
-            isTimerEarlier = advanceWakeup();
-            hasOutput = hasOutput();
-        } finally {
-            lock.unlock();
-        }
-        wake(isTimerEarlier, hasOutput);
+        lock.unlock();
     }
 
-    /**
-     * Reschedules the timer thread to wake up earlier if a TCP timer is due before the planned wakeup. Returns whether
-     * the timer thread must be woken.
-     */
-    private boolean advanceWakeup() {
-        long due = Math.max(tcp.due(), lockedAt + MIN_SLEEP);
-        boolean isEarlier = due < wakeupTime;
-        if (isEarlier) {
-            wakeupTime = due;
-        }
-        return isEarlier;
-    }
-
-    private boolean hasOutput() {
-        return tcp.isWaiting() || tcpSockets.hasPendingCloses();
-    }
-
-    private void wake(boolean timerThread, boolean worker) {
-        if (timerThread) {
-            LockSupport.unpark(thread);
-        }
-        if (worker) {
-            device.signalWorker();
-        }
-    }
-
-    /**
-     * Waits on a condition of the socket stack's lock, and may return early. Waiting releases the lock, so this method
-     * first performs the same deferred work as {@link #unlock}. Otherwise the caller could wait for the reply to a
-     * packet that is never sent.
-     *
-     * @param nanos the maximum time to wait, or {@link Deadline#UNLIMITED}
-     * @return the remaining time
-     */
-    @SuppressWarnings("WaitNotInLoop") // The callers check their condition in a loop.
+    /** See {@link StackLock#await}. */
     long await(Condition condition, long nanos) throws InterruptedException {
-        if (!device.loopback().isEmpty()) {
-            device.loopback().deliverTo(this);
-            activity.signalAll();
-            return nanos; // The delivery may have satisfied the caller's condition.
-        }
-        wake(advanceWakeup(), hasOutput());
-        try {
-            if (nanos != Deadline.UNLIMITED) {
-                return condition.awaitNanos(nanos);
-            }
-            condition.await();
-            return nanos;
-        } finally {
-            haltUnlessSurvivor();
-            advanceTime();
-        }
+        return lock.await(condition, nanos);
     }
 
     Deadline deadline(Duration timeout) {
@@ -388,12 +178,7 @@ public final class SocketHost implements AutoCloseable {
      * stack's lock.
      */
     void awaitActivity(Deadline deadline) {
-        activityWaiters++;
-        try {
-            deadline.awaitUninterruptibly(this, activity);
-        } finally {
-            activityWaiters--;
-        }
+        lock.awaitActivityUninterruptibly(deadline);
     }
 
     long polls() {
@@ -416,12 +201,7 @@ public final class SocketHost implements AutoCloseable {
     void awaitQueueSpace() throws InterruptedIOException {
         while (device.isCongested() && !isClosed) {
             device.signalWorker();
-            activityWaiters++;
-            try {
-                noDeadline().await(this, activity);
-            } finally {
-                activityWaiters--;
-            }
+            lock.awaitActivity(noDeadline());
         }
     }
 
@@ -439,7 +219,7 @@ public final class SocketHost implements AutoCloseable {
 
     void requireOpen() throws SocketException {
         if (isClosed || isExiting) {
-            haltUnlessSurvivor();
+            lock.haltUnlessSurvivor();
             throw new SocketException("Socket closed");
         }
     }
@@ -449,12 +229,7 @@ public final class SocketHost implements AutoCloseable {
      * than Java sockets. Connection callbacks run under the same lock. Neither the action nor the callbacks may block.
      */
     public <T extends @Nullable Object> T withTcp(Function<TcpStack, T> action) {
-        lock();
-        try {
-            return action.apply(tcp);
-        } finally {
-            unlock();
-        }
+        return lock.apply(action, tcp);
     }
 
     /**
@@ -462,22 +237,12 @@ public final class SocketHost implements AutoCloseable {
      * action, so that the lock is acquired only once.
      */
     public <T extends @Nullable Object> T withUdp(Function<UdpStack, T> action) {
-        lock();
-        try {
-            return action.apply(udp);
-        } finally {
-            unlock();
-        }
+        return lock.apply(action, udp);
     }
 
     /** Runs an action on the SCTP relay while holding this object's internal lock. */
     public <T extends @Nullable Object> T withSctp(Function<SctpRelay, T> action) {
-        lock();
-        try {
-            return action.apply(sctp);
-        } finally {
-            unlock();
-        }
+        return lock.apply(action, sctp);
     }
 
     /** Returns the memory budget that limits the buffers of this socket stack's connections and flows. */
@@ -567,7 +332,7 @@ public final class SocketHost implements AutoCloseable {
      * @param allowed selects the threads that continue, which must include the node's own
      */
     public void haltThreadsExcept(Predicate<Thread> allowed) {
-        survivors = allowed;
+        lock.haltThreadsExcept(allowed);
     }
 
     boolean isExiting() {
@@ -593,15 +358,11 @@ public final class SocketHost implements AutoCloseable {
     @Override
     public void close() {
         markClosed();
-        lock.lock();
-        try {
+        lock.runFinalAction(() -> {
             closeAll();
             isDetached = true;
-            activity.signalAll();
-        } finally {
-            lock.unlock();
-        }
-        LockSupport.unpark(thread);
+        });
+        timer.wake();
     }
 
     /** Returns whether this socket stack has been closed. */

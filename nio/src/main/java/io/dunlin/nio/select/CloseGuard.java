@@ -7,42 +7,45 @@ import java.nio.channels.Selector;
 import java.nio.channels.spi.AbstractSelectableChannel;
 import java.nio.channels.spi.AbstractSelectionKey;
 import java.nio.channels.spi.AbstractSelector;
+import java.nio.channels.spi.SelectorProvider;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Orders the two keys that a JDK channel has when it is registered with an {@link OverlaySelector}.
+ * Ensures that closing a JDK channel releases its descriptor while it is registered with an {@link OverlaySelector}.
  *
  * <p>The JDK releases the descriptor of a closed channel when one of its own selectors removes the channel's last key.
  * The {@link OverlayKey} must therefore be gone before the host key is cancelled. Closing a channel cancels its keys in
- * the order of their slots, and a new key takes the first free slot. The host key is created first, so this class, a
- * selector that never selects, reserves the earlier slot with a placeholder.
+ * the order of their slots, and a new key takes the first free slot. This class, a selector that never selects, puts a
+ * guard key ahead of the host key. Only the closing thread cancels the guard key, so that thread always removes the
+ * {@code OverlayKey} in time, even if another thread has already begun to cancel it.
  */
-final class KeyOrder extends AbstractSelector {
-    private KeyOrder(SelectableChannel channel) {
-        super(channel.provider());
+final class CloseGuard extends AbstractSelector {
+    private final OverlayKey guarded;
+    private volatile @Nullable AbstractSelectionKey guardKey;
+
+    CloseGuard(OverlayKey guarded, SelectorProvider provider) {
+        super(provider);
+        this.guarded = guarded;
     }
 
-    /** Runs a registration so that its key follows the next key of the channel. The caller is registering that key. */
-    static void registerBehindNextKey(SelectableChannel channel, Runnable registration) {
-        var order = new KeyOrder(channel);
-        SelectionKey placeholder;
-        try {
-            placeholder = channel.register(order, 0);
-        } catch (ClosedChannelException e) {
-            // The thread that is closing the channel cancels the caller's key, which needs no host key.
-            return;
-        }
-        try {
-            registration.run();
-        } finally {
-            order.deregister((AbstractSelectionKey) placeholder);
+    /** Adds the guard key to the channel. Must be called before the host key is created. */
+    void install() throws ClosedChannelException {
+        guarded.channel().register(this, 0);
+    }
+
+    /** Removes the guarded key from the channel, and then the guard key. Idempotent. */
+    void removeKeys() {
+        deregister(guarded);
+        AbstractSelectionKey key = guardKey;
+        if (key != null) {
+            deregister(key);
         }
     }
 
     @Override
     protected SelectionKey register(AbstractSelectableChannel channel, int ops, @Nullable Object attachment) {
-        return new AbstractSelectionKey() {
+        var key = new AbstractSelectionKey() {
             @Override
             public SelectableChannel channel() {
                 return channel;
@@ -50,7 +53,11 @@ final class KeyOrder extends AbstractSelector {
 
             @Override
             public Selector selector() {
-                return KeyOrder.this;
+                if (!isValid()) {
+                    guarded.cancel();
+                    removeKeys();
+                }
+                return CloseGuard.this;
             }
 
             @Override
@@ -68,6 +75,8 @@ final class KeyOrder extends AbstractSelector {
                 return 0;
             }
         };
+        guardKey = key;
+        return key;
     }
 
     @Override

@@ -1,0 +1,108 @@
+package io.dunlin.tcp.sockets;
+
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.LockSupport;
+
+/**
+ * Fires a socket stack's TCP timers while no other thread uses the stack. The thread only acquires and releases the
+ * {@link StackLock}, which runs the expired timers. It ends when the stack is detached from its device.
+ */
+final class TimerThread {
+    private static final long MAX_SLEEP = TimeUnit.SECONDS.toNanos(10);
+
+    /**
+     * The timer thread's minimum sleep time, which is also the longest that this thread can delay a timer. While
+     * traffic is flowing, expired timers are run by whichever thread acquires the lock, because waking the timer thread
+     * costs more than processing a packet.
+     */
+    private static final long MIN_SLEEP = TimeUnit.MILLISECONDS.toNanos(4);
+
+    private final SocketHost host;
+    private final Lock mutex;
+    private volatile Thread thread;
+
+    /** The time at which the thread is scheduled to wake up. Guarded by the mutex. */
+    private long wakeupTime;
+
+    /** Creates the thread without starting it. The mutex is the one inside the stack's lock. */
+    TimerThread(String name, SocketHost host, Lock mutex) {
+        this.host = host;
+        this.mutex = mutex;
+        this.thread = Thread.ofVirtual().name(name).unstarted(this::run);
+    }
+
+    void start() {
+        thread.start();
+    }
+
+    /** Replaces the virtual thread with a platform daemon thread. Idempotent. */
+    synchronized void moveToPlatformThread() {
+        Thread previous = thread;
+        if (previous.isVirtual() && !host.isDetached()) {
+            Thread next = Thread.ofPlatform().daemon().name(previous.getName()).unstarted(this::run);
+            next.setContextClassLoader(previous.getContextClassLoader());
+            thread = next;
+            next.start();
+            LockSupport.unpark(previous);
+        }
+    }
+
+    /**
+     * Moves the planned wakeup forward if a TCP timer is due before it. Returns whether the caller, who holds the
+     * stack's lock, must {@link #wake} the thread.
+     */
+    boolean advanceWakeup(long now) {
+        long due = Math.max(host.tcp().due(), now + MIN_SLEEP);
+        boolean isEarlier = due < wakeupTime;
+        if (isEarlier) {
+            wakeupTime = due;
+        }
+        return isEarlier;
+    }
+
+    void wake() {
+        LockSupport.unpark(thread);
+    }
+
+    private void run() {
+        Thread self = Thread.currentThread();
+        boolean isFailing = false;
+        while (!host.isDetached() && self.equals(thread)) {
+            try {
+                LockSupport.parkNanos(scheduleSleep());
+                host.lock();
+                wakeupTime = 0;
+                host.unlock();
+                isFailing = false;
+            } catch (RuntimeException | Error e) {
+                // The application may have exhausted the heap for a moment, and the timers must outlive that.
+                if (!isFailing) {
+                    isFailing = true;
+                    report(e);
+                }
+                LockSupport.parkNanos(MIN_SLEEP);
+            }
+        }
+        LockSupport.unpark(thread); // A successor must schedule its wakeup again, which this thread may have replaced.
+    }
+
+    private static void report(Throwable failure) {
+        try {
+            Thread.currentThread().getUncaughtExceptionHandler().uncaughtException(Thread.currentThread(), failure);
+        } catch (OutOfMemoryError e) {
+            // The report needs memory too, and the timers matter more.
+        }
+    }
+
+    private long scheduleSleep() {
+        mutex.lock();
+        try {
+            long now = host.now();
+            wakeupTime = Math.clamp(host.tcp().due(), now + MIN_SLEEP, now + MAX_SLEEP);
+            return wakeupTime - now;
+        } finally {
+            mutex.unlock();
+        }
+    }
+}
