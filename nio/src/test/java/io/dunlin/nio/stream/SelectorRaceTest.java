@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Timeout;
  * for a fixed time, so a slow machine runs fewer rounds but does not fail.
  */
 @Timeout(120)
+@SuppressWarnings("ThreadPriorityCheck") // Yielding lets three polling threads share two cores.
 class SelectorRaceTest {
     private static final long RACE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
