@@ -5,7 +5,7 @@ import java.lang.StackWalker.Option;
 import java.lang.StackWalker.StackFrame;
 import java.util.Iterator;
 import java.util.Set;
-import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -23,8 +23,6 @@ public final class Caller {
     private static final StackWalker WALKER = StackWalker.getInstance(
             Set.of(Option.RETAIN_CLASS_REFERENCE, Option.DROP_METHOD_INFO, Option.SHOW_HIDDEN_FRAMES), 12);
 
-    private static final Function<Stream<StackFrame>, Boolean> IS_AGENT = Caller::isAgent;
-
     private Caller() {}
 
     /**
@@ -33,16 +31,22 @@ public final class Caller {
      * counts too, because it works only with the JDK's own selector provider. Only a hook may call this.
      */
     public static boolean isAgent() {
-        return WALKER.walk(IS_AGENT);
+        return WALKER.walk(stack -> isAgent(stack, Patcher::isHookClass));
     }
 
-    private static boolean isAgent(Stream<StackFrame> stack) {
+    /** Like {@link #isAgent()}, for an object of the agent that the JDK calls on behalf of someone else. */
+    public static boolean isAgentBehindJdk() {
+        return WALKER.walk(stack -> isAgent(stack, type -> type.getClassLoader() == null));
+    }
+
+    /** Ignores the frames up to the first one of the entry class, through which the JDK called the agent. */
+    private static boolean isAgent(Stream<StackFrame> stack, Predicate<Class<?>> isEntry) {
         boolean inHook = true;
         for (Iterator<StackFrame> frames = stack.iterator(); frames.hasNext(); ) {
             Class<?> type = frames.next().getDeclaringClass();
             ClassLoader loader = type.getClassLoader();
             if (inHook) {
-                inHook = !Patcher.isHookClass(type);
+                inHook = !isEntry.test(type);
             } else if (loader == null && type.getName().equals("jdk.nio.Channels")) {
                 return true;
             } else if (loader != null && !loader.equals(PLATFORM)) {

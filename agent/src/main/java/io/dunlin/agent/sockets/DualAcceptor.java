@@ -6,41 +6,44 @@ import java.io.InterruptedIOException;
 import java.net.SocketException;
 import java.net.SocketOptions;
 import java.net.SocketTimeoutException;
-import java.util.ArrayDeque;
-import java.util.List;
-import java.util.Objects;
-import java.util.Queue;
+import java.nio.channels.ClosedSelectorException;
+import java.nio.channels.Selector;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Accepts connections from a listener of the host and a listener of the overlay. Thread-safe.
  *
- * <p>A thread cannot wait in both listeners, and the JDK's listener cannot be polled. Each side therefore has a thread
- * that accepts on behalf of the callers. It starts an accept only while a caller is waiting, and holds at most one
- * connection that no caller has taken, so each side's backlog still limits the pending connections.
+ * <ol>
+ *   <li>Callers take turns, as they do in the JDK.
+ *   <li>The current caller waits in a selector for the host's listener, and accepts from that listener itself. A
+ *       hand-off from another thread would cost a large part of the rate of short connections.
+ *   <li>An {@link OverlayAcceptor} waits for the other listener, and wakes the selector.
+ *   <li>While both sides have connections, they alternate.
+ * </ol>
  */
 final class DualAcceptor implements Closeable {
+    /** The JDK's listener has no non-blocking accept. This bounds the wait if a reported connection has gone. */
+    private static final int HOST_TIMEOUT_MILLIS = 1;
+
+    private static final long NANOS_PER_MILLI = 1_000_000;
+
     private final SocketRouter router;
-    private final ReentrantLock lock = new ReentrantLock();
+    private final SocketDelegate host;
+    private final Selector selector;
+    private final OverlayAcceptor overlay;
+    private final ReentrantLock turn = new ReentrantLock();
 
-    /** Signaled when a side has finished an accept, and on close. */
-    private final Condition changed = lock.newCondition();
+    /** Guarded by {@link #turn}. */
+    private boolean prefersOverlay;
 
-    private final List<Side> sides;
-
-    // Guarded by the lock.
-
-    /** The sides that have a result, oldest first, so that a busy side cannot starve the other. */
-    private final Queue<Side> ready = new ArrayDeque<>();
-
-    private boolean isClosed;
-
-    DualAcceptor(SocketRouter router, SocketDelegate host, SocketDelegate overlay) {
+    DualAcceptor(SocketRouter router, SocketDelegate host, SocketDelegate overlay) throws IOException {
+        host.impl().setOption(SocketOptions.SO_TIMEOUT, HOST_TIMEOUT_MILLIS);
         this.router = router;
-        this.sides = List.of(new Side(host), new Side(overlay));
+        this.host = host;
+        this.selector = router.newSelector(host);
+        this.overlay = new OverlayAcceptor(router, overlay, selector::wakeup);
     }
 
     /**
@@ -50,172 +53,86 @@ final class DualAcceptor implements Closeable {
      * @throws InterruptedIOException if a virtual thread is interrupted. The {@code ServerSocket} then closes itself
      */
     SocketDelegate accept(int timeoutMillis) throws IOException {
-        long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
+        long timeout = timeoutMillis == 0 ? Long.MAX_VALUE : TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
+        long start = System.nanoTime();
         boolean isInterrupted = false;
-        lock.lock();
+        boolean hasTurn = turn.tryLock();
         try {
             while (true) {
-                if (isClosed) {
-                    throw new SocketException("Socket closed");
-                }
-                if (!ready.isEmpty()) {
-                    return ready.remove().take();
-                }
-                if (isInterrupted && Thread.currentThread().isVirtual()) {
-                    throw new InterruptedIOException();
-                }
-                long remaining = deadline - System.nanoTime();
-                if (timeoutMillis != 0 && remaining <= 0) {
-                    throw new SocketTimeoutException("Accept timed out");
-                }
-                sides.forEach(Side::request);
-                try {
-                    if (timeoutMillis == 0) {
-                        changed.await();
-                    } else {
-                        var _ = changed.awaitNanos(remaining);
+                // A selector does not block while the interrupt status is set.
+                isInterrupted |= Thread.interrupted();
+                boolean isCanceled = isInterrupted && Thread.currentThread().isVirtual();
+                long remaining = isCanceled ? 0 : timeout - (System.nanoTime() - start);
+                if (hasTurn) {
+                    SocketDelegate connection = poll(remaining, timeoutMillis != 0);
+                    if (connection != null) {
+                        return connection;
                     }
-                } catch (InterruptedException e) {
-                    isInterrupted = true;
+                } else if (remaining > 0) {
+                    try {
+                        hasTurn = turn.tryLock(remaining, TimeUnit.NANOSECONDS);
+                    } catch (InterruptedException e) {
+                        isInterrupted = true;
+                    }
+                }
+                if (remaining <= 0) {
+                    throw isCanceled ? new InterruptedIOException() : new SocketTimeoutException("Accept timed out");
                 }
             }
+        } catch (ClosedSelectorException e) {
+            throw new SocketException("Socket closed");
         } finally {
-            lock.unlock();
+            if (hasTurn) {
+                turn.unlock();
+            }
             if (isInterrupted) {
                 Thread.currentThread().interrupt();
             }
         }
     }
 
+    /** Waits at most the given time for a connection. May return null earlier. */
+    private @Nullable SocketDelegate poll(long nanos, boolean isTimed) throws IOException {
+        if (!selector.isOpen()) {
+            throw new ClosedSelectorException();
+        }
+        boolean isOverlayReady = overlay.request();
+        if (!(isOverlayReady && prefersOverlay) && awaitHost(isOverlayReady ? 0 : nanos, isTimed)) {
+            prefersOverlay = true;
+            try {
+                return router.accept(host);
+            } catch (SocketTimeoutException nothingPending) {
+                return null;
+            }
+        }
+        if (!isOverlayReady) {
+            return null;
+        }
+        prefersOverlay = false;
+        return overlay.take();
+    }
+
+    private boolean awaitHost(long nanos, boolean isTimed) throws IOException {
+        if (nanos <= 0) {
+            return selector.selectNow(_ -> {}) > 0;
+        }
+        return selector.select(_ -> {}, isTimed ? Math.ceilDiv(nanos, NANOS_PER_MILLI) : 0) > 0;
+    }
+
     /**
      * Closes both listeners, and resets the connections that no caller has taken. The host releases the port only when
-     * no thread is blocked on it, so this method waits for the thread of that side.
+     * no thread is using the listener, so this method waits until the current caller has left.
      */
     @Override
     public void close() throws IOException {
-        lock.lock();
-        try {
-            isClosed = true;
-            changed.signalAll();
-            sides.forEach(side -> side.requested.signal());
-        } finally {
-            lock.unlock();
-        }
-        try (Closeable _ = sides.getFirst()::close;
-                Closeable _ = sides.getLast()::close) {
-            // Each side is closed even if the other fails.
-        }
-    }
-
-    /** One listener and its thread. The mutable fields are guarded by the lock. */
-    private final class Side {
-        private final SocketDelegate listener;
-        private final Condition requested = lock.newCondition();
-        private boolean isStarted;
-        private boolean isRequested;
-        private boolean isAccepting;
-        private @Nullable SocketDelegate connection;
-        private @Nullable Throwable failure;
-
-        Side(SocketDelegate listener) {
-            this.listener = listener;
-        }
-
-        /** Lets the thread accept one connection. The caller holds the lock, and has found no result. */
-        void request() {
-            if (!isStarted) {
-                start();
-                isStarted = true;
-            }
-            if (!isAccepting) {
-                isRequested = true;
-                requested.signal();
-            }
-        }
-
-        private void start() {
-            // A virtual thread would stall while the program's own occupy all carriers.
-            Thread thread = Thread.ofPlatform()
-                    .daemon()
-                    .name("dunlin-accept-" + (listener.isOverlay() ? "overlay-" : "host-") + listener.localPort())
-                    .inheritInheritableThreadLocals(false)
-                    .unstarted(this::run);
-            thread.setContextClassLoader(null);
-            thread.start();
-        }
-
-        SocketDelegate take() throws IOException {
-            SocketDelegate accepted = connection;
-            Throwable thrown = failure;
-            connection = null;
-            failure = null;
-            if (accepted == null) {
-                throw SocketDelegate.checked(Objects.requireNonNull(thrown));
-            }
-            return accepted;
-        }
-
-        private void run() {
-            while (awaitRequest()) {
-                try {
-                    finish(router.accept(listener), null);
-                } catch (IOException | RuntimeException | Error e) {
-                    if (listener.isOverlay() && router.isOverlayClosed()) {
-                        // The node has stopped, which must not keep the program from serving the host.
-                        finish(null, null);
-                        return;
-                    }
-                    finish(null, e);
-                }
-            }
-        }
-
-        private boolean awaitRequest() {
-            lock.lock();
+        try (host;
+                overlay) {
+            selector.close();
+            turn.lock();
             try {
-                while (!isRequested && !isClosed) {
-                    requested.awaitUninterruptibly();
-                }
-                isRequested = false;
-                isAccepting = !isClosed;
-                return isAccepting;
+                host.close();
             } finally {
-                lock.unlock();
-            }
-        }
-
-        private void finish(@Nullable SocketDelegate accepted, @Nullable Throwable thrown) {
-            lock.lock();
-            try {
-                isAccepting = false;
-                connection = accepted;
-                failure = thrown;
-                if (accepted != null || thrown != null) {
-                    ready.add(this);
-                }
-                changed.signalAll();
-            } finally {
-                lock.unlock();
-            }
-        }
-
-        void close() throws IOException {
-            listener.close();
-            SocketDelegate untaken;
-            lock.lock();
-            try {
-                while (isAccepting) {
-                    changed.awaitUninterruptibly();
-                }
-                untaken = connection;
-                connection = null;
-            } finally {
-                lock.unlock();
-            }
-            if (untaken != null) {
-                try (untaken) {
-                    untaken.impl().setOption(SocketOptions.SO_LINGER, 0);
-                }
+                turn.unlock();
             }
         }
     }

@@ -27,8 +27,10 @@ final class PlatformSockets {
     private final MethodHandle newRoutedSocket;
     private final MethodHandle newRoutedServerSocket;
     private final MethodHandle implOfServerSocket;
+    private final ListenerSelectors selectors;
 
     PlatformSockets(JavaBase javaBase) {
+        selectors = new ListenerSelectors(javaBase);
         Class<?> marker = javaBase.type("sun.net.PlatformSocketImpl");
         Class<?> jdkSocket = javaBase.type("sun.nio.ch.NioSocketImpl");
         MethodHandles.Lookup lookup = MethodHandles.lookup();
@@ -66,6 +68,10 @@ final class PlatformSockets {
         MethodHandles.Lookup lookup = MethodHandles.lookup();
         return lookup.findConstructor(lookup.defineClass(classFile), CONSTRUCTOR)
                 .asType(CONSTRUCTOR.changeReturnType(SocketImpl.class));
+    }
+
+    ListenerSelectors selectors() {
+        return selectors;
     }
 
     SocketImpl newJdkSocket(boolean isServer) {

@@ -156,7 +156,7 @@ class RoutedServerSocket extends ForwardingSocket {
         return router.accept(current());
     }
 
-    /** Keeps SO_TIMEOUT from the delegates, because the threads of a {@link DualAcceptor} wait without a timeout. */
+    /** Keeps SO_TIMEOUT from the delegates, because a {@link DualAcceptor} applies it to both sides together. */
     @Override
     public final void setOption(int option, Object value) throws SocketException {
         if (option == SO_TIMEOUT) {

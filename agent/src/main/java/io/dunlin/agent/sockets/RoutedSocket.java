@@ -1,5 +1,6 @@
 package io.dunlin.agent.sockets;
 
+import io.dunlin.agent.patch.Caller;
 import java.io.IOException;
 import java.lang.ref.Cleaner.Cleanable;
 import java.lang.ref.Reference;
@@ -21,6 +22,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>A connect chooses the side by the destination. If that is the other side, the options and the port move there.
  *   <li>The unused side is closed, and the streams are those of the chosen implementation.
  * </ol>
+ *
+ * <p>The node's own sockets stay on the host, whatever the address.
  */
 class RoutedSocket extends ForwardingSocket {
     private final SocketDelegate host;
@@ -59,7 +62,7 @@ class RoutedSocket extends ForwardingSocket {
 
     @Override
     protected final void bind(InetAddress local, int localPort) throws IOException {
-        boolean isOverlay = router.isOverlay(local);
+        boolean isOverlay = router.isOverlay(local) && !Caller.isAgentBehindJdk();
         synchronized (lock) {
             requireOpen();
             if (isOverlay && localport == 0 && !hasChosen) {
@@ -81,7 +84,12 @@ class RoutedSocket extends ForwardingSocket {
             return;
         }
         InetSocketAddress remote = router.destination(requested);
-        SocketDelegate chosen = choose(remote, router.leadsToOverlay(remote));
+        boolean isOverlay = router.leadsToOverlay(remote);
+        if (isOverlay && Caller.isAgentBehindJdk()) {
+            remote = requested;
+            isOverlay = false;
+        }
+        SocketDelegate chosen = choose(remote, isOverlay);
         try {
             chosen.connect(remote, timeoutMillis);
             use(chosen);

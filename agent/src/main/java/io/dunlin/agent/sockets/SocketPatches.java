@@ -88,9 +88,10 @@ public final class SocketPatches implements PatchGroup {
 
     /** Each method returns the replacement for a result of the JDK, or null to keep that result. */
     private record Hooks(PlatformSockets platform, SocketRouter router, SelectorProvider channels) {
+        /** A client socket looks for its caller only when it is about to use the overlay, which spares the host's. */
         @Nullable
         SocketImpl createSocket(boolean isServer, SocketImpl jdkSocket) {
-            return Caller.isAgent() ? null : platform.newRoutedSocket(router, jdkSocket, isServer);
+            return isServer && Caller.isAgent() ? null : platform.newRoutedSocket(router, jdkSocket, isServer);
         }
 
         /**

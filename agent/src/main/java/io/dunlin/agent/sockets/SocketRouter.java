@@ -10,8 +10,10 @@ import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
+import java.nio.channels.Selector;
 import java.nio.channels.spi.SelectorProvider;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 
 /** Applies the routing rules of channels to sockets, and creates the sockets of either side. Thread-safe. */
@@ -117,6 +119,11 @@ final class SocketRouter {
         SocketDelegate socket = newOverlaySocket(isServer);
         options.applyTo(socket);
         return socket;
+    }
+
+    /** Returns a selector that waits for the connections of a listener of the host. */
+    Selector newSelector(SocketDelegate listener) throws IOException {
+        return platform.selectors().open(Objects.requireNonNull(listener.descriptor()));
     }
 
     /** Waits for the next connection of a listener of either side. */

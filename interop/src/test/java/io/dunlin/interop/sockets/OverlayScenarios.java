@@ -65,6 +65,7 @@ public final class OverlayScenarios {
                 return "fails"; // The exception depends on whether the cluster has noticed.
             }
         });
+        ClosedNodeScenarios.run(new InetSocketAddress(scenarios.server, ECHO));
     }
 
     private void clients() {

@@ -37,6 +37,7 @@ class OverlaySocketsNamespaceTest {
         Child client = second.java(OverlayScenarios.class)
                 .agent("name=client,network=backend,join=" + first.address())
                 .options("-Djavax.net.ssl.trustStore=" + keys, "-Djavax.net.ssl.trustStorePassword=" + PASSWORD)
+                .options("--add-opens=java.base/java.net=ALL-UNNAMED")
                 .options("-DsocksProxyHost=127.0.0.1", "-DsocksProxyPort=" + Decoy.PROXY)
                 .options("-Dhttp.proxyHost=127.0.0.1", "-Dhttp.proxyPort=" + Decoy.PROXY)
                 .start();
@@ -133,5 +134,11 @@ class OverlaySocketsNamespaceTest {
             datagram of a MulticastSocket: overlay from SERVER
             datagram to a closed port: PortUnreachableException
             dead server: fails
+            closed node, socket: fails
+            closed node, channel: fails
+            closed node, asynchronous channel: fails
+            closed node, datagram: fails
+            closed node, host destination: host
+            closed node, wildcard listener from the host: served
             """;
 }
