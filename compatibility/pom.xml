@@ -27,7 +27,12 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <!-- The one library module that the program does not use. -->
+      <!-- This and the next are the library modules that the program does not use. -->
+      <groupId>io.dunlin</groupId>
+      <artifactId>nio</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>io.dunlin</groupId>
       <artifactId>netty</artifactId>
       <scope>test</scope>

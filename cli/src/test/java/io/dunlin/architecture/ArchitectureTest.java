@@ -50,7 +50,7 @@ class ArchitectureTest {
             Map.entry("mesh", Set.of("host")),
             Map.entry("names", Set.of()),
             Map.entry("path", Set.of("names")),
-            Map.entry("peers", Set.of("records")),
+            Map.entry("peers", Set.of("platform", "records")),
             Map.entry("platform", Set.of()),
             Map.entry("probes", Set.of("path", "peers", "records")),
             Map.entry("reconcile", Set.of("upkeep")),
@@ -425,6 +425,8 @@ class ArchitectureTest {
         noClasses()
                 .that(not(resideInAnyPackage(
                         "io.dunlin.cli..", "io.dunlin.daemon..", "io.dunlin.examples..", "io.dunlin.testkit..")))
+                .and(not(
+                        nameMatching("io\\.dunlin\\.nio\\.select\\.Timeout"))) // The JDK's selectors wait in real time.
                 .should()
                 .callCodeUnitWhere(readsClockOrSleepsOrRollsDice())
                 .check(CLASSES);

@@ -1,5 +1,6 @@
 package io.dunlin.nio.async;
 
+import io.dunlin.nio.select.Timeout;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.CancelledKeyException;
@@ -80,7 +81,7 @@ final class Poller {
         if (key == null) {
             key = watch.channel.register(selector(), 0, watch);
             watch.key = key;
-            lastUse = System.nanoTime();
+            lastUse = Timeout.now();
         }
         return key;
     }
@@ -111,8 +112,7 @@ final class Poller {
     /** Returns whether the polling thread should end, in which case the next registration starts another. */
     private synchronized boolean retire(Selector own) {
         if (isClosed
-                || (own.keys().isEmpty()
-                        && TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - lastUse) >= IDLE_MILLIS)) {
+                || (own.keys().isEmpty() && TimeUnit.NANOSECONDS.toMillis(Timeout.now() - lastUse) >= IDLE_MILLIS)) {
             selector = null;
             return true;
         }

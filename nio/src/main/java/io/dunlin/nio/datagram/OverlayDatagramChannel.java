@@ -3,6 +3,7 @@ package io.dunlin.nio.datagram;
 import io.dunlin.nio.routing.Routing;
 import io.dunlin.nio.select.OverlaySelectable;
 import io.dunlin.nio.select.Readiness;
+import io.dunlin.nio.select.Timeout;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.ref.Cleaner;
@@ -233,10 +234,10 @@ public final class OverlayDatagramChannel extends DatagramChannel implements Ove
         try {
             blocking.begin();
             transport.binding().bindIfUnbound();
-            long start = nanos == Readiness.NO_TIMEOUT ? 0 : System.nanoTime();
+            long start = nanos == Readiness.NO_TIMEOUT ? 0 : Timeout.now();
             InetSocketAddress sender = transport.receive(target);
             while (sender == null && isBlocking()) {
-                long remaining = nanos == Readiness.NO_TIMEOUT ? nanos : nanos - (System.nanoTime() - start);
+                long remaining = nanos == Readiness.NO_TIMEOUT ? nanos : nanos - (Timeout.now() - start);
                 if (remaining <= 0) {
                     throw new SocketTimeoutException("Receive timed out");
                 }

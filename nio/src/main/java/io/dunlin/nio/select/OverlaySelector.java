@@ -172,7 +172,7 @@ public final class OverlaySelector extends AbstractSelector {
 
     private void collect(long nanos) throws IOException {
         boolean isTimed = nanos != 0 && nanos != Readiness.NO_TIMEOUT;
-        long start = isTimed ? System.nanoTime() : 0;
+        long start = isTimed ? Timeout.now() : 0;
         long remaining = nanos;
         deregisterCancelled();
         queue.drain(overlayCollector);
@@ -183,7 +183,7 @@ public final class OverlaySelector extends AbstractSelector {
                 sleep(remaining);
                 queue.drain(overlayCollector);
                 if (isTimed && batch.isEmpty()) {
-                    remaining = nanos - (System.nanoTime() - start);
+                    remaining = nanos - (Timeout.now() - start);
                 }
             } while (!isComplete(remaining));
         }

@@ -7,9 +7,17 @@ import java.util.concurrent.TimeUnit;
 public final class Timeout {
     private Timeout() {}
 
-    /** Returns the {@link System#nanoTime} at which a timeout that starts now expires. */
+    /**
+     * Returns the time in nanoseconds. This module has no injectable clock, because its threads wait in the JDK's
+     * selectors, which measure real time.
+     */
+    public static long now() {
+        return System.nanoTime();
+    }
+
+    /** Returns the time at which a timeout that starts now expires. */
     public static long deadline(int timeoutMillis) {
-        return timeoutMillis == 0 ? 0 : System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
+        return timeoutMillis == 0 ? 0 : now() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
     }
 
     /** Returns the timeout to pass to {@link Readiness#await}, or throws with the given message if it has expired. */
@@ -17,7 +25,7 @@ public final class Timeout {
         if (timeoutMillis == 0) {
             return Readiness.NO_TIMEOUT;
         }
-        long nanos = deadline - System.nanoTime();
+        long nanos = deadline - now();
         if (nanos <= 0) {
             throw new SocketTimeoutException(message);
         }
