@@ -16,8 +16,8 @@ import java.nio.channels.SocketChannel;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Measures {@link Servers}. For each input line {@code stream|requests HOST PORT SECONDS}, it prints the bits or the
- * responses received per second. For {@code resolve NAME}, it prints an address.
+ * Measures {@link Servers}. For each input line {@code stream|requests|connect HOST PORT SECONDS}, it prints the bits,
+ * the responses or the connections per second. For {@code resolve NAME}, it prints an address.
  */
 public final class Clients {
     static final int CHUNK = 1 << 17;
@@ -41,9 +41,15 @@ public final class Clients {
                 System.out.println(InetAddress.getByName(words[1]).getHostAddress());
                 continue;
             }
-            boolean isStream = words[0].equals("stream");
-            var server = new InetSocketAddress(words[1], Integer.parseInt(words[2]) + (isStream ? 1 : 0));
-            System.out.println(clients.measure(server, isStream, TimeUnit.SECONDS.toNanos(Long.parseLong(words[3]))));
+            int port = Integer.parseInt(words[2]);
+            long nanos = TimeUnit.SECONDS.toNanos(Long.parseLong(words[3]));
+            System.out.println(
+                    switch (words[0]) {
+                        case "requests" -> clients.measure(new InetSocketAddress(words[1], port), false, nanos);
+                        case "stream" -> clients.measure(new InetSocketAddress(words[1], port + 1), true, nanos);
+                        case "connect" -> ShortConnections.measure(new InetSocketAddress(words[1], port + 2), nanos);
+                        default -> throw new IllegalArgumentException("Unknown command: " + line);
+                    });
         }
     }
 

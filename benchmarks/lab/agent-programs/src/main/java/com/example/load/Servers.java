@@ -15,7 +15,10 @@ import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.server.Server;
 import org.eclipse.jetty.util.Callback;
 
-/** Runs Jetty on the given port of the wildcard address, and sends an endless stream to clients of the next port. */
+/**
+ * Runs Jetty on the given port of the wildcard address, sends an endless stream to clients of the next port, and serves
+ * {@link ShortConnections} on the port after that.
+ */
 public final class Servers {
     /** The body's last byte occurs nowhere else in a response, so that the client need not parse HTTP. */
     static final byte LAST_BYTE = '!';
@@ -35,6 +38,7 @@ public final class Servers {
             }
         });
         jetty.start();
+        ShortConnections.serve(port + 2);
         try (var listener = ServerSocketChannel.open().bind(new InetSocketAddress(port + 1))) {
             System.out.println("ready");
             while (true) {
