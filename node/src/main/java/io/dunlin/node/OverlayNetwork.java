@@ -18,6 +18,7 @@ import io.dunlin.vxlan.wire.MacAddress;
 import io.dunlin.vxlan.wire.Vni;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -25,6 +26,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -81,6 +83,11 @@ public final class OverlayNetwork implements AutoCloseable {
     /** Returns the specification, including the allocated VNI and subnets. */
     public NetworkSpec spec() {
         return spec;
+    }
+
+    /** Returns when the network was created, by its owner's clock. The result is empty in a swarm. */
+    public Optional<Instant> createdAt() {
+        return node.addresses().createdAt(spec.name());
     }
 
     /** Returns the VXLAN network identifier. */

@@ -15,13 +15,17 @@ import io.dunlin.node.ServiceSpec;
 import io.dunlin.node.ServiceStatus;
 import io.dunlin.tcp.TcpConnection;
 import io.dunlin.tcp.sockets.SocketHost;
+import io.dunlin.vxlan.wire.Cidr;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -31,12 +35,18 @@ import org.jspecify.annotations.Nullable;
  * <p>Addresses come from the network's owner, which is the node that created it. That is often a program too, and may
  * be gone for good. While the owner is absent, the JVM therefore picks a {@link SpareAddress}, announces it, and listens
  * for a conflict before it uses it (as in RFC 5227). The owner records the address if it returns.
+ *
+ * <p>The JVM also picks a spare address in a network that is only seconds old. The owner of such a network may have
+ * restarted without its state, and would then allocate the addresses of peers that have not found it yet.
  */
 public final class Attachment implements AutoCloseable {
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(250);
 
     /** How long to listen for a conflict: five rounds of gossip in the LAN profile. */
     private static final Duration CONFLICT_WAIT = Duration.ofSeconds(1);
+
+    /** How long a restarted owner may be unaware of its peers. They usually find it within six seconds. */
+    private static final Duration REDISCOVERY_TIME = Duration.ofSeconds(15);
 
     private static final Duration DELIVERY_POLL_INTERVAL = Duration.ofMillis(10);
 
@@ -45,6 +55,9 @@ public final class Attachment implements AutoCloseable {
     private final boolean hasManagers;
     private final boolean keepsAddress;
     private final Progress progress;
+
+    /** The number of addresses that turned out to be in use. It varies the next spare address. */
+    private int conflicts;
 
     private volatile @Nullable Endpoint endpoint;
     private volatile @Nullable ServiceBackend backend;
@@ -72,9 +85,9 @@ public final class Attachment implements AutoCloseable {
                         : "node " + owner() + ", which allocates the addresses of network "
                                 + network.spec().name() + ", does not respond");
         Endpoint attached = null;
-        for (int attempt = 0; attached == null; attempt++) {
+        while (attached == null) {
             try {
-                attached = tryAttach(wanted, attempt);
+                attached = tryAttach(wanted);
             } catch (IllegalArgumentException e) {
                 throw new BadInput(e);
             } catch (IOException | IllegalStateException e) {
@@ -101,7 +114,7 @@ public final class Attachment implements AutoCloseable {
         return attached;
     }
 
-    private Endpoint tryAttach(EndpointSpec wanted, int attempt) throws IOException, InterruptedException {
+    private Endpoint tryAttach(EndpointSpec wanted) throws IOException, InterruptedException {
         Optional<PeerEndpoint> namesake = livePeers()
                 .filter(peer -> peer.name().equalsIgnoreCase(wanted.name()))
                 .findAny();
@@ -126,22 +139,38 @@ public final class Attachment implements AutoCloseable {
             }
             return network.attach(spec);
         }
-        if (isOwnerPresent()) {
-            return network.attach(spec);
-        }
-
-        for (IpAddress address : spareAddresses(wanted.name() + "/" + node.name() + "/" + attempt)) {
+        List<IpAddress> spare = spareAddresses(
+                wanted.name() + "/" + node.name() + "/" + conflicts, !owner().equals(node.name()) && isNetworkNew());
+        for (IpAddress address : spare) {
             spec = spec.address(address.toString());
         }
-        Console.info("node " + owner() + ", which allocates the addresses, is absent: claiming " + spec.addresses());
-        Endpoint claimed = network.attach(spec);
-        node.peers().synchronize();
-        Thread.sleep(CONFLICT_WAIT);
-        if (holderOf(spec.addresses()).isPresent()) {
-            claimed.close();
-            throw new IOException("another node claimed the address " + spec.addresses() + " at the same time");
+        Endpoint attached = network.attach(spec);
+        if (!spare.isEmpty()) {
+            Console.info(
+                    "claiming " + spare + " without waiting for node " + owner() + ", which allocates the addresses");
+            node.peers().synchronize();
+            if (!isOwnerPresent()) { // Otherwise, simultaneous claims have met at the owner.
+                Thread.sleep(CONFLICT_WAIT);
+            }
         }
-        return claimed;
+        Optional<String> conflict = conflictOf(attached);
+        if (conflict.isPresent()) {
+            conflicts++;
+            attached.close();
+            throw new IOException(conflict.get());
+        }
+        return attached;
+    }
+
+    /** Describes why the endpoint cannot use its addresses, if this node knows a reason. */
+    public Optional<String> conflictOf(Endpoint attached) {
+        if (hasManagers) {
+            return Optional.empty(); // The managers' allocation takes precedence over any announcement.
+        }
+        List<IpAddress> addresses = attached.spec().addresses();
+        return holderOf(addresses)
+                .map(holder -> "address " + addresses + " is in use by " + holder.name() + " on node " + holder.node())
+                .or(attached::refusal);
     }
 
     /** Backends of one service may share a name, which happens if their nodes have copies of one configuration file. */
@@ -165,8 +194,8 @@ public final class Attachment implements AutoCloseable {
                         || !isPlain(existing.get().spec()))) {
             return;
         }
-        if (existing.isEmpty() && !isOwnerPresent()) {
-            for (IpAddress address : spareAddresses(name)) {
+        if (existing.isEmpty()) {
+            for (IpAddress address : spareAddresses(name, isNetworkNew())) {
                 spec = spec.vip(address.toString());
             }
         }
@@ -211,19 +240,41 @@ public final class Attachment implements AutoCloseable {
                 .findAny();
     }
 
-    private List<IpAddress> spareAddresses(String seed) {
+    /** Returns whether the network has only just been created. A wrong clock affects only the choice of address. */
+    private boolean isNetworkNew() {
+        return network.createdAt()
+                .map(created -> Duration.between(created, Instant.now()).abs())
+                .filter(age -> age.compareTo(REDISCOVERY_TIME) < 0)
+                .isPresent();
+    }
+
+    /**
+     * Returns a spare address in each subnet, or an empty list if the allocation is left to the owner.
+     *
+     * @param isPreferred whether to use spare addresses even if the owner is present
+     */
+    private List<IpAddress> spareAddresses(String seed, boolean isPreferred) {
+        boolean isOwnerPresent = isOwnerPresent();
+        if (isOwnerPresent && !isPreferred) {
+            return List.of();
+        }
         Set<IpAddress> taken = new HashSet<>();
         network.peers().all().forEach(peer -> taken.addAll(peer.addresses()));
         network.endpoints().forEach(local -> taken.addAll(local.spec().addresses()));
         network.remotes().forEach(remote -> taken.addAll(remote.spec().addresses()));
         network.services().all().forEach(service -> taken.addAll(service.spec().vips()));
-        return network.spec().subnets().stream()
-                .map(subnet -> SpareAddress.choose(subnet, seed, taken)
-                        .orElseThrow(() -> new IllegalStateException(
-                                "node " + owner() + ", which allocates the addresses of network "
-                                        + network.spec().name() + ", is absent, and the upper half of " + subnet
-                                        + " is full: start that node")))
-                .toList();
+        var spare = new ArrayList<IpAddress>();
+        for (Cidr subnet : network.spec().subnets()) {
+            Optional<IpAddress> address = SpareAddress.choose(subnet, seed, taken);
+            if (address.isEmpty() && isOwnerPresent) {
+                return List.of();
+            }
+            spare.add(address.orElseThrow(() -> new IllegalStateException("node " + owner()
+                    + ", which allocates the addresses of network "
+                    + network.spec().name()
+                    + ", is absent, and the upper half of " + subnet + " is full: start that node")));
+        }
+        return spare;
     }
 
     /** Stops new connections to the endpoint's service from reaching it. */
@@ -256,22 +307,46 @@ public final class Attachment implements AutoCloseable {
                 least = left;
                 progressedAt = System.nanoTime();
             } else if (Duration.ofNanos(System.nanoTime() - progressedAt).compareTo(stallLimit) >= 0) {
+                giveUp(attached, stallLimit);
                 return;
             }
             Thread.sleep(DELIVERY_POLL_INTERVAL);
         }
     }
 
-    /** Counts the unacknowledged bytes for live peers. A peer that has left or failed has no name in the zone. */
+    /** Resets the stalled connections, so that the node does not wait for them again when it closes. */
+    private void giveUp(Endpoint attached, Duration stallLimit) {
+        Predicate<TcpConnection> isPending = pendingDelivery(attached);
+        int reset = attached.socketHost().withTcp(tcp -> {
+            List<TcpConnection> stalled =
+                    tcp.connections().stream().filter(isPending).toList();
+            stalled.forEach(TcpConnection::abort);
+            return stalled.size();
+        });
+        if (reset > 0) {
+            String limit =
+                    stallLimit.toMillisPart() == 0 ? stallLimit.toSeconds() + " s" : stallLimit.toMillis() + " ms";
+            Console.warn("reset " + reset + " connection(s) with undelivered data, because the peer read nothing for "
+                    + limit + " (the option wait sets the limit)");
+        }
+    }
+
     private long undelivered(Endpoint attached) {
-        Optional<Zone> zone = network.services().zone();
+        Predicate<TcpConnection> isPending = pendingDelivery(attached);
         return attached.socketHost()
                 .withTcp(tcp -> tcp.connections().stream()
-                        .filter(connection -> !attached.spec().addresses().contains(connection.remoteAddress()))
-                        .filter(connection -> zone.flatMap(names -> names.nameOf(connection.remoteAddress()))
-                                .isPresent())
+                        .filter(isPending)
                         .mapToLong(TcpConnection::unacknowledgedBytes)
                         .sum());
+    }
+
+    /** Selects the connections with unacknowledged data for live peers. A peer that has left or failed has no name. */
+    private Predicate<TcpConnection> pendingDelivery(Endpoint attached) {
+        Optional<Zone> zone = network.services().zone();
+        return connection -> connection.unacknowledgedBytes() > 0
+                && !attached.spec().addresses().contains(connection.remoteAddress())
+                && zone.flatMap(names -> names.nameOf(connection.remoteAddress()))
+                        .isPresent();
     }
 
     /** Releases the address, unless it is kept for the next JVM. Closing the node removes the endpoint in any case. */

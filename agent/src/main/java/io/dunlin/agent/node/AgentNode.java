@@ -14,6 +14,9 @@ import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.daemon.errors.OneLine;
 import io.dunlin.daemon.lifecycle.MonitoringPorts;
 import io.dunlin.daemon.swarm.SwarmControl;
+import io.dunlin.ipam.AddressPlan;
+import io.dunlin.ipam.Refusal;
+import io.dunlin.ipam.Subnet;
 import io.dunlin.ipsec.SecurityAssociations;
 import io.dunlin.node.Endpoint;
 import io.dunlin.node.EndpointSpec;
@@ -104,6 +107,7 @@ public final class AgentNode {
                 file.map(ConfigFile::plan),
                 file.map(each -> each.plan().node().name()).orElse(wanted.name()));
         NodePlan plan = cluster.find();
+        checkAllocatable(options.subnets(), plan);
 
         OverlayNode node = start(cluster, plan);
         String networkName =
@@ -111,6 +115,9 @@ public final class AgentNode {
         FileReload networks = openNetworks(node, plan, networkName);
         OverlayNetwork network = networks.networks().network(networkName).orElseThrow();
         checkNetwork(node, network, plan);
+        if (wanted.addresses().isEmpty() && isOwner(node, networkName)) {
+            checkAllocatable(network.spec().subnets(), plan);
+        }
         Optional<SwarmControl> swarm = cluster.follow(node, networks.networks());
 
         boolean keepsAddress = options.name().isPresent()
@@ -141,6 +148,10 @@ public final class AgentNode {
         peers.awaitPeers();
         if (network.spec().isEncrypted()) {
             peers.awaitKeys();
+        }
+        Optional<String> conflict = attached.conflictOf(endpoint);
+        if (conflict.isPresent()) {
+            throw new IOException(conflict.get() + ": start this JVM again, with join=HOST of a running member");
         }
         summary = endpoint.spec().name() + " is "
                 + endpoint.spec().addresses().stream().map(IpAddress::toString).collect(Collectors.joining(" and "))
@@ -198,7 +209,7 @@ public final class AgentNode {
         FileReload networks = FileReload.of(node, complete, () -> complete, loop, Console::info);
         try {
             networks.networks().start();
-        } catch (RejectedStateException e) {
+        } catch (RejectedStateException | IllegalStateException e) {
             throw new IOException(e.getMessage(), e);
         }
         networks.networks().hold(name, "the application");
@@ -226,15 +237,33 @@ public final class AgentNode {
             }
         }
         List<PoolsStatus.Network> known = node.pools().networks();
-        boolean isCreated = known.stream()
-                .anyMatch(
-                        each -> each.name().equals(spec.name()) && each.owner().equals(node.name()));
-        if (isCreated
+        if (isOwner(node, spec.name())
                 && known.size() > 1
                 && network.peers().count() == 0
                 && options.config().isEmpty()) {
             Console.warn("no other node is in network " + spec.name() + ": the cluster's networks are "
                     + known.stream().map(PoolsStatus.Network::name).collect(Collectors.joining(", ")));
+        }
+    }
+
+    private static boolean isOwner(OverlayNode node, String network) {
+        return node.pools().networks().stream()
+                .anyMatch(each -> each.name().equals(network) && each.owner().equals(node.name()));
+    }
+
+    /** Rejects subnets in which this node could never allocate an address, however long it waited. */
+    private static void checkAllocatable(List<Cidr> subnets, NodePlan plan) {
+        IpAddress underlay = plan.node().dataPath();
+        for (Cidr subnet : subnets) {
+            if (underlay != null && subnet.contains(underlay)) {
+                throw new BadInput("subnet " + subnet + " contains this host's address " + underlay
+                        + ": choose a subnet that the hosts do not use");
+            }
+            Optional<Refusal> refusal =
+                    AddressPlan.of(Subnet.parse(subnet.toString())).refusal();
+            if (refusal.isPresent()) {
+                throw new BadInput(refusal.get().message() + ": choose another subnet");
+            }
         }
     }
 

@@ -41,6 +41,15 @@ class ExitTest {
         second.java(Puppet.class, "upload-little web", "return").agent(options).run();
         assertThat(web.awaitValue("received ")).as("a reader that pauses").isEqualTo("200000");
 
+        web.send("stall-once");
+        web.awaitLine("armed");
+        assertThat(second.java(Puppet.class, "upload-little web", "return")
+                        .agent(options + ",wait=1s")
+                        .run())
+                .contains("the peer read nothing for 1 s (the option wait sets the limit)")
+                .doesNotContain("drain timeout");
+        web.awaitLine("received ");
+
         Child terminated =
                 second.java(Puppet.class, "upload-on-exit web").agent(options).start();
         String address = terminated.awaitValue("ready as ");

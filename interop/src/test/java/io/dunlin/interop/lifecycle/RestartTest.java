@@ -6,6 +6,7 @@ import io.dunlin.interop.lab.Child;
 import io.dunlin.interop.lab.Host;
 import io.dunlin.interop.lab.Jvm;
 import io.dunlin.interop.lab.Lab;
+import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -49,6 +50,49 @@ class RestartTest {
     }
 
     @Test
+    void jvmsThatJoinARestartedFirstJvmGetUnusedAddresses() throws IOException, InterruptedException {
+        Host a = lab.loopbackHost();
+        Jvm first = a.java(Puppet.class, "listen").agent("name=first");
+        Child running = first.start();
+        String firstAddress = running.awaitValue("ready as ");
+        Child second = join(a, "second");
+        String secondAddress = second.awaitValue("ready as ");
+
+        // A suspended peer cannot find the restarted JVM, which therefore is still alone when the next one joins.
+        signal("STOP", second);
+        running.kill();
+        running = first.start();
+        assertThat(running.awaitValue("ready as ")).isEqualTo(firstAddress);
+        Child early = join(a, "early");
+        String earlyAddress = early.awaitValue("ready as ");
+        signal("CONT", second);
+        assertThat(earlyAddress).isNotIn(firstAddress, secondAddress);
+        assertReaches(running, "second", "overlay");
+
+        Child late = join(a, "late");
+        assertThat(late.awaitValue("ready as ")).isNotIn(firstAddress, secondAddress, earlyAddress);
+        assertReaches(late, "first", "overlay");
+        assertReaches(late, "second", "overlay");
+        for (Child each : List.of(running, second, early, late)) {
+            assertThat(each.output()).doesNotContain("claimed by both", "is allocated to");
+        }
+    }
+
+    private Child join(Host seed, String name) {
+        return lab.loopbackHost()
+                .java(Puppet.class, "listen")
+                .agent("name=" + name + ",join=" + seed.address())
+                .start();
+    }
+
+    private static void signal(String name, Child child) throws IOException, InterruptedException {
+        assertThat(new ProcessBuilder("sh", "-c", "kill -" + name + " " + child.pid())
+                        .start()
+                        .waitFor())
+                .isZero();
+    }
+
+    @Test
     void membersWithTheSameOptionsStartTogetherAndSurviveAKill() {
         Host a = lab.loopbackHost();
         Host b = lab.loopbackHost();
@@ -72,9 +116,14 @@ class RestartTest {
         }
     }
 
-    /** The qualified name keeps the host's DNS out of the test while the peer is unknown. */
     private static void assertReaches(Child from, String name) {
-        from.send("await " + name + ".backend");
-        assertThat(from.awaitValue("await " + name + ".backend -> ")).isEqualTo("[" + name + "]");
+        assertReaches(from, name, "backend");
+    }
+
+    /** The qualified name keeps the host's DNS out of the test while the peer is unknown. */
+    private static void assertReaches(Child from, String name, String network) {
+        String command = "await " + name + "." + network;
+        from.send(command);
+        assertThat(from.awaitValue(command + " -> ")).isEqualTo("[" + name + "]");
     }
 }

@@ -43,6 +43,7 @@ class StartFailureTest {
         assertFails(
                 1, "name=a,encrypted," + join + ",key-file=" + key, "network \"plain\" already exists", "encrypted");
         assertFails(2, "name=a,key-file=missing", "key file missing does not exist");
+        assertFails(2, "name=a,subnet=127.0.0.0/8", "subnet 127.0.0.0/8 contains this host's address");
 
         Path windowsKey =
                 Files.writeString(first.write("windows", ""), "\uFEFF" + KEY + "\r\n", StandardCharsets.UTF_16LE);

@@ -28,7 +28,7 @@ import java.util.function.Predicate;
  * The server side of the address allocation protocol. It allocates addresses in the networks that this node owns, and
  * reclaims unused addresses. Confined to the thread of {@link AddressProtocol}.
  *
- * <p>An address that a node announces counts as allocated to that node. If a live node does not announce one of its
+ * <p>An address that a node announces counts as allocated to that node, and is never given to another endpoint. If a live node does not announce one of its
  * allocated addresses, the allocator asks that node whether the address is still in use. The addresses of a failed or
  * stopped node are retained for {@code PoolsConfig.reclaimAfter}. If a subnet is exhausted, they are reclaimed earlier,
  * starting with the endpoint that has been absent the longest.
@@ -53,7 +53,9 @@ final class AddressAllocator {
     private final Sender sender;
     private final VirtualIps virtualIps;
     private final Map<Unannounced, Long> unannouncedSince = new TreeMap<>(Unannounced.ORDER);
-    private final Set<String> audited = new HashSet<>();
+    /** The definition that each network had when its announced addresses were first recorded. */
+    private final Map<String, NetworkRecord> audited = new HashMap<>();
+
     private long auditedAt = AddressTimes.NEVER;
 
     /** An address allocation whose endpoint or service is not announced through gossip. */
@@ -96,15 +98,19 @@ final class AddressAllocator {
      */
     void onRequest(String from, Attempt attempt, List<IpAddress> wanted, long now) {
         var holder = new Holder(from, attempt.endpoint());
+        NetworkRecord own = ledger.own(attempt.network());
+        Set<IpAddress> inUse = own != null && wanted.isEmpty() ? announcedByOthers(own, holder) : Set.of();
+        releaseIfInUse(attempt, holder, inUse);
         boolean hasAllocation = wanted.isEmpty() && ledger.known(attempt.network(), holder) != null;
         boolean mayAnswer =
                 hasAllocation ? definitions.isOwn(attempt.network()) : definitions.mayAllocate(attempt.network(), now);
-        if (!mayAnswer) {
+        // A node whose announcements have not arrived yet may already use the address that would be allocated.
+        boolean isPremature = !hasAllocation && wanted.isEmpty() && isAbsent(holder);
+        if (!mayAnswer || isPremature) {
             return;
         }
-        NetworkRecord own = ledger.own(attempt.network());
-        if (own != null && audited.add(attempt.network())) {
-            recordAnnounced(attempt.network(), own, announced(own));
+        if (own != null) {
+            auditNewDefinition(attempt.network(), own);
         }
         Optional<String> conflict = own == null ? Optional.empty() : conflict(attempt.network(), own, holder, wanted);
         if (conflict.isPresent()) {
@@ -114,7 +120,7 @@ final class AddressAllocator {
         }
         Predicate<IpAddress> isVip = each -> own != null
                 && conflict(attempt.network(), own, holder, List.of(each)).isPresent();
-        switch (ledger.request(attempt.network(), holder, attempt.number(), wanted, isVip)) {
+        switch (ledger.request(attempt.network(), holder, attempt.number(), wanted, isVip.or(inUse::contains))) {
             case AllocationResult.Allocated(var addresses) ->
                 sender.send(from, attempt, new Content.Granted(addresses));
             case AllocationResult.Denied(var reason) -> {
@@ -125,6 +131,57 @@ final class AddressAllocator {
             case AllocationResult.Stale(long newest) -> sender.send(from, attempt, new Content.Stale(newest));
             case AllocationResult.Quarantined() -> {}
         }
+    }
+
+    /** Returns the addresses that other holders announce. The ledger lacks those announced since the last audit. */
+    private Set<IpAddress> announcedByOthers(NetworkRecord network, Holder holder) {
+        Map<Holder, List<IpAddress>> announced = announced(network);
+        announced.remove(holder);
+        var addresses = new HashSet<IpAddress>();
+        announced.values().forEach(addresses::addAll);
+        return addresses;
+    }
+
+    /**
+     * Releases the addresses retained for an endpoint that attaches again, if another has begun to use one of them. A
+     * repeated request releases nothing, because the endpoint may already have received the response.
+     */
+    private void releaseIfInUse(Attempt attempt, Holder holder, Set<IpAddress> inUse) {
+        Allocation retained = ledger.allocations(attempt.network()).get(holder);
+        if (retained != null && attempt.number() > retained.attempt() && mustYield(holder, retained, inUse)) {
+            ledger.release(attempt.network(), holder, attempt.number());
+        }
+    }
+
+    private static boolean mustYield(Holder holder, Allocation allocation, Set<IpAddress> inUse) {
+        return !HolderNames.isVips(holder.name())
+                && allocation.addresses().stream().anyMatch(inUse::contains);
+    }
+
+    /**
+     * Records the announced addresses if the network's definition is new to this allocator. If it replaces a definition
+     * that this node created while it was alone, the endpoints of the older network take precedence, because they have
+     * been running for longer.
+     */
+    private void auditNewDefinition(String network, NetworkRecord own) {
+        NetworkRecord before = audited.put(network, own);
+        if (own.equals(before)) {
+            return;
+        }
+        if (before != null && own.isOlderThan(before)) {
+            Map<Holder, List<IpAddress>> older = announced(own);
+            older.keySet().removeAll(ledger.allocations(network).keySet());
+            var inUse = new HashSet<IpAddress>();
+            older.values().forEach(inUse::addAll);
+            new TreeMap<>(ledger.allocations(network)).forEach((holder, allocation) -> {
+                if (mustYield(holder, allocation, inUse)) {
+                    ledger.release(network, holder, Attempt.LAST);
+                    ledger.endQuarantine();
+                }
+            });
+            recordAnnounced(network, own, older);
+        }
+        recordAnnounced(network, own, announced(own));
     }
 
     /**
@@ -192,6 +249,14 @@ final class AddressAllocator {
     }
 
     void tick(long now) {
+        for (String network : List.copyOf(audited.keySet())) {
+            NetworkRecord own = ledger.own(network);
+            if (own == null) {
+                audited.remove(network);
+            } else {
+                auditNewDefinition(network, own);
+            }
+        }
         if (auditedAt != AddressTimes.NEVER && now - auditedAt < AUDIT_INTERVAL.toNanos()) {
             return;
         }
@@ -200,7 +265,7 @@ final class AddressAllocator {
         for (String network : List.copyOf(ledger.networks().keySet())) {
             NetworkRecord own = ledger.own(network);
             if (own != null) {
-                audited.add(network);
+                audited.put(network, own);
                 Map<Holder, List<IpAddress>> announced = announced(own);
                 recordAnnounced(network, own, announced);
                 List.copyOf(ledger.allocations(network).entrySet()).forEach(each -> {

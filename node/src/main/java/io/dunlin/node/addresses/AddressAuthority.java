@@ -4,6 +4,7 @@ import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.PoolsStatus;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -65,6 +66,11 @@ public interface AddressAuthority {
     int reclaim(String node);
 
     PoolsStatus status();
+
+    /** Implements {@link io.dunlin.node.OverlayNetwork#createdAt}. */
+    default Optional<Instant> createdAt(String network) {
+        return Optional.empty();
+    }
 
     /**
      * Returns whether the node's view of the cluster is presumed complete. This is the case if the node has received

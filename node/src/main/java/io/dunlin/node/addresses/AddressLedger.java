@@ -63,9 +63,9 @@ final class AddressLedger {
 
     /**
      * The initial value of the address pools' logical clock, in milliseconds. It is captured when this ledger is
-     * created.
+     * created, and advanced by {@link #endQuarantine}.
      */
-    private final long startedMillis;
+    private long startedMillis;
 
     private boolean isChanged;
 
@@ -184,18 +184,32 @@ final class AddressLedger {
 
     /**
      * Records an existing network, and marks its VNI and subnets as allocated unless another network already uses them.
+     * If the record replaces a compatible definition and this node owns both, the allocations are kept. That happens
+     * when an owner has restarted without its state, and has created its network again before meeting its peers.
      */
     void learn(String network, NetworkRecord record) {
         NetworkRecord before = networks.get(network);
         if (record.equals(before)) {
             return;
         }
-        if (before != null) {
-            removeNetwork(network);
+        boolean staysOwn = before != null
+                && before.owner().equals(self)
+                && record.owner().equals(self)
+                && record.isCompatibleWith(before);
+        Map<Holder, Allocation> kept = staysOwn ? allocations(network) : Map.of();
+        removeNetwork(network);
+        if (staysOwn) {
+            endQuarantine(); // The pools hold the subnets under the creation time of the replaced definition.
         }
         networks.put(network, record);
         claim(network, record);
+        registerAgain(network, kept);
         isChanged = true;
+    }
+
+    /** Makes all released values available at once, so that a value that is still in use can change its holder. */
+    void endQuarantine() {
+        startedMillis += pools.config().quarantine().toMillis() + 1;
     }
 
     /**
@@ -447,15 +461,13 @@ final class AddressLedger {
         allocations.putAll(content.allocations());
         if (!isSamePools) {
             networks.forEach(this::claim);
-            new LinkedHashMap<>(allocations).forEach(this::reclaimInNewPools);
+            new LinkedHashMap<>(allocations).forEach(this::registerAgain);
             isChanged = true;
         }
     }
 
-    /**
-     * Re-registers a network's stored allocations in address pools that were recreated after a configuration change.
-     */
-    private void reclaimInNewPools(String network, Map<Holder, Allocation> ofNetwork) {
+    /** Registers a network's allocations in address pools that have been recreated. */
+    private void registerAgain(String network, Map<Holder, Allocation> ofNetwork) {
         allocations.remove(network);
         ofNetwork.forEach((holder, allocation) -> {
             var _ = request(network, holder, allocation.attempt(), allocation.addresses());

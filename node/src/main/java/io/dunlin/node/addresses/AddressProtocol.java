@@ -199,7 +199,13 @@ final class AddressProtocol {
     void flush() {
         boolean hasRun = true;
         while (hasRun) {
-            hasRun = persist() ? outbox.runAll() : outbox.runCovered(stored());
+            try {
+                persist();
+                hasRun = outbox.runAll();
+            } catch (IOException e) {
+                errors.record("cannot save the allocated addresses", e); // the write is retried on the next tick
+                hasRun = outbox.runCovered(stored(), e);
+            }
         }
     }
 
@@ -215,18 +221,13 @@ final class AddressProtocol {
         return stored;
     }
 
-    private boolean persist() {
+    private void persist() throws IOException {
         isDirty |= ledger.getAndClearChanged();
         if (isDirty) {
-            try {
-                store.write(ledger.toBytes());
-                isDirty = false;
-                stored = null;
-            } catch (IOException e) {
-                errors.record("cannot save the allocated addresses", e); // the write is retried on the next tick
-            }
+            store.write(ledger.toBytes());
+            isDirty = false;
+            stored = null;
         }
-        return !isDirty;
     }
 
     private long now() {

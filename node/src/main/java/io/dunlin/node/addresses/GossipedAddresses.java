@@ -21,6 +21,7 @@ import io.dunlin.vxlan.wire.Cidr;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -287,6 +288,15 @@ public final class GossipedAddresses implements AddressAuthority {
             protocol.tick(); // Include the networks that were announced since the last tick.
             done.accept(statusOf(protocol.ledger()));
         });
+    }
+
+    @Override
+    public Optional<Instant> createdAt(String network) {
+        return call(
+                "network \"" + network + "\"",
+                done -> done.accept(
+                        Optional.ofNullable(protocol.ledger().networks().get(network))
+                                .map(record -> Instant.ofEpochMilli(record.createdAtMillis()))));
     }
 
     @Override

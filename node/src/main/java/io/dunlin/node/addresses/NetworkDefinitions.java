@@ -321,7 +321,10 @@ final class NetworkDefinitions {
         ledger.learn(name, record);
         open.put(name, new Open(record, now, opening.requested.vni() != null));
         announce(name, record);
-        outbox.add(file -> isCovered(file, name, record), () -> opening.done.accept(new Outcome.Opened(record)));
+        outbox.addResult(
+                file -> isCovered(file, name, record),
+                () -> opening.done.accept(new Outcome.Opened(record)),
+                failure -> opening.done.accept(new Outcome.Refused("cannot be created: " + failure.getMessage())));
     }
 
     private void fail(PendingJoin opening, String reason) {

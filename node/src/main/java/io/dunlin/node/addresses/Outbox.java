@@ -1,8 +1,11 @@
 package io.dunlin.node.addresses;
 
+import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Queue;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Defers the side effects of {@link AddressProtocol} (messages, announcements and result callbacks) until the
@@ -11,7 +14,15 @@ import java.util.function.Predicate;
 final class Outbox {
     private final Queue<Effect> deferred = new ArrayDeque<>();
 
-    private record Effect(Predicate<StoredAllocations> isCovered, boolean isMessage, Runnable action) {}
+    /**
+     * A deferred action.
+     *
+     * @param onFailure replaces the action if the state file cannot be written, or null if the action keeps waiting
+     */
+    private record Effect(
+            Predicate<StoredAllocations> isCovered,
+            @Nullable Consumer<IOException> onFailure,
+            Runnable action) {}
 
     /** Queues an action that does not depend on the contents of the state file. */
     void add(Runnable action) {
@@ -23,7 +34,12 @@ final class Outbox {
      * only if the file already contains those allocations.
      */
     void add(Predicate<StoredAllocations> isCovered, Runnable action) {
-        deferred.add(new Effect(isCovered, false, action));
+        deferred.add(new Effect(isCovered, null, action));
+    }
+
+    /** Queues a result for a waiting caller, who gets the cause instead if the result cannot be persisted. */
+    void addResult(Predicate<StoredAllocations> isCovered, Runnable action, Consumer<IOException> onFailure) {
+        deferred.add(new Effect(isCovered, onFailure, action));
     }
 
     /**
@@ -31,7 +47,7 @@ final class Outbox {
      * Dropping it is safe, because the recipient retries its request.
      */
     void addMessage(Predicate<StoredAllocations> isCovered, Runnable send) {
-        deferred.add(new Effect(isCovered, true, send));
+        deferred.add(new Effect(isCovered, _ -> {}, send));
     }
 
     int size() {
@@ -53,14 +69,16 @@ final class Outbox {
      * Runs only the queued actions whose allocations are already in the state file. Called when a failed write has left
      * the file out of date. Returns whether any action ran.
      */
-    boolean runCovered(StoredAllocations stored) {
+    boolean runCovered(StoredAllocations stored, IOException failure) {
         boolean hasRun = false;
         for (int i = deferred.size(); i > 0; i--) {
             Effect effect = deferred.remove();
             if (effect.isCovered().test(stored)) {
                 effect.action().run();
                 hasRun = true;
-            } else if (!effect.isMessage()) {
+            } else if (effect.onFailure() != null) {
+                effect.onFailure().accept(failure);
+            } else {
                 deferred.add(effect);
             }
         }

@@ -354,6 +354,15 @@ class AddressSimulationTest {
     }
 
     @Test
+    void creatingANetworkOnAFullDiskFailsAtOnceWithTheCause() throws IOException {
+        SimulatedNode node = cluster(1, List.of("n1"), true).node("n1");
+        node.isDiskFull = true;
+        node.open(BACKEND);
+        assertThat(node.opened()).isEmpty();
+        assertThat(node.lastReason).isEqualTo("cannot be created: no space left");
+    }
+
+    @Test
     void anOwnerThatRestartsOnAFullDiskConfirmsWhatItHadStored() throws IOException {
         SimulatedAddresses cluster = cluster(1);
         openEverywhere(cluster, NAMES);

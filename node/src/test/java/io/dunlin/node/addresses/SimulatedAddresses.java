@@ -187,6 +187,8 @@ final class SimulatedAddresses {
             runTask(() -> protocol.open(asked, outcome -> {
                 if (outcome instanceof NetworkDefinitions.Outcome.Opened(var record)) {
                     open = record.complete(asked);
+                } else if (outcome instanceof NetworkDefinitions.Outcome.Refused(var reason)) {
+                    lastReason = reason;
                 }
             }));
         }
