@@ -71,7 +71,8 @@ final class ControlOptions {
             case 1 -> found.getFirst();
             case 0 ->
                 throw new BadInput("no node is running: no control socket found in " + directory
-                        + " (start a node with \"overlay-node run\", or set its socket with --control)");
+                        + " (start a node with \"overlay-node run\", or set its socket with --control). "
+                        + ControlPath.OTHER_USERS_HINT);
             default ->
                 throw new BadInput("several nodes are running; select one with --node: "
                         + String.join(

@@ -4,6 +4,7 @@ import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.gossip.transport.Clock;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.gossip.wire.Bytes;
+import io.dunlin.gossip.wire.Refused;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -91,11 +92,26 @@ final class ListenerDispatcher implements Observer {
 
     @Override
     public void dropped(Enum<?> reason, String what, @Nullable InetSocketAddress from) {
-        LOG.warn(
-                "gossip {}: {}{}{} (always counted, logged at most once a minute)",
-                name,
-                reason,
-                from == null ? "" : " from " + HostPort.text(from),
-                what.isEmpty() ? "" : ": " + what);
+        String message = reason
+                + explanation(reason)
+                + (from == null ? "" : " from " + HostPort.text(from))
+                + (what.isEmpty() ? "" : ": " + what);
+        if (reason == DropReason.UNASKED_ACK) {
+            // A busy member answers late, or answers both a ping and its repetition. Neither needs an operator.
+            LOG.debug("gossip {}: {}", name, message);
+        } else {
+            LOG.warn("gossip {}: {} (always counted, logged at most once a minute)", name, message);
+        }
+    }
+
+    private static String explanation(Object reason) {
+        return switch (reason) {
+            case DropReason drop -> " (" + drop.meaning() + ")";
+            case Refused.NO_KEY_FITS -> " (message of a node that has another key, or none)";
+            case Refused.NOT_ENCRYPTED -> " (message of a node that has no key, while this node has one)";
+            case Refused.ENCRYPTED -> " (message of a node that has a key, while this node has none)";
+            case Refused.WRONG_LABEL -> " (message of a node that has another cluster label)";
+            default -> "";
+        };
     }
 }

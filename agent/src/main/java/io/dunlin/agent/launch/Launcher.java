@@ -70,7 +70,12 @@ public final class Launcher {
             AgentOptions options = AgentOptions.parse(flag, System.getenv());
             Console.setLevel(options.log());
             new Launcher(instrumentation).start(options);
-        } catch (ExecutionException | IOException | InterruptedException | RuntimeException | LinkageError e) {
+        } catch (ExecutionException
+                | IOException
+                | InterruptedException
+                | RuntimeException
+                | LinkageError
+                | OutOfMemoryError e) {
             exit(e);
         }
     }
@@ -188,8 +193,16 @@ public final class Launcher {
                 || failure instanceof IOException
                 || failure instanceof UnsupportedJdkException;
         Console.log(Console.Level.DEBUG, "the start failed", failure);
-        Console.fatal(
-                isExpected ? OneLine.of(failure) : "the agent cannot start: " + failure + " (log=debug shows where)");
+        if (failure instanceof OutOfMemoryError) {
+            Console.fatal(
+                    "the JVM has too little memory for the agent, which needs 16 MB of direct memory: set at least -Xmx32m, and as much for"
+                            + " -XX:MaxDirectMemorySize if that is set: " + OneLine.of(failure));
+        } else {
+            Console.fatal(
+                    isExpected
+                            ? OneLine.of(failure)
+                            : "the agent cannot start: " + failure + " (log=debug shows where)");
+        }
         System.exit(failure instanceof BadInput ? ExitCode.BAD_INPUT : ExitCode.FAILED);
     }
 }

@@ -34,8 +34,8 @@ final class PeerSync {
 
     /** Waits until the node has the state of at least one peer, and thereby knows the cluster's networks. */
     void awaitClusterState() throws InterruptedException {
-        progress.blockedBy(
-                "the cluster responds over TCP, but has not sent its state: allow UDP on the gossip port in both directions");
+        progress.blockedBy("the cluster responds over TCP, but has not sent its state: either a member is paused or"
+                + " overloaded, or UDP is blocked on the gossip port (allow it in both directions)");
         long begin = System.nanoTime();
         while (!node.peers().synchronize().containsValue(true)) {
             if (hasPassed(begin, PEER_TIMEOUT) && !node.peers().all().isEmpty()) {

@@ -15,6 +15,7 @@ import io.dunlin.node.reconcile.NetworkReconciler;
 import io.dunlin.swarm.SwarmConfig;
 import io.dunlin.swarm.assembly.MemberStatus;
 import io.dunlin.swarm.assembly.SwarmAgent;
+import io.dunlin.swarm.assembly.SwarmJoin;
 import io.dunlin.swarm.assembly.SwarmMembership;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
@@ -101,11 +102,16 @@ final class SwarmCluster implements Cluster {
         if (managers.isEmpty()) {
             throw new BadInput("joining a swarm needs the address of a manager: add join=HOST[:PORT]");
         }
-        progress.blockedBy("cannot join the swarm: no response from " + managers);
+        JoinTokenText.warning(options.tokenFile().orElseThrow()).ifPresent(Console::warn);
+        var join = new SwarmJoin(token);
+        progress.blockedBy("the request to join the swarm at " + managers + " has not been answered yet");
         while (true) {
             try {
-                return SwarmMembership.join(settings(), token, resolve(managers));
+                return join.attempt(settings(), resolve(managers));
             } catch (IOException e) {
+                if (SwarmJoin.isLocalFailure(e)) {
+                    throw e;
+                }
                 progress.blockedBy("cannot join the swarm: " + OneLine.of(e));
                 Thread.sleep(RETRY_INTERVAL);
             }

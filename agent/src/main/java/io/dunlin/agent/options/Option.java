@@ -19,6 +19,8 @@ enum Option {
     WAIT("30s"),
     LOG("info");
 
+    static final String VARIABLE_PREFIX = "DUNLIN_";
+
     private final String example;
 
     Option(String example) {
@@ -32,7 +34,7 @@ enum Option {
 
     /** Returns the name of the environment variable, such as {@code DUNLIN_KEY_FILE}. */
     String variable() {
-        return "DUNLIN_" + name();
+        return VARIABLE_PREFIX + name();
     }
 
     String example() {

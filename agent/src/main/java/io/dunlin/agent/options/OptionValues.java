@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -25,7 +26,7 @@ final class OptionValues {
      * Splits the flag, and adds the environment variables. An empty variable counts as unset.
      *
      * @param flag the text after the jar's path: {@code KEY=VALUE} pairs, separated by commas
-     * @throws BadInput if an option is unknown, has no value, or is repeated
+     * @throws BadInput if an option is unknown, has no value or is repeated, or if a variable is misspelled
      */
     OptionValues(String flag, Map<String, String> environment) {
         Option previous = null;
@@ -40,6 +41,33 @@ final class OptionValues {
                 values.put(option, option.isRepeatable() ? words(text) : List.of(text));
                 fromEnvironment.add(option);
             }
+        }
+        new TreeMap<>(environment).forEach((variable, text) -> {
+            if (variable.startsWith(Option.VARIABLE_PREFIX) && !text.isBlank()) {
+                rejectMisspelling(variable);
+            }
+        });
+    }
+
+    /**
+     * Rejects a variable that resembles an option, because ignoring it could start the node without its key. Others are
+     * accepted, such as the {@code DUNLIN_TASK} of a swarm's task. So is {@code DUNLIN_TOKEN} if {@code token-file} is
+     * set, since a script may have written the one to the other.
+     */
+    private void rejectMisspelling(String variable) {
+        String name = variable.substring(Option.VARIABLE_PREFIX.length());
+        List<String> names = Arrays.stream(Option.values()).map(Option::name).toList();
+        if (names.contains(name)) {
+            return;
+        }
+        Optional<Option> similar = Suggestion.of(name, names)
+                .map(Option::valueOf)
+                .or(() -> Arrays.stream(Option.values())
+                        .filter(option -> option.name().startsWith(name + "_") && !has(option))
+                        .findFirst());
+        if (similar.isPresent()) {
+            throw new BadInput("unknown environment variable " + variable + ": did you mean "
+                    + similar.get().variable() + "?");
         }
     }
 

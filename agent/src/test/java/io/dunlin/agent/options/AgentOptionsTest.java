@@ -78,6 +78,21 @@ class AgentOptionsTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"KEYFILE,KEY_FILE", "KEY,KEY_FILE", "key_file,KEY_FILE", "ENCRYPT,ENCRYPTED", "NETWORKS,NETWORK"})
+    void aMisspelledVariableIsAnError(String given, String meant) {
+        assertThatThrownBy(() -> AgentOptions.parse("", Map.of("DUNLIN_" + given, "secret")))
+                .isInstanceOf(BadInput.class)
+                .hasMessage("unknown environment variable DUNLIN_" + given + ": did you mean DUNLIN_" + meant + "?");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"TASK", "TASK_ID", "DEMO_OUTSIDE", "LAB", "LAB_PREFIX", "0", "HOME", "SERVICE_HOST", "PORT", "KEY"})
+    void otherVariablesAreIgnored(String name) {
+        assertThat(AgentOptions.parse("key-file=k", Map.of("DUNLIN_" + name, "x")))
+                .isEqualTo(AgentOptions.parse("key-file=k", Map.of()));
+    }
+
+    @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             keyfile=k                      | did you mean key-file?
             token=SWMTKN-1-secret          | did you mean token-file?
@@ -92,6 +107,7 @@ class AgentOptionsTest {
             name=a b                       | option name:
             name=localhost                 | cannot be resolved
             service=10.0.0.1               | cannot be resolved
+            join=http://host1:7946         | not a URL: remove "http://"
             join=a:0                       | has port 0
             join=fd00::1:7946              | ambiguous
             address=0.0.0.0                | other nodes cannot reach

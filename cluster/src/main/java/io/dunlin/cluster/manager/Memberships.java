@@ -9,14 +9,21 @@ import io.dunlin.cluster.rpc.RejectedException;
 import io.dunlin.ipam.IpamConfig;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.util.Collection;
+import java.util.List;
 
 /** Creates a {@link Membership}: by initializing, joining or restoring a swarm, or by resuming after a restart. */
 public final class Memberships {
+    private static final String PROBE = "probe";
+
+    /** Enough space for the files that a worker writes when it joins. */
+    private static final int PROBE_BYTES = 32 << 10;
+
     private Memberships() {}
 
     /**
@@ -82,9 +89,65 @@ public final class Memberships {
     public static Membership join(
             Membership.Setup setup, String advertise, JoinToken token, Collection<InetSocketAddress> managers)
             throws IOException {
+        return join(setup, advertise, token, managers, generateKeys(setup.host()));
+    }
+
+    /**
+     * Joins a swarm with the given key pair. A caller that retries passes the same key pair each time, so that the node
+     * is registered only once even if a manager's response is lost.
+     *
+     * @throws JoinAbortedException if the failure is local, and must not be retried
+     */
+    public static Membership join(
+            Membership.Setup setup,
+            String advertise,
+            JoinToken token,
+            Collection<InetSocketAddress> managers,
+            KeyPair keys)
+            throws IOException {
+        requireWritable(setup.directory());
+        Member member = requestAdmission(setup, token, managers, keys);
+        try {
+            return start(setup, advertise, member);
+        } catch (IOException e) {
+            throw new JoinAbortedException(
+                    e.getMessage()
+                            + " (a manager has already admitted this node, so \"overlay-node node ls\" lists it)",
+                    e);
+        }
+    }
+
+    /** Generates the key pair that identifies a joining node. */
+    public static KeyPair generateKeys(Host host) throws IOException {
+        try {
+            return Keys.generate(host.random());
+        } catch (GeneralSecurityException e) {
+            throw new IOException("cannot generate a key pair", e);
+        }
+    }
+
+    /** A node that is admitted but cannot store its certificate would remain in the swarm as a dead member. */
+    private static void requireWritable(Path directory) throws JoinAbortedException {
+        Path worker = directory.resolve(Membership.WORKER);
+        boolean existed = Files.exists(worker);
+        try (var files = new DiskFiles(worker)) {
+            files.replace(PROBE, List.of(new byte[PROBE_BYTES]).iterator());
+            files.remove(PROBE);
+            if (!existed) {
+                Files.delete(worker);
+            }
+        } catch (IOException e) {
+            String reason = e instanceof AccessDeniedException ? "permission denied" : e.getMessage();
+            throw new JoinAbortedException(
+                    "cannot write to the state directory " + directory + ": " + reason
+                            + " (joining a swarm needs a writable directory with free space)",
+                    e);
+        }
+    }
+
+    private static Membership start(Membership.Setup setup, String advertise, Member member) throws IOException {
         var book = new AddressBook();
         var listeners = new Listeners();
-        Member member = join(setup, token, managers);
         Worker worker = Worker.start(Membership.workerSetup(setup, book, listeners), member);
         try {
             Manager manager =
@@ -96,14 +159,9 @@ public final class Memberships {
         }
     }
 
-    private static Member join(Membership.Setup setup, JoinToken token, Collection<InetSocketAddress> managers)
+    private static Member requestAdmission(
+            Membership.Setup setup, JoinToken token, Collection<InetSocketAddress> managers, KeyPair keys)
             throws IOException {
-        KeyPair keys;
-        try {
-            keys = Keys.generate(setup.host().random());
-        } catch (GeneralSecurityException e) {
-            throw new IOException("cannot generate a key pair", e);
-        }
         IOException last = new IOException("no manager address was given");
         for (InetSocketAddress each : managers) {
             try {

@@ -221,4 +221,35 @@ class MembershipTest {
                 .isEqualTo("host-" + second.node().substring(0, 6));
         assertThat(Files.exists(directory.resolve("other").resolve("node"))).isTrue();
     }
+
+    @Test
+    void aNodeThatCannotWriteItsDirectoryContactsNoManager() throws IOException {
+        Files.createFile(directory.resolve("file"));
+        var nobody = List.of(new InetSocketAddress(hosts.at(9), LocalHosts.PORT));
+
+        assertThatThrownBy(() -> Memberships.join(
+                        hosts.setup("file", 2),
+                        hosts.at(2),
+                        first.requireManager().token(Role.WORKER),
+                        nobody))
+                .isInstanceOf(JoinAbortedException.class)
+                .hasMessageStartingWith("cannot write to the state directory " + directory.resolve("file"));
+    }
+
+    @Test
+    void aFailureAfterAdmissionAbortsTheJoinAndTheSameKeysKeepTheName() throws Exception {
+        var setup = hosts.setup("w", 2);
+        var token = first.requireManager().token(Role.WORKER);
+        var keys = Memberships.generateKeys(setup.host());
+        Path obstacle = Files.createDirectories(setup.directory().resolve("node/level.new/obstacle"));
+
+        assertThatThrownBy(() -> Memberships.join(setup, hosts.at(2), token, first.managers(), keys))
+                .isInstanceOf(JoinAbortedException.class)
+                .hasMessageContaining("has already admitted this node");
+
+        Files.delete(obstacle);
+        Membership worker = hosts.put(Memberships.join(setup, hosts.at(2), token, first.managers(), keys));
+        await(() -> worker.assignments().isPresent());
+        assertThat(worker.assignments().orElseThrow().view().name()).isEqualTo("w");
+    }
 }

@@ -22,6 +22,10 @@ import java.util.Set;
 
 /** Locates the control sockets of nodes. */
 public final class ControlPath {
+    /** Advice for a socket that was not found. Other users' directories are not searched, because they are untrusted. */
+    public static final String OTHER_USERS_HINT =
+            "The Java agent of another user may have its socket in /tmp/dunlin-UID: pass that socket with --control";
+
     /**
      * The maximum length of a control socket path, in bytes. It is the size of {@code sun_path} (unix(7)) without the
      * terminating NUL, minus some headroom. The headroom is needed because the socket is first bound to a longer,

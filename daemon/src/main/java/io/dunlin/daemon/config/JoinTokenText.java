@@ -7,7 +7,10 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.attribute.PosixFilePermission;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
@@ -56,6 +59,18 @@ public final class JoinTokenText {
             throw new BadInput(source + " contains " + tokens.size() + " different join tokens: keep one");
         }
         return tokens.getFirst();
+    }
+
+    /** Returns a warning if every user can read the file, and can therefore join the swarm. */
+    public static Optional<String> warning(Path file) throws IOException {
+        var view = Files.getFileAttributeView(file, PosixFileAttributeView.class);
+        if (view == null
+                || !Files.isRegularFile(file)
+                || !view.readAttributes().permissions().contains(PosixFilePermission.OTHERS_READ)) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                "token file " + file + " is readable by all users, who can join the swarm with it: chmod 600 " + file);
     }
 
     private static byte[] bytes(Path file) {

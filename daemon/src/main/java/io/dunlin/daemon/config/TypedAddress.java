@@ -26,6 +26,11 @@ public final class TypedAddress {
      * @throws IllegalArgumentException if it is malformed or ambiguous; the message shows how to write it
      */
     public static HostPort parse(String text, int defaultPort) {
+        int scheme = text.indexOf("://");
+        if (scheme >= 0) {
+            throw new IllegalArgumentException(
+                    "expected HOST[:PORT], not a URL: remove \"" + text.substring(0, scheme) + "://\" and any path");
+        }
         HostPort address = HostPort.parse(text, defaultPort);
         int colon = text.lastIndexOf(':');
         if (address.host().equals(text) && colon > 0 && endsInPort(text, colon, defaultPort)) {

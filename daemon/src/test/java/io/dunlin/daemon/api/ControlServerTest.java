@@ -39,8 +39,9 @@ class ControlServerTest extends NodeUnderControl {
         assertThat(path).doesNotExist();
         assertThatThrownBy(() -> ControlClient.connect(path))
                 .isInstanceOf(BadInput.class)
-                .hasMessage("the node is not running: there is no control socket " + path
-                        + " (start one with overlay-node run, or select one with --node or --control)");
+                .hasMessage(
+                        "the node is not running: there is no control socket " + path
+                                + " (start one with overlay-node run, or select one with --node or --control). The Java agent of another user may have its socket in /tmp/dunlin-UID: pass that socket with --control");
     }
 
     @Test

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -55,5 +56,15 @@ class JoinTokenTextTest {
     @Test
     void doesNotCutADamagedTokenToFit() throws IOException {
         assertThat(read(TOKEN + "X", "UTF-8")).isEqualTo(TOKEN + "X");
+    }
+
+    @Test
+    void warnsAboutAFileThatAllUsersCanRead() throws IOException {
+        Path file = Files.writeString(directory.resolve("token"), TOKEN);
+
+        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
+        assertThat(JoinTokenText.warning(file).orElseThrow()).endsWith("chmod 600 " + file);
+        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
+        assertThat(JoinTokenText.warning(file)).isEmpty();
     }
 }

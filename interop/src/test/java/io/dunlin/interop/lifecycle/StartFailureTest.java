@@ -68,6 +68,31 @@ class StartFailureTest {
     }
 
     @Test
+    void tooLittleDirectMemoryIsExplained() {
+        Child jvm = lab.loopbackHost()
+                .java(Puppet.class, "return")
+                .options("-XX:MaxDirectMemorySize=4m")
+                .agent("name=a")
+                .start();
+
+        assertThat(jvm.awaitExit()).isEqualTo(1);
+        assertThat(jvm.output()).contains("dunlin: error: the JVM has too little memory", "-XX:MaxDirectMemorySize");
+    }
+
+    @Test
+    void anUnwritableStateDirectoryEndsASwarmJoinWithoutWaiting() {
+        Host host = lab.loopbackHost();
+        Path token = host.write("token", "SWMTKN-1-" + "0".repeat(50) + "-" + "0".repeat(25));
+        Child jvm = host.java(Puppet.class)
+                .agent("network=n,wait=10m,join=" + lab.loopbackHost().address() + ",token-file=" + token + ",state="
+                        + token.resolve("state"))
+                .start();
+
+        assertThat(jvm.awaitExit()).as(jvm.output()).isEqualTo(1);
+        assertThat(jvm.output()).contains("dunlin: error: cannot write to the state directory");
+    }
+
+    @Test
     void aSignalEndsTheWaitQuietly() {
         Child jvm = lab.loopbackHost()
                 .java(Puppet.class)

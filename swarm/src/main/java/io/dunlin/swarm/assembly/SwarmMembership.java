@@ -80,11 +80,11 @@ public final class SwarmMembership implements Closeable {
         }
     }
 
-    private interface Opener {
+    interface Opener {
         Membership open(Membership.Setup setup, String advertise) throws IOException;
     }
 
-    private SwarmMembership(Settings settings, Opener opener) throws IOException {
+    SwarmMembership(Settings settings, Opener opener) throws IOException {
         this.settings = settings;
         this.host = SystemHost.get();
         var listen = new InetSocketAddress(
@@ -113,9 +113,7 @@ public final class SwarmMembership implements Closeable {
     /** Joins a swarm through the first manager that responds. */
     public static SwarmMembership join(Settings settings, String token, List<InetSocketAddress> managers)
             throws IOException {
-        JoinToken parsed = JoinToken.parse(token);
-        return new SwarmMembership(
-                settings, (setup, advertise) -> Memberships.join(setup, advertise, parsed, managers));
+        return new SwarmJoin(token).attempt(settings, managers);
     }
 
     /** Resumes the membership that is stored in the directory. */

@@ -37,7 +37,8 @@ final class ControlConnection implements AutoCloseable {
     static ControlConnection open(Path path) throws IOException {
         if (Files.notExists(path)) {
             throw new BadInput("the node is not running: there is no control socket " + path
-                    + " (start one with overlay-node run, or select one with --node or --control)");
+                    + " (start one with overlay-node run, or select one with --node or --control). "
+                    + ControlPath.OTHER_USERS_HINT);
         }
         var channel = SocketChannel.open(StandardProtocolFamily.UNIX);
         try {
