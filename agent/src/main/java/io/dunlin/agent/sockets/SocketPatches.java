@@ -107,7 +107,7 @@ public final class SocketPatches implements PatchGroup {
             return isRouted ? platform.newRoutedSocket(router, socket, false) : null;
         }
 
-        /** Replaces the JDK's new delegate. The JDK goes on to set the initial options and to bind it. */
+        /** Replaces the JDK's new delegate. The JDK then sets the initial options and binds it. */
         @Nullable
         DatagramSocket createDatagramSocket(DatagramSocket jdkSocket) throws IOException {
             if (Caller.isAgent()) {

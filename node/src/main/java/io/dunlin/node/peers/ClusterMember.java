@@ -31,6 +31,7 @@ import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -188,16 +189,15 @@ public final class ClusterMember implements AutoCloseable {
                 .sorted(Comparator.comparingInt(name -> name.hashCode() ^ self.hashCode()))
                 .limit(MAX_SYNCHRONIZED)
                 .forEach(name -> pending.put(name, gossip.tables().synchronize(name)));
-        var results = new HashMap<String, Boolean>();
-        long deadline = System.nanoTime() + SYNCHRONIZE_TIMEOUT.toNanos();
-        for (Map.Entry<String, CompletableFuture<Boolean>> each : pending.entrySet()) {
-            try {
-                boolean isEqual = each.getValue().get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
-                results.put(each.getKey(), isEqual && undelivered.get() == 0);
-            } catch (ExecutionException | TimeoutException _) {
-                results.put(each.getKey(), false); // Gossip has stopped, or its thread is busy.
-            }
+        try {
+            CompletableFuture.allOf(pending.values().toArray(CompletableFuture<?>[]::new))
+                    .get(SYNCHRONIZE_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
+        } catch (ExecutionException | TimeoutException _) {
+            // Gossip has stopped, or its thread is busy. The members without an answer are reported as false.
         }
+        var results = new HashMap<String, Boolean>();
+        pending.forEach((name, isEqual) -> results.put(
+                name, isEqual.state() == Future.State.SUCCESS && isEqual.resultNow() && undelivered.get() == 0));
         return Map.copyOf(results);
     }
 

@@ -3,7 +3,8 @@ package io.dunlin.tcp.sockets;
 import io.dunlin.tcp.TcpConnection;
 import io.dunlin.tcp.TcpState;
 import java.net.NoRouteToHostException;
-import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,7 +15,7 @@ final class NeighborCheck {
     private final SocketHost host;
     private final TcpConnection attempt;
     private final Thread thread;
-    private volatile boolean isCancelled;
+    private final CountDownLatch cancelled = new CountDownLatch(1);
     private volatile @Nullable NoRouteToHostException failure;
 
     private NeighborCheck(SocketHost host, TcpConnection attempt) {
@@ -33,17 +34,14 @@ final class NeighborCheck {
     }
 
     private void run() {
-        long remaining = TcpSockets.NEIGHBOR_TIMEOUT.toNanos();
-        long deadline = System.nanoTime() + remaining;
-        for (; remaining > 0 && !isCancelled; remaining = deadline - System.nanoTime()) {
-            LockSupport.parkNanos(remaining);
-        }
         try {
-            if (!isCancelled) {
+            if (!cancelled.await(TcpSockets.NEIGHBOR_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)) {
                 host.tcpSockets().requireNeighbor(attempt.remoteAddress().toInetAddress());
             }
         } catch (NoRouteToHostException e) {
             abort(e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt(); // The attempt then ends with TCP's own timeout.
         }
     }
 
@@ -60,8 +58,7 @@ final class NeighborCheck {
     }
 
     void cancel() {
-        isCancelled = true;
-        LockSupport.unpark(thread);
+        cancelled.countDown();
     }
 
     /** Throws if the check has aborted the attempt. */
