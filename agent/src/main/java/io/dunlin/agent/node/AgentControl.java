@@ -18,11 +18,9 @@ import io.dunlin.daemon.handlers.Routes;
 import io.dunlin.daemon.handlers.plane.LocalNetworks;
 import io.dunlin.daemon.swarm.SwarmControl;
 import io.dunlin.daemon.swarm.SwarmHost;
-import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.reconcile.JoinPolicy;
-import io.dunlin.swarm.assembly.MemberStatus;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -90,8 +88,8 @@ record AgentControl(
         }
         routes.add(Route.of(ListEndpoints.class, this::listEndpoints));
         if (swarm.isPresent()) {
-            routes.add(
-                    Route.of(GetSwarm.class, _ -> describe(cluster.membership().orElseThrow())));
+            routes.add(Route.of(
+                    GetSwarm.class, _ -> SwarmReply.of(cluster.membership().orElseThrow(), null)));
         }
         return routes;
     }
@@ -110,17 +108,6 @@ record AgentControl(
             all.addFirst(EndpointsReply.Endpoint.ofAgent(network, endpoint));
         }
         return new EndpointsReply(all);
-    }
-
-    private static SwarmReply describe(MemberStatus status) {
-        return new SwarmReply(
-                status.swarmId(),
-                status.nodeId(),
-                status.nodeName(),
-                status.isManager() ? "manager" : "worker",
-                status.managers().stream().map(HostPort::toString).toList(),
-                status.error(),
-                null);
     }
 
     @Override

@@ -15,12 +15,10 @@ import io.dunlin.daemon.config.TypedAddress;
 import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.daemon.swarm.SwarmAddresses;
 import io.dunlin.daemon.swarm.SwarmHost;
-import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.ipam.IpamConfig;
 import io.dunlin.node.NodeConfig;
 import io.dunlin.swarm.SwarmRole;
 import io.dunlin.swarm.assembly.Credentials;
-import io.dunlin.swarm.assembly.MemberStatus;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -135,14 +133,6 @@ record SwarmHandler(SwarmHost host) {
     }
 
     private SwarmReply reply(@Nullable String token) {
-        MemberStatus status = host.status();
-        return new SwarmReply(
-                status.swarmId(),
-                status.nodeId(),
-                status.nodeName(),
-                status.isManager() ? "manager" : "worker",
-                status.managers().stream().map(HostPort::toString).toList(),
-                status.error(),
-                token);
+        return SwarmReply.of(host.status(), token);
     }
 }

@@ -1,6 +1,8 @@
 package io.dunlin.daemon.api.reply;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.dunlin.gossip.transport.HostPort;
+import io.dunlin.swarm.assembly.MemberStatus;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +28,18 @@ public record SwarmReply(
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String token) {
     public SwarmReply {
         managers = List.copyOf(managers);
+    }
+
+    /** Describes a member, with a join token if the request returns one. */
+    public static SwarmReply of(MemberStatus status, @Nullable String token) {
+        return new SwarmReply(
+                status.swarmId(),
+                status.nodeId(),
+                status.nodeName(),
+                status.isManager() ? "manager" : "worker",
+                status.managers().stream().map(HostPort::toString).toList(),
+                status.error(),
+                token);
     }
 
     /** Returns a string representation that omits the join token. */
