@@ -63,7 +63,7 @@ public final class ControlPath {
         try {
             Files.createDirectory(spare, PosixFilePermissions.asFileAttribute(OWNER_ONLY));
         } catch (FileAlreadyExistsException _) {
-            // Whoever created it, it is checked below.
+            // The owner and the permissions of the existing directory are checked below.
         }
         if (!isPrivate(spare)) {
             throw new IOException(

@@ -160,7 +160,7 @@ final class AddressAllocator {
 
     /**
      * Records the announced addresses if the network's definition is new to this allocator. If it replaces a definition
-     * that this node created while it was alone, the endpoints of the older network take precedence, because they have
+     * that this node created without any peers, the endpoints of the older network take precedence, because they have
      * been running for longer.
      */
     private void auditNewDefinition(String network, NetworkRecord own) {
