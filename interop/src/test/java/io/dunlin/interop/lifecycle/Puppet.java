@@ -10,7 +10,9 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.util.Queue;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
@@ -27,6 +29,9 @@ public final class Puppet {
     private static final int STALL_SECONDS = 8;
 
     private static final AtomicInteger readDelaySeconds = new AtomicInteger();
+
+    /** Keeps sockets reachable until the exit, because the garbage collector closes unreachable ones. */
+    private static final Queue<Socket> openSockets = new ConcurrentLinkedQueue<>();
 
     private Puppet() {}
 
@@ -151,7 +156,9 @@ public final class Puppet {
 
     /** Writes data, and neither reads the greeting nor closes the socket. */
     private static String upload(String host, int bytes) throws IOException {
-        new Socket(host, PORT).getOutputStream().write(new byte[bytes]);
+        var socket = new Socket(host, PORT);
+        openSockets.add(socket);
+        socket.getOutputStream().write(new byte[bytes]);
         return "written";
     }
 
@@ -159,7 +166,7 @@ public final class Puppet {
     private static String readForever(String host) throws IOException {
         try (var server = new ServerSocket(0, 1, InetAddress.getLocalHost())) {
             var socket = new Socket(host, server.getLocalPort());
-            var _ = server.accept();
+            openSockets.add(server.accept());
             Thread.ofPlatform().daemon().start(() -> {
                 try {
                     System.out.println("woke up with " + socket.getInputStream().read());
