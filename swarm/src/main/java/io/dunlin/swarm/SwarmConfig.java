@@ -32,6 +32,7 @@ public final class SwarmConfig {
     private final Consumer<String> news;
     private final List<TaskRunner> runners;
     private final boolean publishesPorts;
+    private final boolean isLiveRestore;
 
     /** The tuning options of the overlay node, such as the drain timeout and the buffer limit. */
     private final NodeOptions tuning;
@@ -44,7 +45,8 @@ public final class SwarmConfig {
             Consumer<String> news,
             List<TaskRunner> runners,
             NodeOptions tuning,
-            boolean publishesPorts) {
+            boolean publishesPorts,
+            boolean isLiveRestore) {
         this.node = node;
         this.directory = directory;
         this.advertise = advertise;
@@ -53,6 +55,7 @@ public final class SwarmConfig {
         this.runners = List.copyOf(runners);
         this.tuning = tuning;
         this.publishesPorts = publishesPorts;
+        this.isLiveRestore = isLiveRestore;
     }
 
     /**
@@ -80,6 +83,7 @@ public final class SwarmConfig {
                 line -> logger.log(System.Logger.Level.INFO, PrintableText.of(line)),
                 List.of(),
                 NodeOptions.DEFAULT,
+                false,
                 false);
     }
 
@@ -89,7 +93,7 @@ public final class SwarmConfig {
      */
     public SwarmConfig advertise(String address) {
         var _ = NodeOptions.DEFAULT.advertise(address); // validate early rather than when the node starts
-        return new SwarmConfig(node, directory, address, listen, news, runners, tuning, publishesPorts);
+        return new SwarmConfig(node, directory, address, listen, news, runners, tuning, publishesPorts, isLiveRestore);
     }
 
     /**
@@ -107,7 +111,8 @@ public final class SwarmConfig {
                 news,
                 runners,
                 tuning,
-                publishesPorts);
+                publishesPorts,
+                isLiveRestore);
     }
 
     /**
@@ -115,7 +120,8 @@ public final class SwarmConfig {
      * replaces the default, which logs each line to the {@link System.Logger} named {@code io.dunlin.swarm}.
      */
     public SwarmConfig news(Consumer<String> lines) {
-        return new SwarmConfig(node, directory, advertise, listen, lines, runners, tuning, publishesPorts);
+        return new SwarmConfig(
+                node, directory, advertise, listen, lines, runners, tuning, publishesPorts, isLiveRestore);
     }
 
     /**
@@ -128,7 +134,7 @@ public final class SwarmConfig {
      * and lists the port in its {@linkplain io.dunlin.node.OverlayNode#health health report}.
      */
     public SwarmConfig publishPorts() {
-        return new SwarmConfig(node, directory, advertise, listen, news, runners, tuning, true);
+        return new SwarmConfig(node, directory, advertise, listen, news, runners, tuning, true, isLiveRestore);
     }
 
     /**
@@ -139,7 +145,16 @@ public final class SwarmConfig {
     public SwarmConfig runs(TaskRunner runner) {
         var all = new ArrayList<>(runners);
         all.add(runner);
-        return new SwarmConfig(node, directory, advertise, listen, news, all, tuning, publishesPorts);
+        return new SwarmConfig(node, directory, advertise, listen, news, all, tuning, publishesPorts, isLiveRestore);
+    }
+
+    /**
+     * Enables live restore: {@link SwarmNode#close} leaves the node's tasks running, and the node adopts them when it
+     * is {@linkplain SwarmNode#resume resumed}. The tasks have no overlay connectivity in the meantime. If the node
+     * does not return, the managers reschedule them. By default, closing the node drains and stops its tasks.
+     */
+    public SwarmConfig liveRestore() {
+        return new SwarmConfig(node, directory, advertise, listen, news, runners, tuning, publishesPorts, true);
     }
 
     /**
@@ -148,17 +163,37 @@ public final class SwarmConfig {
      */
     public SwarmConfig drainTimeout(Duration timeout) {
         return new SwarmConfig(
-                node, directory, advertise, listen, news, runners, tuning.drainTimeout(timeout), publishesPorts);
+                node,
+                directory,
+                advertise,
+                listen,
+                news,
+                runners,
+                tuning.drainTimeout(timeout),
+                publishesPorts,
+                isLiveRestore);
     }
 
     /** Limits the total heap memory that the node uses for TCP buffers. See {@link NodeOptions#bufferLimit}. */
     public SwarmConfig bufferLimit(long bytes) {
         return new SwarmConfig(
-                node, directory, advertise, listen, news, runners, tuning.bufferLimit(bytes), publishesPorts);
+                node,
+                directory,
+                advertise,
+                listen,
+                news,
+                runners,
+                tuning.bufferLimit(bytes),
+                publishesPorts,
+                isLiveRestore);
     }
 
     SwarmMembership.Settings membership() {
         return new SwarmMembership.Settings(node.name(), directory, listen, advertisedAddress(), news);
+    }
+
+    boolean isLiveRestore() {
+        return isLiveRestore;
     }
 
     SwarmAgent.Settings agent() {

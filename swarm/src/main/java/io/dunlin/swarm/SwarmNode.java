@@ -36,7 +36,14 @@ public final class SwarmNode implements AutoCloseable {
     /** The node's swarm membership, or null in a {@link MemorySwarm}. */
     private final @Nullable SwarmMembership membership;
 
+    private final boolean isLiveRestore;
+
     SwarmNode(EmbeddedNode node, @Nullable SwarmMembership membership) {
+        this(node, membership, false);
+    }
+
+    private SwarmNode(EmbeddedNode node, @Nullable SwarmMembership membership, boolean isLiveRestore) {
+        this.isLiveRestore = isLiveRestore;
         this.node = node;
         this.membership = membership;
     }
@@ -155,9 +162,9 @@ public final class SwarmNode implements AutoCloseable {
             OverlayNode overlay = membership.startNode(config.node(), config.options(), config.advertisedAddress());
             started.push(overlay::close);
             var node = new EmbeddedNode(membership, overlay, membership::startAgent, config.agent());
-            started.push(node);
+            started.push(config.isLiveRestore() ? node::closeWithoutStoppingTasks : node);
             node.startExtensions(config.directory());
-            return new SwarmNode(node, membership);
+            return new SwarmNode(node, membership, config.isLiveRestore());
         } catch (IOException | RuntimeException e) {
             for (Closeable each : started) {
                 try {
@@ -254,7 +261,7 @@ public final class SwarmNode implements AutoCloseable {
     }
 
     /**
-     * Leaves the swarm, releases the node's addresses and closes the node.
+     * Leaves the swarm, stops the node's tasks, releases the node's addresses and closes the node.
      *
      * @param isForced whether to leave even if this node is a manager or no manager can be notified. If the last
      *     manager leaves, the swarm is lost
@@ -263,13 +270,20 @@ public final class SwarmNode implements AutoCloseable {
         SwarmMembership left = requireMembership();
         overlay().drainSockets(); // Peers drop this node's packets once it has left.
         left.leave(isForced);
-        close();
+        node.close();
         left.deleteKeyRing();
     }
 
-    /** Stops the node. It remains a member of the swarm, and keeps its networks and addresses. Idempotent. */
+    /**
+     * Stops the node. It remains a member of the swarm, and keeps its networks and addresses. Its tasks are drained and
+     * stopped, unless {@linkplain SwarmConfig#liveRestore live restore} is enabled. Idempotent.
+     */
     @Override
     public void close() throws IOException {
-        node.close();
+        if (isLiveRestore) {
+            node.closeWithoutStoppingTasks();
+        } else {
+            node.close();
+        }
     }
 }

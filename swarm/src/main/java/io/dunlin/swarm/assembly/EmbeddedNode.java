@@ -84,12 +84,21 @@ public final class EmbeddedNode implements Closeable {
 
     /** Stops the tasks and closes all resources, even if one of the steps fails. Idempotent. */
     @Override
-    public synchronized void close() throws IOException {
+    public void close() throws IOException {
+        closeAfter(agent::stopTasks);
+    }
+
+    /** Closes all resources, but leaves the tasks running for the next node on this host to adopt. Idempotent. */
+    public void closeWithoutStoppingTasks() throws IOException {
+        closeAfter(agent::releaseTasks);
+    }
+
+    private synchronized void closeAfter(Closeable tasks) throws IOException {
         if (resources.isEmpty()) {
             return;
         }
         try {
-            agent.stopTasks();
+            tasks.close();
         } catch (InterruptedIOException e) {
             settings.log().accept(String.valueOf(e.getMessage()));
         } finally {

@@ -98,6 +98,21 @@ public final class SwarmAgent implements AutoCloseable {
         }
     }
 
+    /**
+     * Leaves this node's tasks running for a live restore, and tells the managers that the node is about to restart,
+     * so that they wait for it before they reschedule the tasks. The overlay node must still be running.
+     *
+     * @throws InterruptedIOException if the thread is interrupted before the managers have been told
+     */
+    public void releaseTasks() throws InterruptedIOException {
+        try {
+            tasks.release();
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("interrupted while announcing the restart: tasks may be rescheduled");
+        }
+    }
+
     /** Stops the agent. Tasks that have not been {@linkplain #stopTasks stopped} keep running, and the next agent adopts them. */
     @Override
     public void close() {

@@ -55,6 +55,9 @@ public final class TaskAgent implements AutoCloseable {
      */
     private static final int MAX_OUTPUT_BYTES = 256 << 10;
 
+    /** The marker among a node's task kinds that announces a live restore. */
+    static final String RESTARTING = "(restarting)";
+
     private static final String RECONCILING = "cannot reconcile this node's tasks";
 
     private final ClusterMember member;
@@ -370,6 +373,29 @@ public final class TaskAgent implements AutoCloseable {
             task.join();
         }
         reports.flush(SHUTDOWN_REPORT_TIMEOUT);
+    }
+
+    /** Announces a restart of the node to the managers, and closes the agent without stopping the tasks. */
+    public void release() throws InterruptedException {
+        List<String> kinds;
+        synchronized (this) {
+            kinds = isClosed
+                    ? List.of()
+                    : supervisors.values().stream().map(TaskSupervisor::kind).toList();
+            isClosed = true;
+        }
+        try {
+            if (!kinds.isEmpty()) {
+                reports.offer(new NodeCapacity(
+                        Stream.concat(kinds.stream(), Stream.of(RESTARTING))
+                                .distinct()
+                                .toList(),
+                        capacity));
+                reports.flush(SHUTDOWN_REPORT_TIMEOUT);
+            }
+        } finally {
+            close();
+        }
     }
 
     /** Stops supervising the tasks without stopping them. The next agent on this node adopts them. */
