@@ -13,6 +13,9 @@ module io.dunlin.swarm {
     exports io.dunlin.swarm.overlay to
             io.dunlin.daemon,
             io.dunlin.runners;
+    exports io.dunlin.swarm.spec to
+            io.dunlin.cli,
+            io.dunlin.daemon;
 
     opens io.dunlin.swarm.overlay to
             com.fasterxml.jackson.databind;

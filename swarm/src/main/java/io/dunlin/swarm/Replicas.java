@@ -3,24 +3,36 @@ package io.dunlin.swarm;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
+import java.util.function.Consumer;
 
 /**
  * The scheduling settings of a service: its replica count, placement rules and rolling update policy. Immutable; each
  * setter returns a modified copy. This is a class rather than a record so that settings can be added compatibly.
  */
 public final class Replicas {
-    private static final int ON_EVERY_NODE = -1;
+    /** The settings, which are never modified after this object has been constructed. */
+    private final Settings settings;
 
-    private final int count;
-    private final List<String> constraints;
-    private final List<String> spread;
-    private final double reservedCpus;
-    private final long reservedMemory;
-    private final int mostOnNode;
-    private final Exchange exchange;
+    /** How many tasks a service has, and whether they run to completion. */
+    public enum Mode {
+        /** Keeps a given number of tasks running. */
+        REPLICATED,
+        /** Keeps one task running on every eligible node. */
+        GLOBAL,
+        /** Runs tasks until a given number of them have exited with code 0. */
+        REPLICATED_JOB,
+        /** Runs a task on every eligible node until it has exited with code 0. */
+        GLOBAL_JOB;
+
+        /** Returns the name used on the command line, such as {@code replicated-job}. */
+        public String text() {
+            return name().toLowerCase(Locale.ROOT).replace('_', '-');
+        }
+    }
 
     /**
-     * The rolling update policy, which controls how tasks are replaced when their specification changes.
+     * The basic settings of an {@link UpdatePolicy}.
      *
      * @param atATime the number of tasks to update in parallel, or 0 to update all at once
      * @param pause how long a new task must run before the next task is updated
@@ -41,21 +53,39 @@ public final class Replicas {
         }
     }
 
-    private Replicas(
-            int count,
-            List<String> constraints,
-            List<String> spread,
-            double reservedCpus,
-            long reservedMemory,
-            int mostOnNode,
-            Exchange exchange) {
-        this.count = count;
-        this.constraints = List.copyOf(constraints);
-        this.spread = List.copyOf(spread);
-        this.reservedCpus = reservedCpus;
-        this.reservedMemory = reservedMemory;
-        this.mostOnNode = mostOnNode;
-        this.exchange = exchange;
+    private static final class Settings implements Cloneable {
+        Mode mode = Mode.REPLICATED;
+        int count;
+        int maxConcurrent;
+        List<String> constraints = List.of();
+        List<String> spread = List.of();
+        double reservedCpus;
+        long reservedMemory;
+        int mostOnNode;
+        UpdatePolicy update = UpdatePolicy.DEFAULT;
+        UpdatePolicy rollback = UpdatePolicy.DEFAULT;
+
+        Settings copy() {
+            try {
+                return (Settings) clone();
+            } catch (CloneNotSupportedException e) {
+                throw new AssertionError(e);
+            }
+        }
+    }
+
+    private Replicas(Settings settings) {
+        this.settings = settings;
+    }
+
+    private static Replicas in(Mode mode) {
+        return new Replicas(new Settings()).with(copy -> copy.mode = mode);
+    }
+
+    private Replicas with(Consumer<Settings> change) {
+        Settings copy = settings.copy();
+        change.accept(copy);
+        return new Replicas(copy);
     }
 
     /**
@@ -63,12 +93,34 @@ public final class Replicas {
      * any node with free capacity.
      */
     public static Replicas of(int count) {
-        return new Replicas(0, List.of(), List.of(), 0, 0, 0, Exchange.DEFAULT).count(count);
+        return in(Mode.REPLICATED).count(count);
     }
 
     /** Returns the settings of a global service, which runs one task on every node. */
     public static Replicas onEveryNode() {
-        return new Replicas(ON_EVERY_NODE, List.of(), List.of(), 0, 0, 0, Exchange.DEFAULT);
+        return in(Mode.GLOBAL);
+    }
+
+    /** Returns the settings of a job that is finished when the given number of tasks have exited with code 0. */
+    public static Replicas job(int completions) {
+        return in(Mode.REPLICATED_JOB).count(completions);
+    }
+
+    /** Returns the settings of a job that runs one task to completion on every node. */
+    public static Replicas globalJob() {
+        return in(Mode.GLOBAL_JOB);
+    }
+
+    /** Sets how many tasks of a {@linkplain #job replicated job} run at a time; 0 means all. */
+    public Replicas maxConcurrent(int other) {
+        if (other < 0 || other > 0 && mode() != Mode.REPLICATED_JOB) {
+            throw new IllegalArgumentException(
+                    other < 0
+                            ? "the maximum number of concurrent tasks must not be negative: " + other
+                            : "the maximum number of concurrent tasks applies only to a replicated job, not to a "
+                                    + mode().text() + " service");
+        }
+        return with(copy -> copy.maxConcurrent = other);
     }
 
     /** Sets the number of replicas. */
@@ -79,7 +131,7 @@ public final class Replicas {
                             ? "cannot set the replica count of a global service, which runs on every node"
                             : "the replica count must not be negative: " + other);
         }
-        return new Replicas(other, constraints, spread, reservedCpus, reservedMemory, mostOnNode, exchange);
+        return with(copy -> copy.count = other);
     }
 
     /**
@@ -87,9 +139,9 @@ public final class Replicas {
      * {@code node.labels.zone==a}.
      */
     public Replicas constraint(String condition) {
-        var all = new ArrayList<>(constraints);
+        var all = new ArrayList<>(constraints());
         all.add(condition);
-        return new Replicas(count, all, spread, reservedCpus, reservedMemory, mostOnNode, exchange);
+        return with(copy -> copy.constraints = List.copyOf(all));
     }
 
     /**
@@ -98,14 +150,14 @@ public final class Replicas {
      * @throws IllegalArgumentException if there is no such constraint
      */
     public Replicas noConstraint(String condition) {
-        var all = new ArrayList<>(constraints);
+        var all = new ArrayList<>(constraints());
         boolean wasRemoved =
                 all.removeIf(each -> withoutWhitespace(each).equalsIgnoreCase(withoutWhitespace(condition)));
         if (!wasRemoved) {
             throw new IllegalArgumentException(
-                    "there is no constraint \"" + condition + "\": the current constraints are " + constraints);
+                    "there is no constraint \"" + condition + "\": the current constraints are " + constraints());
         }
-        return new Replicas(count, all, spread, reservedCpus, reservedMemory, mostOnNode, exchange);
+        return with(copy -> copy.constraints = List.copyOf(all));
     }
 
     private static String withoutWhitespace(String condition) {
@@ -117,9 +169,9 @@ public final class Replicas {
      * across the attribute's values, and then across the nodes that have the same value.
      */
     public Replicas spread(String key) {
-        var all = new ArrayList<>(spread);
+        var all = new ArrayList<>(spread());
         all.add(key);
-        return new Replicas(count, constraints, all, reservedCpus, reservedMemory, mostOnNode, exchange);
+        return with(copy -> copy.spread = List.copyOf(all));
     }
 
     /**
@@ -130,7 +182,10 @@ public final class Replicas {
             throw new IllegalArgumentException(
                     "reservations must not be negative: " + cpus + " CPUs, " + memoryBytes + " bytes");
         }
-        return new Replicas(count, constraints, spread, cpus, memoryBytes, mostOnNode, exchange);
+        return with(copy -> {
+            copy.reservedCpus = cpus;
+            copy.reservedMemory = memoryBytes;
+        });
     }
 
     /** Sets the maximum number of tasks per node; 0 means unlimited. */
@@ -138,54 +193,105 @@ public final class Replicas {
         if (most < 0) {
             throw new IllegalArgumentException("the maximum number of tasks per node must not be negative: " + most);
         }
-        return new Replicas(count, constraints, spread, reservedCpus, reservedMemory, most, exchange);
+        return with(copy -> copy.mostOnNode = most);
+    }
+
+    /** Sets the basic settings of the rolling update policy, and keeps its monitor period and failure ratio. */
+    public Replicas exchange(Exchange other) {
+        return update(update().parallelism(other.atATime())
+                .delay(other.pause())
+                .startFirst(other.isStartFirst())
+                .failureAction(
+                        other.isTakenBack() == exchange().isTakenBack()
+                                ? update().failureAction()
+                                : other.isTakenBack()
+                                        ? UpdatePolicy.FailureAction.ROLLBACK
+                                        : UpdatePolicy.FailureAction.PAUSE));
     }
 
     /** Sets the rolling update policy. */
-    public Replicas exchange(Exchange other) {
-        return new Replicas(count, constraints, spread, reservedCpus, reservedMemory, mostOnNode, other);
+    public Replicas update(UpdatePolicy other) {
+        return with(copy -> copy.update = other);
+    }
+
+    /** Sets the policy for rollbacks, both manual and automatic. */
+    public Replicas rollback(UpdatePolicy other) {
+        if (other.failureAction() == UpdatePolicy.FailureAction.ROLLBACK) {
+            throw new IllegalArgumentException(
+                    "a failed rollback cannot be rolled back: expected the failure action pause or continue");
+        }
+        return with(copy -> copy.rollback = other);
+    }
+
+    public Mode mode() {
+        return settings.mode;
+    }
+
+    /** Returns whether the tasks run to completion. */
+    public boolean isJob() {
+        return mode() == Mode.REPLICATED_JOB || mode() == Mode.GLOBAL_JOB;
+    }
+
+    /** Returns how many tasks of a replicated job run at a time, or 0 for all. */
+    public int maxConcurrent() {
+        return settings.maxConcurrent;
     }
 
     /** Returns whether the service is global, with one task on every node. */
     public boolean isOnEveryNode() {
-        return count == ON_EVERY_NODE;
+        return mode() == Mode.GLOBAL || mode() == Mode.GLOBAL_JOB;
     }
 
     /** Returns the number of replicas, or 0 if the service {@linkplain #isOnEveryNode() runs on every node}. */
     public int count() {
-        return Math.max(0, count);
+        return settings.count;
     }
 
     public List<String> constraints() {
-        return constraints;
+        return settings.constraints;
     }
 
     public List<String> spread() {
-        return spread;
+        return settings.spread;
     }
 
     public double reservedCpus() {
-        return reservedCpus;
+        return settings.reservedCpus;
     }
 
     /** Returns the memory reserved for each task, in bytes. */
     public long reservedMemory() {
-        return reservedMemory;
+        return settings.reservedMemory;
     }
 
     /** Returns the maximum number of tasks per node, or 0 if it is unlimited. */
     public int mostOnNode() {
-        return mostOnNode;
+        return settings.mostOnNode;
     }
 
     /** Returns the rolling update policy. */
+    public UpdatePolicy update() {
+        return settings.update;
+    }
+
+    /** Returns the policy for rollbacks. */
+    public UpdatePolicy rollback() {
+        return settings.rollback;
+    }
+
+    /** Returns the basic settings of the rolling update policy. */
     public Exchange exchange() {
-        return exchange;
+        UpdatePolicy update = update();
+        return new Exchange(
+                update.parallelism(),
+                update.delay(),
+                update.isStartFirst(),
+                update.failureAction() == UpdatePolicy.FailureAction.ROLLBACK);
     }
 
     @Override
     public String toString() {
-        return (isOnEveryNode() ? "one on every node" : count + " replicas") + ", constraints " + constraints
-                + ", spread over " + spread;
+        return (isOnEveryNode() ? "one on every node" : count() + " replicas") + ", constraints " + constraints()
+                + ", spread over " + spread();
     }
 }

@@ -3,6 +3,8 @@ package io.dunlin.swarm;
 import io.dunlin.node.OverlayNetwork;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
@@ -15,8 +17,8 @@ public interface RunningTask {
     CompletableFuture<Integer> ended();
 
     /**
-     * Returns whether the task is ready to accept connections. No connections are forwarded to the task until it is
-     * ready.
+     * Returns whether the task accepts connections on all the given ports. The node asks about each port separately,
+     * for as long as the task runs, and forwards no connections to a port that is not ready.
      *
      * @param ports the TCP ports on which the task must be listening
      */
@@ -41,4 +43,25 @@ public interface RunningTask {
      * @param grace the time allowed for a graceful shutdown
      */
     void end(Duration grace) throws IOException;
+
+    /** Returns the name of the task's endpoint in one of its {@linkplain TaskOrder#networks networks}. */
+    default String endpoint(String network) {
+        return endpoint();
+    }
+
+    /** Returns the health check that the task's image declares, if any. */
+    default Optional<TaskHealthCheck> defaultHealthCheck() {
+        return Optional.empty();
+    }
+
+    /**
+     * Runs a health command inside the task, and waits for its result. A command that cannot be found or that exceeds
+     * its timeout is an unhealthy result.
+     *
+     * @throws IOException if the result is unknown, for example because the container engine does not respond. This
+     *     does not count as a failed check
+     */
+    default ProbeResult probe(List<String> command, Duration timeout) throws IOException, InterruptedException {
+        return new ProbeResult(false, "this kind of task does not support health commands");
+    }
 }

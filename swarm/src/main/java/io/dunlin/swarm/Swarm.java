@@ -5,6 +5,7 @@ import io.dunlin.node.ServiceSpec;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -119,6 +120,24 @@ public interface Swarm {
         throw new UnsupportedOperationException("this swarm does not support published ports");
     }
 
+    /** Creates a service with any combination of settings. */
+    default SwarmService createService(ServiceDefinition service) throws IOException {
+        throw new UnsupportedOperationException("this swarm does not support service definitions");
+    }
+
+    /**
+     * Changes any settings of a service in one step. A changed task specification starts a rolling update, and any
+     * change resumes a paused one.
+     *
+     * @param network the service's network, or null to find the service by name only
+     * @param change returns the new definition, given the current one. It is called again if the service is changed
+     *     concurrently. The tasks that it receives always list their {@linkplain TaskOption#NETWORK networks}
+     */
+    default SwarmService updateService(
+            @Nullable String network, String service, UnaryOperator<ServiceDefinition> change) throws IOException {
+        throw new UnsupportedOperationException("this swarm does not support service definitions");
+    }
+
     /**
      * Replaces the published ports of a service.
      *
@@ -178,6 +197,25 @@ public interface Swarm {
     }
 
     /**
+     * Returns the finished tasks of a service that the managers still remember, sorted by slot and then newest first.
+     *
+     * @param network the service's network, or null to find the service by name only
+     */
+    default List<SwarmTask> taskHistory(@Nullable String network, String service) throws IOException {
+        throw new UnsupportedOperationException("this swarm does not support tasks");
+    }
+
+    /**
+     * Fetches a page of the log of a current or finished task from its node.
+     *
+     * @param task the task ID
+     * @throws IOException if the node does not respond
+     */
+    default LogPage logs(String task, LogQuery query) throws IOException {
+        throw new UnsupportedOperationException("this swarm does not support tasks");
+    }
+
+    /**
      * Fetches a task's log output from the node that runs the task. Requires a manager.
      *
      * @param task the task ID
@@ -223,6 +261,42 @@ public interface Swarm {
     /** Removes a secret that no service uses, and returns its metadata. */
     default SwarmSecret removeSecret(String secret) throws IOException {
         throw noSecrets();
+    }
+
+    // ------------------------------------------------------------------ configs
+
+    /** Returns the configs, sorted by name. */
+    default List<StoredConfig> configs() throws IOException {
+        throw noConfigs();
+    }
+
+    /** Returns the config with the given name or ID. */
+    default StoredConfig config(String config) throws IOException {
+        throw noConfigs();
+    }
+
+    /** Returns the content of the config with the given name or ID. */
+    default byte[] configContent(String config) throws IOException {
+        throw noConfigs();
+    }
+
+    /**
+     * Creates a config, which the swarm delivers to the tasks that {@linkplain TaskOption#CONFIG reference} it. A config
+     * cannot be changed.
+     *
+     * @param content the config's content, 1 to {@value StoredConfig#MAX_BYTES} bytes
+     */
+    default StoredConfig createConfig(String name, byte[] content, Map<String, String> labels) throws IOException {
+        throw noConfigs();
+    }
+
+    /** Removes a config that no service uses, and returns its metadata. */
+    default StoredConfig removeConfig(String config) throws IOException {
+        throw noConfigs();
+    }
+
+    private static UnsupportedOperationException noConfigs() {
+        return new UnsupportedOperationException("this swarm does not support configs");
     }
 
     private static UnsupportedOperationException noSecrets() {

@@ -36,4 +36,24 @@ public interface SwarmMember {
 
     /** Returns the time at which the node joined the swarm. */
     Instant since();
+
+    /** Returns the name of the node's host, or the node's name if it has not reported one. */
+    default String hostname() {
+        return name();
+    }
+
+    /** Returns the host's operating system, such as {@code linux}, or an empty string if it has not been reported. */
+    default String os() {
+        return "";
+    }
+
+    /** Returns the host's architecture, such as {@code x86_64}, or an empty string if it has not been reported. */
+    default String architecture() {
+        return "";
+    }
+
+    /** Returns the labels of the node's container engine. */
+    default Map<String, String> engineLabels() {
+        return Map.of();
+    }
 }

@@ -3,7 +3,9 @@ package io.dunlin.swarm;
 import io.dunlin.node.PublishedPort;
 import io.dunlin.node.ServiceSpec;
 import io.dunlin.node.ServiceStatus.BackendStatus;
+import io.dunlin.vxlan.wire.IpAddress;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -11,9 +13,23 @@ import java.util.Optional;
  * methods.
  */
 public interface SwarmService {
+    /**
+     * The service's presence in one network.
+     *
+     * @param name the network's name
+     * @param aliases the service's further names in this network
+     * @param vips the service's virtual IPs in this network; empty in DNS round-robin mode
+     */
+    record Network(String name, List<String> aliases, List<IpAddress> vips) {
+        public Network {
+            aliases = List.copyOf(aliases);
+            vips = List.copyOf(vips);
+        }
+    }
+
     String id();
 
-    /** Returns the name of the service's network. */
+    /** Returns the name of the service's own network, which is the first of its {@link #networks}. */
     String network();
 
     /** Returns the service's specification, including its allocated virtual IPs. */
@@ -68,4 +84,37 @@ public interface SwarmService {
      * Returns the service's backends, as seen by the queried node. That node must have joined the service's network.
      */
     List<BackendStatus> backends();
+
+    /** Returns all networks of the service. */
+    default List<Network> networks() {
+        return List.of(new Network(network(), List.of(), spec().vips()));
+    }
+
+    default Map<String, String> labels() {
+        return Map.of();
+    }
+
+    /** Returns the number of tasks that should be running, or for a job the number that should complete. */
+    default int desired() {
+        return replicas().count();
+    }
+
+    /** Returns the number of tasks of a job's current run that have exited with code 0. */
+    default int completed() {
+        return 0;
+    }
+
+    /** Returns the status of the latest rolling update, or empty if there has been none. Only managers have it. */
+    default Optional<UpdateStatus> update() {
+        return Optional.empty();
+    }
+
+    /** Returns the service's settings. */
+    default ServiceDefinition definition() {
+        ServiceDefinition plain = ServiceDefinition.of(spec())
+                .network(network())
+                .published(published())
+                .labels(labels());
+        return tasks().map(plain::tasks).map(each -> each.replicas(replicas())).orElse(plain);
+    }
 }

@@ -1,6 +1,8 @@
 package io.dunlin.swarm;
 
 import java.time.Instant;
+import java.util.Optional;
+import java.util.OptionalInt;
 
 /**
  * A snapshot of a task's state, as known to the managers. Only the library implements this interface, and later
@@ -20,6 +22,26 @@ public interface SwarmTask {
         COMPLETE,
         /** The task has been asked to stop. */
         ENDING
+    }
+
+    /** The result of a task's health checks. */
+    enum Health {
+        /** The task has no health check, or its node does not report health. */
+        NONE,
+        /** No check has passed yet. */
+        STARTING,
+        HEALTHY,
+        UNHEALTHY
+    }
+
+    /** How a finished task ended. */
+    enum Result {
+        /** The task exited with code 0. */
+        COMPLETE,
+        /** The task failed, and was replaced or not restarted. */
+        FAILED,
+        /** The swarm stopped the task, for example during an update. */
+        SHUTDOWN
     }
 
     String id();
@@ -44,4 +66,33 @@ public interface SwarmTask {
 
     /** Returns why the task is not running, or an empty string if there is no reason to report. */
     String why();
+
+    /** Returns the task's slot number, starting at 1, or 0 for a global service. */
+    default int slot() {
+        return 0;
+    }
+
+    default Health health() {
+        return Health.NONE;
+    }
+
+    /** Returns how often the task has failed on its node. */
+    default int failures() {
+        return 0;
+    }
+
+    /** Returns the exit code of the task's last run, or empty if it has not exited. */
+    default OptionalInt exitCode() {
+        return OptionalInt.empty();
+    }
+
+    /** Returns whether the task has its service's current specification. */
+    default boolean isUpToDate() {
+        return true;
+    }
+
+    /** Returns how the task ended, or empty if it has not finished. */
+    default Optional<Result> result() {
+        return Optional.empty();
+    }
 }

@@ -2,6 +2,8 @@ package io.dunlin.swarm;
 
 import io.dunlin.node.OverlayNetwork;
 import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
 
 /** A task that is assigned to this node. The library implements this interface, and later versions may add methods. */
 public interface TaskOrder {
@@ -16,6 +18,7 @@ public interface TaskOrder {
     /** Returns the task's slot number, starting at 1, or 0 for a global service. */
     int slot();
 
+    /** Returns the task's specification, in which any {@linkplain TaskOption#TEMPLATES templates} have been expanded. */
     TaskSpec spec();
 
     /** Returns the network to attach the task to. */
@@ -29,5 +32,28 @@ public interface TaskOrder {
      */
     default byte[] secret(String name) throws IOException {
         throw new IOException("task " + name() + " has no access to secret " + name);
+    }
+
+    /** Returns all networks to attach the task to. The first is {@link #network}. */
+    default List<OverlayNetwork> networks() {
+        return List.of(network());
+    }
+
+    /**
+     * Returns the content of one of the task's {@linkplain TaskOption#CONFIG configs}.
+     *
+     * @throws IOException if no manager is reachable, or the task has no config with this name
+     */
+    default byte[] config(String name) throws IOException {
+        throw new IOException("task " + name() + " has no access to config " + name);
+    }
+
+    /**
+     * Returns the credentials for pulling the task's image, or empty if the service has none.
+     *
+     * @throws IOException if no manager is reachable
+     */
+    default Optional<RegistryCredentials> registryCredentials() throws IOException {
+        return Optional.empty();
     }
 }

@@ -1,6 +1,7 @@
 package io.dunlin.swarm;
 
 import java.io.IOException;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -14,8 +15,8 @@ public interface TaskRunner {
 
     /**
      * Returns why the runner cannot start tasks yet, or empty if it is ready. The node polls this method every few
-     * seconds. No new tasks of this kind are assigned to the node until the runner has reported ready for the first
-     * time.
+     * seconds. No new tasks of this kind are assigned to the node until the runner has reported ready, and its tasks
+     * move to other nodes if it stays unavailable later.
      */
     default Optional<String> waitsFor() {
         return Optional.empty();
@@ -48,6 +49,28 @@ public interface TaskRunner {
         return TaskOutput.NOTHING;
     }
 
-    /** Deletes a task's remaining data, such as its log output, after the task has stopped and been unassigned. */
+    /** Deletes a finished task's remaining data, such as its log output, when the task leaves the service's history. */
     default void forget(String task) throws IOException {}
+
+    /**
+     * Returns the task if an earlier run of the node started it, whether it is still running or has exited since. Never
+     * starts anything. The node calls this method instead of {@link #start} for a task that must not start twice, and
+     * reports the task as lost if the result is empty.
+     */
+    default Optional<RunningTask> adopt(TaskOrder task) throws IOException, InterruptedException {
+        return Optional.empty();
+    }
+
+    /**
+     * Returns a page of a task's log, or empty if this runner has no log of that task. If the result is empty, the node
+     * calls {@link #output} instead.
+     */
+    default Optional<LogPage> logs(String task, LogQuery query) throws IOException {
+        return Optional.empty();
+    }
+
+    /** Returns the labels of the runner's container engine, which {@code engine.labels} constraints match. */
+    default Map<String, String> labels() {
+        return Map.of();
+    }
 }

@@ -1,5 +1,6 @@
 package io.dunlin.swarm;
 
+import io.dunlin.swarm.spec.OptionKeys;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -19,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  * TaskSpec.program("/usr/bin/api", "--port", "8080").environment("LEVEL", "info").memory(256 << 20)
  * TaskSpec.image("nginx:1.27").mount("/srv/www:/usr/share/nginx/html:ro")
  * }</pre>
+ *
+ * <p>{@link TaskOption} declares further settings, such as health checks, volumes and networks.
  *
  * <p>Immutable; each setter returns a modified copy. This is a class rather than a record so that settings can be added
  * compatibly.
@@ -146,12 +149,12 @@ public final class TaskSpec {
         return with(name, List.of(value));
     }
 
-    private List<String> all(String name) {
+    private List<String> strings(String name) {
         return values.getOrDefault(name, List.of());
     }
 
     private Optional<String> one(String name) {
-        return all(name).stream().findFirst();
+        return strings(name).stream().findFirst();
     }
 
     /** Replaces the command, and keeps the kind and all other settings. */
@@ -186,7 +189,7 @@ public final class TaskSpec {
     }
 
     private List<String> withoutVariable(String name) {
-        return all(ENVIRONMENT).stream()
+        return strings(ENVIRONMENT).stream()
                 .filter(each -> !each.startsWith(name + "="))
                 .toList();
     }
@@ -218,7 +221,7 @@ public final class TaskSpec {
             throw new IllegalArgumentException("invalid mount \"" + mount
                     + "\": expected /on/the/host:/in/the/container, optionally followed by :ro");
         }
-        var all = new ArrayList<>(all(MOUNTS));
+        var all = new ArrayList<>(strings(MOUNTS));
         all.add(mount);
         return with(MOUNTS, all);
     }
@@ -227,7 +230,7 @@ public final class TaskSpec {
     public TaskSpec noMount(String inside) {
         return with(
                 MOUNTS,
-                all(MOUNTS).stream()
+                strings(MOUNTS).stream()
                         .filter(mount -> !mount.split(":", -1)[1].equals(inside))
                         .toList());
     }
@@ -301,6 +304,67 @@ public final class TaskSpec {
         return with(RESTART, when.text());
     }
 
+    // ------------------------------------------------------------------ options
+
+    /**
+     * Sets an option. For a {@linkplain TaskOption#isRepeatable repeatable} option, this adds the value, or replaces
+     * the one with the same key.
+     *
+     * @throws IllegalArgumentException if the value is invalid, or the option does not apply to this kind of task
+     */
+    public <T> TaskSpec set(TaskOption<T> option, T value) {
+        if (Boolean.FALSE.equals(value)) {
+            return unset(option);
+        }
+        if (!option.appliesTo(kind())) {
+            throw new IllegalArgumentException(option + " applies only to images, not to programs: remove it");
+        }
+        T added = option.parse(option.format(value)); // Validates the value, and normalizes it.
+        var all = new ArrayList<>(all(option));
+        all.replaceAll(each -> option.replaces(added, each) ? added : each);
+        if (!all.contains(added)) {
+            all.add(added);
+        }
+        return with(option, all);
+    }
+
+    /** Removes all values of an option. */
+    public TaskSpec unset(TaskOption<?> option) {
+        return without(OptionKeys.PREFIX + option.name());
+    }
+
+    /** Removes the values of a repeatable option that have the given key, if there are any. */
+    public <T> TaskSpec remove(TaskOption<T> option, String key) {
+        return with(
+                option,
+                all(option).stream().filter(each -> !option.isNamed(each, key)).toList());
+    }
+
+    private <T> TaskSpec with(TaskOption<T> option, List<T> all) {
+        return all.isEmpty()
+                ? unset(option)
+                : with(
+                        OptionKeys.PREFIX + option.name(),
+                        all.stream().map(option::format).toList());
+    }
+
+    /** Returns the value of an option, or its first value if it is repeatable. */
+    public <T> Optional<T> get(TaskOption<T> option) {
+        return one(OptionKeys.PREFIX + option.name()).map(option::parse);
+    }
+
+    /** Returns the values of an option, in the order in which they were added. */
+    public <T> List<T> all(TaskOption<T> option) {
+        return strings(OptionKeys.PREFIX + option.name()).stream()
+                .map(option::parse)
+                .toList();
+    }
+
+    /** Returns whether a boolean option is true. */
+    public boolean isSet(TaskOption<Boolean> option) {
+        return get(option).orElse(false);
+    }
+
     // ------------------------------------------------------------------ accessors
 
     public String kind() {
@@ -309,12 +373,12 @@ public final class TaskSpec {
 
     /** Returns the program and its arguments, or the image and its command. */
     public List<String> command() {
-        return all(COMMAND);
+        return strings(COMMAND);
     }
 
     /** Returns the environment variables as {@code NAME=VALUE} strings. */
     public List<String> environment() {
-        return all(ENVIRONMENT);
+        return strings(ENVIRONMENT);
     }
 
     /** Returns the number of updates forced with {@link #again}. */
@@ -331,11 +395,11 @@ public final class TaskSpec {
     }
 
     public List<String> mounts() {
-        return all(MOUNTS);
+        return strings(MOUNTS);
     }
 
     public List<TaskSecret> secrets() {
-        return all(SECRETS).stream().map(TaskSecret::parse).toList();
+        return strings(SECRETS).stream().map(TaskSecret::parse).toList();
     }
 
     /** Returns the CPU limit, or empty if there is none. */
