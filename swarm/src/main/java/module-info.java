@@ -14,7 +14,6 @@ module io.dunlin.swarm {
             io.dunlin.daemon,
             io.dunlin.runners;
     exports io.dunlin.swarm.spec to
-            io.dunlin.cli,
             io.dunlin.daemon;
 
     opens io.dunlin.swarm.overlay to
