@@ -8,19 +8,26 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** Selects the backend for a new flow. Thread-safe and allocation-free. */
 sealed interface BackendSelector {
-    /** Selects a backend for the given client address, and returns its index among the eligible backends. */
-    int select(long clientHigh, long clientLow);
+    /** The result of {@link #select} if all backends have the port closed. */
+    int NONE = -1;
+
+    /**
+     * Selects a backend for the given client address, and returns its index among the eligible backends.
+     *
+     * @param port the TCP port that the backend must have open, or {@link Candidates#ANY_PORT}
+     */
+    int select(long clientHigh, long clientLow, int port);
 
     /**
      * Returns the selector that implements a strategy.
      *
      * @param candidates the eligible backends; must not be empty
-     * @param cursor the service's round-robin counter, which preserves the position when backends are added or removed
+     * @param cursors the service's round-robin counters, which preserve the position when backends are added or removed
      */
-    static BackendSelector of(Strategy strategy, Member[] candidates, AtomicLong cursor) {
+    static BackendSelector of(Strategy strategy, Member[] candidates, Candidates.Cursors cursors) {
         return switch (strategy) {
-            case ROUND_ROBIN -> new RoundRobin(schedule(candidates), cursor);
-            case LEAST_FLOWS -> new LeastFlows(candidates, cursor);
+            case ROUND_ROBIN -> new RoundRobin(candidates, cursors);
+            case LEAST_FLOWS -> new LeastFlows(candidates, cursors.next());
             case CLIENT_HASH -> new ClientHash(candidates);
         };
     }
@@ -30,17 +37,46 @@ sealed interface BackendSelector {
      * across workers. They share no other mutable state.
      */
     final class RoundRobin implements BackendSelector {
+        private final Member[] candidates;
         private final int[] schedule;
         private final AtomicLong cursor;
+        private final AtomicLong overflow;
 
-        private RoundRobin(int[] schedule, AtomicLong cursor) {
-            this.schedule = schedule;
-            this.cursor = cursor;
+        private RoundRobin(Member[] candidates, Candidates.Cursors cursors) {
+            this.candidates = candidates;
+            this.schedule = schedule(candidates);
+            this.cursor = cursors.next();
+            this.overflow = cursors.overflow();
         }
 
         @Override
-        public int select(long clientHigh, long clientLow) {
-            return schedule[(int) (cursor.getAndIncrement() % schedule.length)];
+        public int select(long clientHigh, long clientLow, int port) {
+            int next = schedule[(int) (cursor.getAndIncrement() % schedule.length)];
+            return port == Candidates.ANY_PORT || candidates[next].isOpen(port) ? next : selectOpen(port);
+        }
+
+        /**
+         * Distributes the turns of backends that have the port closed over the others, by weight. Skipping ahead in the
+         * schedule instead would take turns away from the flows to other ports.
+         */
+        private int selectOpen(int port) {
+            int total = 0;
+            for (Member candidate : candidates) {
+                total += weightFor(candidate, port);
+            }
+            if (total == 0) {
+                return NONE;
+            }
+            int turn = (int) (overflow.getAndIncrement() % total);
+            int index = -1;
+            while (turn >= 0) {
+                turn -= weightFor(candidates[++index], port);
+            }
+            return index;
+        }
+
+        private static int weightFor(Member candidate, int port) {
+            return candidate.isOpen(port) ? candidate.backend().weight() : 0;
         }
     }
 
@@ -58,12 +94,12 @@ sealed interface BackendSelector {
         }
 
         @Override
-        public int select(long clientHigh, long clientLow) {
+        public int select(long clientHigh, long clientLow, int port) {
             int start = (int) (cursor.getAndIncrement() % candidates.length);
-            int best = start;
-            for (int k = 1; k < candidates.length; k++) {
+            int best = NONE;
+            for (int k = 0; k < candidates.length; k++) {
                 int other = (start + k) % candidates.length;
-                if (isLess(candidates[other], candidates[best])) {
+                if (candidates[other].isOpen(port) && (best == NONE || isLess(candidates[other], candidates[best]))) {
                     best = other;
                 }
             }
@@ -85,11 +121,13 @@ sealed interface BackendSelector {
      * backend.
      */
     final class ClientHash implements BackendSelector {
+        private final Member[] candidates;
         private final long[] names;
         private final int[] weights;
         private final boolean weighted;
 
         private ClientHash(Member[] candidates) {
+            this.candidates = candidates;
             var seen = new HashSet<String>();
             var shared = new HashSet<String>();
             for (Member candidate : candidates) {
@@ -110,13 +148,13 @@ sealed interface BackendSelector {
         }
 
         @Override
-        public int select(long clientHigh, long clientLow) {
-            int best = 0;
+        public int select(long clientHigh, long clientLow, int port) {
+            int best = NONE;
             double bestScore = Double.NEGATIVE_INFINITY;
             for (int i = 0; i < names.length; i++) {
                 double drawn = ((FlowHash.mix(names[i] ^ clientHigh, clientLow) >>> 11) + 0.5) * 0x1p-53;
                 double score = weighted ? -weights[i] / Math.log(drawn) : drawn;
-                if (score > bestScore) {
+                if (score > bestScore && candidates[i].isOpen(port)) {
                     best = i;
                     bestScore = score;
                 }

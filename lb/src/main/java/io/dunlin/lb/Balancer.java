@@ -242,8 +242,8 @@ public final class Balancer {
         if (packet.protocol == IpProtocol.TCP || packet.protocol == IpProtocol.UDP) {
             target = service.target(packet.protocol, packet.destinationPort);
         }
-        int candidates = service.candidates(ipv4);
-        if (target == VirtualService.NO_PORT || candidates == 0) {
+        Candidates candidates = service.candidates(ipv4, tcpPort(target));
+        if (target == VirtualService.NO_PORT || candidates.size() == 0) {
             return false;
         }
         FlowShard shard = flows.shard(key);
@@ -252,7 +252,7 @@ public final class Balancer {
             ServiceTable table = services.getAcquire();
             int record = shard.findByService(key, service.id(), packet.destinationPort);
             if (record == NONE) { // If the flow exists, another worker created it after the first lookup.
-                Member member = choose(shard, service, candidates, target, nowNanos, table);
+                Member member = choose(shard, candidates, target, nowNanos, table);
                 if (member == null) {
                     return false;
                 }
@@ -277,12 +277,27 @@ public final class Balancer {
         }
     }
 
+    /** Returns the backend port whose readiness matters for the packet. Only TCP ports can be closed. */
+    private int tcpPort(int target) {
+        return packet.protocol == IpProtocol.TCP ? target : Candidates.ANY_PORT;
+    }
+
     private @Nullable Member choose(
-            FlowShard shard, VirtualService service, int candidates, int target, long nowNanos, ServiceTable table) {
+            FlowShard shard, Candidates candidates, int target, long nowNanos, ServiceTable table) {
         boolean ipv4 = key.isIpv4();
-        int chosen = service.choose(ipv4, key.clientHigh, key.clientLow);
-        for (int tries = 0; tries < Math.min(candidates, MAX_TRIES); tries++) {
-            Member member = service.candidate(ipv4, (chosen + tries) % candidates);
+        int port = tcpPort(target);
+        int chosen = candidates.select(key.clientHigh, key.clientLow, port);
+        if (chosen == BackendSelector.NONE) {
+            return null;
+        }
+        int tries = 0;
+        for (int k = 0; k < candidates.size() && tries < MAX_TRIES; k++) {
+            int index = (chosen + k) % candidates.size();
+            if (!candidates.isOpen(index, port)) {
+                continue;
+            }
+            tries++;
+            Member member = candidates.get(index);
             IpAddress backend = member.address(ipv4);
             boolean hairpin = backend.low() == key.clientLow && backend.high() == key.clientHigh;
             if (FlowTable.isFree(shard, key, backend.high(), backend.low(), target, hairpin, nowNanos, table)) {

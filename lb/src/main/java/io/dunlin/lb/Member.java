@@ -38,6 +38,11 @@ record Member(int id, int serviceId, Backend backend, boolean isRemoved, AtomicI
         return isHealthy() && backend.address(ipv4) != null;
     }
 
+    /** Returns whether the backend accepts new flows to a TCP port, or to {@link Candidates#ANY_PORT}. */
+    boolean isOpen(int port) {
+        return port == Candidates.ANY_PORT || !backend.readiness().isClosed(port);
+    }
+
     /** Returns whether the backend is healthy and has not been removed, so that its flows may continue indefinitely. */
     boolean isHealthy() {
         return !isRemoved && backend.state() == Backend.State.HEALTHY;

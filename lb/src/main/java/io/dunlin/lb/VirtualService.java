@@ -2,9 +2,7 @@ package io.dunlin.lb;
 
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Memory;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,30 +38,6 @@ final class VirtualService {
     /** The lowest ID among the service's backends. */
     private final int firstMember;
 
-    /** The backends that are eligible for new flows of one IP version, and the selector that picks one. */
-    private static final class Candidates {
-        private final AtomicLong cursor;
-        private final Member[] members;
-        private final @Nullable BackendSelector selector;
-
-        private Candidates(Service service, List<Member> all, boolean ipv4, String node, AtomicLong cursor) {
-            this.cursor = cursor;
-            var healthy = new ArrayList<Member>();
-            var local = new ArrayList<Member>();
-            for (Member member : all) {
-                if (member.acceptsNewFlows(ipv4)) {
-                    healthy.add(member);
-                    if (member.backend().node().equals(node)) {
-                        local.add(member);
-                    }
-                }
-            }
-            var chosen = service.prefersLocal() && !local.isEmpty() ? local : healthy;
-            this.members = chosen.toArray(Member[]::new);
-            this.selector = chosen.isEmpty() ? null : BackendSelector.of(service.strategy(), members, cursor);
-        }
-    }
-
     /**
      * Creates a snapshot of a service.
      *
@@ -75,10 +49,8 @@ final class VirtualService {
         this.id = id;
         this.service = service;
         this.members = List.copyOf(members);
-        this.ipv4 =
-                new Candidates(service, members, true, node, before == null ? new AtomicLong() : before.ipv4.cursor);
-        this.ipv6 =
-                new Candidates(service, members, false, node, before == null ? new AtomicLong() : before.ipv6.cursor);
+        this.ipv4 = Candidates.of(service, members, true, node, before == null ? null : before.ipv4);
+        this.ipv6 = Candidates.of(service, members, false, node, before == null ? null : before.ipv6);
         this.timeouts = FlowClock.Timeouts.of(service.timeouts());
         IpAddress vip4 = service.vip(true);
         this.vip4Low = vip4 == null ? 0 : vip4.low();
@@ -168,24 +140,12 @@ final class VirtualService {
         return NO_PORT;
     }
 
-    /** Returns the number of backends that are eligible for new flows. */
-    int candidates(boolean ipv4) {
-        return (ipv4 ? this.ipv4 : ipv6).members.length;
-    }
-
     /**
-     * Selects a backend for a new flow, and returns its index among the eligible backends. At least one backend must be
-     * eligible.
+     * Returns the backends that are eligible for a new flow.
+     *
+     * @param port the backend port of a TCP flow, or {@link Candidates#ANY_PORT}
      */
-    int choose(boolean ipv4, long clientHigh, long clientLow) {
-        BackendSelector selector = (ipv4 ? this.ipv4 : ipv6).selector;
-        if (selector == null) {
-            throw new IllegalStateException("service \"" + service.name() + "\" has no backend");
-        }
-        return selector.select(clientHigh, clientLow);
-    }
-
-    Member candidate(boolean ipv4, int index) {
-        return (ipv4 ? this.ipv4 : ipv6).members[index];
+    Candidates candidates(boolean ipv4, int port) {
+        return (ipv4 ? this.ipv4 : ipv6).forPort(port);
     }
 }

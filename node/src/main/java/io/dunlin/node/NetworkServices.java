@@ -3,6 +3,7 @@ package io.dunlin.node;
 import static io.dunlin.node.background.NodeLog.LOG;
 
 import io.dunlin.lb.LegalName;
+import io.dunlin.lb.Readiness;
 import io.dunlin.lb.Service;
 import io.dunlin.lb.dns.Zone;
 import io.dunlin.node.addresses.HolderNames;
@@ -277,6 +278,37 @@ public final class NetworkServices {
                             assigned.spec().addresses(),
                             network.spec().subnets());
         });
+    }
+
+    /**
+     * Sets the readiness of a local endpoint, for all of its services. It may be set before the endpoint is
+     * {@linkplain #assign assigned} to a service, so that no connection arrives early, and lasts until the endpoint is
+     * detached. Setting the same value again announces nothing.
+     *
+     * @throws IllegalStateException if this node has no such endpoint
+     */
+    public void setReadiness(String endpoint, Readiness readiness) {
+        node.change(() -> {
+            Endpoint changed = require(endpoint);
+            changed.health().setReadiness(readiness);
+            reannounce(changed);
+        });
+    }
+
+    /**
+     * Returns whether a local backend passes the {@linkplain ServiceSpec#health health check} of its service,
+     * regardless of its readiness. The result is false until the service is known and the first probe has succeeded,
+     * and true if the backend is not checked.
+     *
+     * @throws IllegalStateException if this node has no such endpoint, or the endpoint is not a backend of a service
+     */
+    public boolean passesHealthCheck(String endpoint) {
+        synchronized (lock()) {
+            Endpoint checked = require(endpoint);
+            var service = NameInNetwork.of(network.vni(), requireRole(checked).service());
+            return definitions().service(service) != null
+                    && (healthCheckOf(checked) == null || checked.health().hasPassed());
+        }
     }
 
     /**

@@ -95,6 +95,11 @@ public final class OverlayNetwork implements AutoCloseable {
         return vni;
     }
 
+    /** Returns the gateway address of each subnet, at which the node answers DNS queries and pings. */
+    public List<IpAddress> gateways() {
+        return plan.gateways();
+    }
+
     /** Returns the overlay MTU, which is the maximum size of an inner IP packet in bytes. */
     public int mtu() {
         return mtu;

@@ -108,6 +108,9 @@ final class ServedPort implements OpenPort {
         List<ServiceStatus.BackendStatus> healthy = service.stream()
                 .flatMap(each -> each.backends().stream())
                 .filter(backend -> backend.state() == Backend.State.HEALTHY)
+                .filter(backend -> port.protocol() != IpProtocol.TCP
+                        || !backend.readiness()
+                                .isClosed(backendPort(service.orElseThrow().spec())))
                 .toList();
         if (port.protocol() == IpProtocol.SCTP) {
             SctpTargets targets = sctpTargets(service);

@@ -1,6 +1,5 @@
 package io.dunlin.lb.dns;
 
-import io.dunlin.lb.Backend;
 import io.dunlin.lb.Service;
 import io.dunlin.lb.dns.NameEntry.Kind;
 import io.dunlin.vxlan.AddressMap;
@@ -196,15 +195,14 @@ public final class Zone {
             return new Zone(spec, names.commit(), owners.commit());
         }
 
-        /** Adds or replaces a service. The name {@code tasks.SERVICE} resolves to the service's healthy backends. */
+        /**
+         * Adds or replaces a service. The name {@code tasks.SERVICE} resolves to its healthy and its starting backends.
+         */
         public void putService(Service service) {
-            List<IpAddress> backends = service.backends().stream()
-                    .filter(backend -> backend.state() == Backend.State.HEALTHY)
-                    .flatMap(backend -> backend.addresses().stream())
-                    .toList();
-            switch (service.mode()) {
-                case VIP -> putService(service.name(), service.vips(), backends);
-                case DNS_ROUND_ROBIN -> putRoundRobin(service.name(), backends);
+            ServiceAddresses addresses = ServiceAddresses.of(List.of(service));
+            putService(service.name(), service.vips(), addresses.ofTasks());
+            if (service.mode() == Service.Mode.DNS_ROUND_ROBIN) {
+                put(Kind.SERVICE, service.name(), addresses.ofName());
             }
         }
 

@@ -3,6 +3,7 @@ package io.dunlin.node.records;
 import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.lb.Backend.State;
 import io.dunlin.lb.LegalName;
+import io.dunlin.lb.Readiness;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.MacAddress;
 import io.dunlin.vxlan.wire.Vni;
@@ -22,9 +23,12 @@ import org.jspecify.annotations.Nullable;
  * service: length (1), name; if empty, the other fields of this line are omitted │ weight (1) │ state (1): 0 healthy, 1 draining, 2 unhealthy │ drain timeout in milliseconds (4)
  * version 3, used if either of these fields is set, even without a service, adds:
  * additional services: count (1), each: length (1), name │ reservation: length (1), name; empty if the addresses are allocated to the endpoint's own name
+ * version 4, used for a backend that is starting or has closed TCP ports, adds:
+ * flags (1): 1 starting │ closed ports: count (1), each: first (2), last (2)
  * </pre>
  *
- * <p>Later versions only append fields, so an older reader decodes the fields that it knows and skips the rest.
+ * <p>Later versions only append fields, so an older reader decodes the fields that it knows and skips the rest. A
+ * reader of version 3 sees a starting backend as unhealthy, and a backend with closed ports as healthy.
  *
  * @param vni the endpoint's network
  * @param mac the MAC address, or 0 if it is the one given by {@link MacAddress#ofEndpoint}
@@ -51,6 +55,9 @@ public record EndpointRecord(
     private static final int WITHOUT_ROLE = 1;
     private static final int WITH_ROLE = 2;
     private static final int WITH_ADDITIONAL_SERVICES = 3;
+    private static final int WITH_READINESS = 4;
+
+    private static final int STARTING = 1;
 
     /**
      * The maximum number of additional services that an endpoint can be a backend of. The limit ensures that the
@@ -61,6 +68,7 @@ public record EndpointRecord(
     private static final int VNI_BYTES = 3;
     private static final int MAC_BYTES = 6;
     private static final int DRAIN_BYTES = 4;
+    private static final int PORT_BYTES = 2;
 
     /** The backend states, indexed by their wire encoding. New states must be added at the end. */
     private static final List<State> STATES = List.of(State.HEALTHY, State.DRAINING, State.UNHEALTHY);
@@ -106,9 +114,12 @@ public record EndpointRecord(
     }
 
     public Bytes encode() {
-        boolean hasMore = !additionalServices.isEmpty() || !reservation.isEmpty();
+        Readiness readiness = role == null ? Readiness.READY : role.readiness();
+        boolean hasReadiness = !readiness.equals(Readiness.READY);
+        boolean hasMore = hasReadiness || !additionalServices.isEmpty() || !reservation.isEmpty();
+        int version = hasMore ? WITH_ADDITIONAL_SERVICES : role == null ? WITHOUT_ROLE : WITH_ROLE;
         var out = new RecordWriter()
-                .number(hasMore ? WITH_ADDITIONAL_SERVICES : role == null ? WITHOUT_ROLE : WITH_ROLE, 1)
+                .number(hasReadiness ? WITH_READINESS : version, 1)
                 .number(vni.value(), VNI_BYTES)
                 .number(mac, MAC_BYTES)
                 .addresses(addresses);
@@ -125,6 +136,13 @@ public record EndpointRecord(
             additionalServices.forEach(out::string);
             out.string(reservation);
         }
+        if (hasReadiness) {
+            out.number(readiness.isStarting() ? STARTING : 0, 1)
+                    .number(readiness.closedPorts().size(), 1);
+            readiness
+                    .closedPorts()
+                    .forEach(range -> out.number(range.first(), PORT_BYTES).number(range.last(), PORT_BYTES));
+        }
         return out.bytes();
     }
 
@@ -135,15 +153,38 @@ public record EndpointRecord(
         int vni = (int) in.number(VNI_BYTES);
         long mac = in.number(MAC_BYTES);
         List<IpAddress> addresses = in.addresses(MAX_ADDRESSES);
-        ServiceRole role = version >= WITH_ROLE ? readRole(in, version > WITH_ADDITIONAL_SERVICES) : null;
+        ServiceRole role = version >= WITH_ROLE ? readRole(in, version > WITH_READINESS) : null;
         List<String> additionalServices =
                 version >= WITH_ADDITIONAL_SERVICES ? readAdditionalServices(in, role) : List.of();
         String reservation = version >= WITH_ADDITIONAL_SERVICES ? readName(in) : "";
-        boolean hasValidLength = version > WITH_ADDITIONAL_SERVICES || version >= WITHOUT_ROLE && in.isAtEnd();
+        if (version >= WITH_READINESS) {
+            Readiness readiness = readReadiness(in);
+            role = role == null ? null : role.readiness(readiness);
+        }
+        boolean hasValidLength = version > WITH_READINESS || version >= WITHOUT_ROLE && in.isAtEnd();
         boolean isRecord = !in.isMalformed() && vni != 0 && !MacAddress.isGroup(mac) && hasValidLength;
         return isRecord
                 ? Optional.of(new EndpointRecord(new Vni(vni), mac, addresses, role, additionalServices, reservation))
                 : Optional.empty();
+    }
+
+    private static Readiness readReadiness(RecordReader in) {
+        boolean isStarting = (in.number(1) & STARTING) != 0;
+        int count = (int) in.number(1);
+        if (count > Readiness.MAX_RANGES) {
+            in.markMalformed();
+        }
+        var closed = new ArrayList<Readiness.PortRange>();
+        for (int i = 0; i < count && !in.isMalformed(); i++) {
+            int first = (int) in.number(PORT_BYTES);
+            int last = (int) in.number(PORT_BYTES);
+            if (first == 0 || last < first) {
+                in.markMalformed();
+            } else {
+                closed.add(new Readiness.PortRange(first, last));
+            }
+        }
+        return isStarting ? Readiness.STARTING : Readiness.exceptRanges(closed);
     }
 
     private static List<String> readAdditionalServices(RecordReader in, @Nullable ServiceRole role) {

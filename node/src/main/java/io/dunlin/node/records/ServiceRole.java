@@ -2,6 +2,7 @@ package io.dunlin.node.records;
 
 import io.dunlin.lb.Backend;
 import io.dunlin.lb.LegalName;
+import io.dunlin.lb.Readiness;
 import io.dunlin.node.EndpointSpec;
 import java.time.Duration;
 import java.util.Objects;
@@ -15,8 +16,10 @@ import org.jspecify.annotations.Nullable;
  * @param state whether the backend receives flows
  * @param drain the drain timeout while the backend is draining, and otherwise zero. Each node measures it from when it
  *     learns of the drain, so clocks need not be synchronized
+ * @param readiness the closed ports of a healthy backend, or whether an unhealthy one is starting. In all other cases it
+ *     is {@link Readiness#READY}, and the state alone decides
  */
-public record ServiceRole(String service, int weight, Backend.State state, Duration drain) {
+public record ServiceRole(String service, int weight, Backend.State state, Duration drain, Readiness readiness) {
     static final Duration MAX_DRAIN = Duration.ofDays(1);
 
     public ServiceRole {
@@ -29,6 +32,15 @@ public record ServiceRole(String service, int weight, Backend.State state, Durat
             throw new IllegalArgumentException("invalid drain timeout " + drain + ": expected 0 s to " + MAX_DRAIN);
         }
         drain = state == Backend.State.DRAINING ? Duration.ofMillis(drain.toMillis()) : Duration.ZERO;
+        state = state == Backend.State.HEALTHY && !readiness.isReady() ? Backend.State.UNHEALTHY : state;
+        boolean isRelevant =
+                state == Backend.State.HEALTHY || state == Backend.State.UNHEALTHY && readiness.isStarting();
+        readiness = isRelevant ? readiness : Readiness.READY;
+    }
+
+    /** Creates the role of a backend that is ready on all ports. */
+    public ServiceRole(String service, int weight, Backend.State state, Duration drain) {
+        this(service, weight, state, drain, Readiness.READY);
     }
 
     /** Returns an endpoint's initial role, or null if it is not a backend. */
@@ -43,6 +55,10 @@ public record ServiceRole(String service, int weight, Backend.State state, Durat
 
     public ServiceRole state(Backend.State state) {
         return new ServiceRole(service, weight, state, Duration.ZERO);
+    }
+
+    public ServiceRole readiness(Readiness readiness) {
+        return new ServiceRole(service, weight, state, drain, readiness);
     }
 
     public ServiceRole draining(Duration time) {

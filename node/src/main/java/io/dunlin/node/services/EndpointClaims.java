@@ -3,6 +3,7 @@ package io.dunlin.node.services;
 import io.dunlin.lb.Backend;
 import io.dunlin.lb.LegalName;
 import io.dunlin.lb.NamedEndpoint;
+import io.dunlin.lb.Readiness;
 import io.dunlin.lb.Service;
 import io.dunlin.node.peers.Claim;
 import io.dunlin.node.peers.GossipedPeers;
@@ -185,7 +186,8 @@ final class EndpointClaims {
         Drain drain = drains.get(new Drained(claim.owner(), claim.key()));
         long until = drain == null || claim.isRetained() ? 0 : drain.untilNanos();
         Backend.State state = claim.isRetained() ? Backend.State.UNHEALTHY : role.state();
-        return new Backend(text(claim), addresses, claim.owner(), role.weight(), state, until);
+        Readiness readiness = claim.isRetained() ? Readiness.READY : role.readiness();
+        return new Backend(text(claim), addresses, claim.owner(), role.weight(), state, until, readiness);
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.dunlin.node.services;
 
 import io.dunlin.lb.Backend.State;
+import io.dunlin.lb.Readiness;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.HealthCheck;
 import io.dunlin.node.platform.Platform;
@@ -12,8 +13,8 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The backend state of a local endpoint, which combines two independent inputs: an operator's drain request and the
- * result of the health check. Guarded by the node's lock, except for the probe itself.
+ * The backend state of a local endpoint, which combines three independent inputs: an operator's drain request, the
+ * workload's readiness and the result of the health check. Guarded by the node's lock, except for the probe itself.
  */
 public final class EndpointHealth implements HealthChecks.Target {
     private final Platform platform;
@@ -24,6 +25,8 @@ public final class EndpointHealth implements HealthChecks.Target {
     private @Nullable Duration drain;
 
     private boolean isHealthy = true;
+    private boolean hasResult;
+    private Readiness readiness = Readiness.READY;
 
     /**
      * Creates the state of an endpoint, which is initially healthy and not draining.
@@ -47,6 +50,16 @@ public final class EndpointHealth implements HealthChecks.Target {
     /** Resets the endpoint to healthy, because it no longer has a health check. */
     public void reset() {
         isHealthy = true;
+        hasResult = false;
+    }
+
+    public void setReadiness(Readiness readiness) {
+        this.readiness = readiness;
+    }
+
+    /** Returns whether the health check has run, and counts as passed. */
+    public boolean hasPassed() {
+        return hasResult && isHealthy;
     }
 
     public boolean isHealthy() {
@@ -55,7 +68,9 @@ public final class EndpointHealth implements HealthChecks.Target {
 
     /** Returns a copy of the backend role with the endpoint's current state: healthy, unhealthy or draining. */
     public ServiceRole of(ServiceRole role) {
-        return drain == null ? role.state(isHealthy ? State.HEALTHY : State.UNHEALTHY) : role.draining(drain);
+        return drain == null
+                ? role.state(isHealthy ? State.HEALTHY : State.UNHEALTHY).readiness(readiness)
+                : role.draining(drain);
     }
 
     /** Probes the endpoint's first address from inside its namespace. */
@@ -72,6 +87,7 @@ public final class EndpointHealth implements HealthChecks.Target {
 
     @Override
     public void onResult(boolean healthy) {
+        hasResult = true;
         if (isHealthy != healthy) {
             isHealthy = healthy;
             onChanged.run();

@@ -180,7 +180,8 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
                         backend.addresses(),
                         backend.weight(),
                         backend.state(),
-                        flows.getOrDefault(backend, 0)))
+                        flows.getOrDefault(backend, 0),
+                        backend.readiness()))
                 .toList();
         return Optional.of(
                 new ServiceStatus(record.spec(), record.creator(), definitions.announcersOf(name), backends));

@@ -1,0 +1,35 @@
+package io.dunlin.lb.dns;
+
+import io.dunlin.lb.Backend;
+import io.dunlin.lb.Service;
+import io.dunlin.vxlan.wire.IpAddress;
+import java.util.LinkedHashSet;
+import java.util.List;
+
+/**
+ * The addresses that a name resolves to, for the services that share the name.
+ *
+ * @param ofName the virtual IPs, and the healthy backends of the services in DNS round robin mode. If there are none,
+ *     the starting backends of those services, which can thus find each other
+ * @param ofTasks the addresses of {@code tasks.NAME}: the healthy and the starting backends
+ */
+record ServiceAddresses(List<IpAddress> ofName, List<IpAddress> ofTasks) {
+    static ServiceAddresses of(List<Service> services) {
+        var ready = new LinkedHashSet<IpAddress>();
+        var starting = new LinkedHashSet<IpAddress>();
+        var tasks = new LinkedHashSet<IpAddress>();
+        for (Service service : services) {
+            ready.addAll(service.vips());
+            for (Backend backend : service.backends()) {
+                boolean isHealthy = backend.state() == Backend.State.HEALTHY;
+                if (isHealthy || backend.readiness().isStarting()) {
+                    tasks.addAll(backend.addresses());
+                    if (service.mode() == Service.Mode.DNS_ROUND_ROBIN) {
+                        (isHealthy ? ready : starting).addAll(backend.addresses());
+                    }
+                }
+            }
+        }
+        return new ServiceAddresses(List.copyOf(ready.isEmpty() ? starting : ready), List.copyOf(tasks));
+    }
+}
