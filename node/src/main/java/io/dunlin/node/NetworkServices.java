@@ -285,6 +285,9 @@ public final class NetworkServices {
      * {@linkplain #assign assigned} to a service, so that no connection arrives early, and lasts until the endpoint is
      * detached. Setting the same value again announces nothing.
      *
+     * <p>From the first call on, the caller is responsible for the endpoint's health: the node does not run the
+     * service's {@linkplain ServiceSpec#health health check} on it. Use {@link #probe} to run that check.
+     *
      * @throws IllegalStateException if this node has no such endpoint
      */
     public void setReadiness(String endpoint, Readiness readiness) {
@@ -296,19 +299,18 @@ public final class NetworkServices {
     }
 
     /**
-     * Returns whether a local backend passes the {@linkplain ServiceSpec#health health check} of its service,
-     * regardless of its readiness. The result is false until the service is known and the first probe has succeeded,
-     * and true if the backend is not checked.
+     * Probes a local endpoint once, from inside its network namespace, and returns whether it responded. Blocks for at
+     * most the check's timeout. An in-memory endpoint is not probed, and always passes.
      *
-     * @throws IllegalStateException if this node has no such endpoint, or the endpoint is not a backend of a service
+     * @throws IllegalStateException if this node has no such endpoint
      */
-    public boolean passesHealthCheck(String endpoint) {
+    public boolean probe(String endpoint, HealthCheck check) {
+        Endpoint probed;
         synchronized (lock()) {
-            Endpoint checked = require(endpoint);
-            var service = NameInNetwork.of(network.vni(), requireRole(checked).service());
-            return definitions().service(service) != null
-                    && (healthCheckOf(checked) == null || checked.health().hasPassed());
+            probed = require(endpoint);
         }
+        return probed.spec().place() instanceof EndpointSpec.Place.InMemory
+                || probed.health().passes(check);
     }
 
     /**
@@ -418,7 +420,9 @@ public final class NetworkServices {
 
     private @Nullable HealthCheck healthCheckOf(Endpoint endpoint) {
         ServiceRole role = endpoint.record().role();
-        if (role == null || endpoint.spec().place() instanceof EndpointSpec.Place.InMemory) {
+        if (role == null
+                || endpoint.health().hasReadiness()
+                || endpoint.spec().place() instanceof EndpointSpec.Place.InMemory) {
             return null;
         }
         ServiceRecord service = definitions().service(NameInNetwork.of(network.vni(), role.service()));

@@ -223,7 +223,8 @@ final class AllocationFilter {
         return role == null || services.isEmpty()
                 ? endpoint.withServices(null, List.of())
                 : endpoint.withServices(
-                        new ServiceRole(services.getFirst(), role.weight(), role.state(), role.drain()),
+                        new ServiceRole(
+                                services.getFirst(), role.weight(), role.state(), role.drain(), role.readiness()),
                         services.subList(1, services.size()));
     }
 }

@@ -13,8 +13,8 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The backend state of a local endpoint, which combines three independent inputs: an operator's drain request, the
- * workload's readiness and the result of the health check. Guarded by the node's lock, except for the probe itself.
+ * The backend state of a local endpoint, which combines two independent inputs: an operator's drain request, and either
+ * the reported readiness or the result of the health check. Guarded by the node's lock, except for the probe itself.
  */
 public final class EndpointHealth implements HealthChecks.Target {
     private final Platform platform;
@@ -25,8 +25,9 @@ public final class EndpointHealth implements HealthChecks.Target {
     private @Nullable Duration drain;
 
     private boolean isHealthy = true;
-    private boolean hasResult;
-    private Readiness readiness = Readiness.READY;
+
+    /** The reported readiness, which replaces the health check, or null if none has been reported. */
+    private @Nullable Readiness readiness;
 
     /**
      * Creates the state of an endpoint, which is initially healthy and not draining.
@@ -50,16 +51,15 @@ public final class EndpointHealth implements HealthChecks.Target {
     /** Resets the endpoint to healthy, because it no longer has a health check. */
     public void reset() {
         isHealthy = true;
-        hasResult = false;
     }
 
     public void setReadiness(Readiness readiness) {
         this.readiness = readiness;
     }
 
-    /** Returns whether the health check has run, and counts as passed. */
-    public boolean hasPassed() {
-        return hasResult && isHealthy;
+    /** Returns whether the workload's readiness is reported, so that the node need not check it. */
+    public boolean hasReadiness() {
+        return readiness != null;
     }
 
     public boolean isHealthy() {
@@ -87,7 +87,6 @@ public final class EndpointHealth implements HealthChecks.Target {
 
     @Override
     public void onResult(boolean healthy) {
-        hasResult = true;
         if (isHealthy != healthy) {
             isHealthy = healthy;
             onChanged.run();
