@@ -68,9 +68,12 @@ public final class EndpointHealth implements HealthChecks.Target {
 
     /** Returns a copy of the backend role with the endpoint's current state: healthy, unhealthy or draining. */
     public ServiceRole of(ServiceRole role) {
-        return drain == null
-                ? role.state(isHealthy ? State.HEALTHY : State.UNHEALTHY).readiness(readiness)
-                : role.draining(drain);
+        if (drain != null) {
+            return role.draining(drain);
+        }
+        return readiness == null
+                ? role.state(isHealthy ? State.HEALTHY : State.UNHEALTHY)
+                : role.state(State.HEALTHY).readiness(readiness);
     }
 
     /** Probes the endpoint's first address from inside its namespace. */
