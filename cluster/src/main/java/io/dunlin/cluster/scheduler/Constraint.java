@@ -47,6 +47,11 @@ public record Constraint(String key, boolean isEqual, String value) {
         return lowerCase;
     }
 
+    /** Returns whether an attribute is known only from the description that nodes report since format level 7. */
+    static boolean needsDescription(String key) {
+        return key.startsWith("node.platform.") || key.startsWith("engine.labels.");
+    }
+
     /** Returns the value of a node attribute, such as {@code node.labels.zone}; empty if it is not set. */
     static String valueOf(NodeEntry node, String key) {
         return switch (key) {

@@ -6,9 +6,11 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The desired state of a service's tasks: their specification, number, placement and update policy. It is stored in the
@@ -23,6 +25,10 @@ import java.util.stream.Collectors;
  *     first key, and within each value over those of the next
  * @param reserved the resources that each task reserves
  * @param maxPerNode the maximum number of tasks per node; 0 means unlimited
+ * @param rollbackConfig the policy for rollbacks; if empty, they follow {@code updateConfig}
+ * @param isJob whether the tasks run to completion. {@code replicas} is then the number of completions, or
+ *     {@link #GLOBAL} for one on each eligible node
+ * @param maxConcurrent the maximum number of a replicated job's tasks that run at the same time; 0 means all
  */
 public record ServiceTasks(
         String run,
@@ -32,7 +38,10 @@ public record ServiceTasks(
         List<String> spread,
         Resources reserved,
         int maxPerNode,
-        UpdateConfig updateConfig) {
+        UpdateConfig updateConfig,
+        Optional<UpdateConfig> rollbackConfig,
+        boolean isJob,
+        int maxConcurrent) {
     public static final int GLOBAL = -1;
 
     /**
@@ -59,31 +68,34 @@ public record ServiceTasks(
     private static final String CPUS = "tasks.milliCpus";
     private static final String MEMORY = "tasks.memoryBytes";
     private static final String MAX_PER_NODE = "tasks.mostOnNode";
-    private static final String PARALLELISM = "renewal.atATime";
-    private static final String DELAY = "renewal.pauseMillis";
-    private static final String START_FIRST = "renewal.isStartFirst";
-    private static final String ROLLBACK_ON_FAILURE = "renewal.isTakenBack";
+    private static final String JOB = "tasks.v7.job";
+    private static final String MAX_CONCURRENT = "tasks.v7.maxConcurrent";
+    private static final String USES_DESCRIPTION = "tasks.v7.usesNodeDescription";
 
-    /** The settings key that marks a service as automatically rolled back, which happens at most once per update. */
-    private static final String ROLLED_BACK = "renewal.wentBack";
-
-    private static final String CHANGED = "run.changedMillis";
-
-    /**
-     * The monitoring period, measured from the start of a rolling update. A task failure within this period triggers a
-     * rollback, even if all tasks have already been replaced.
-     */
-    private static final long MONITOR_MILLIS = Duration.ofMinutes(1).toMillis();
+    /** What happens when more tasks fail than an update tolerates. */
+    public enum FailureAction {
+        PAUSE,
+        CONTINUE,
+        ROLLBACK
+    }
 
     /**
-     * The rolling update policy of a service.
+     * The policy for a rolling update or a rollback.
      *
      * @param parallelism the number of tasks that are updated at the same time; 0 means all
      * @param delay the update delay: how long a new task must run before the next one is updated
+     * @param monitor how long a new task must run without a failure to count as successfully updated
+     * @param maxFailureRatio the fraction of the tasks, from 0 to 1, that may fail without triggering {@code onFailure}
      * @param isStartFirst whether the new task starts before the old one stops
-     * @param isRollbackOnFailure whether the service is rolled back when a new task fails; otherwise the update pauses
      */
-    public record UpdateConfig(int parallelism, Duration delay, boolean isStartFirst, boolean isRollbackOnFailure) {
+    public record UpdateConfig(
+            int parallelism,
+            Duration delay,
+            Duration monitor,
+            double maxFailureRatio,
+            boolean isStartFirst,
+            FailureAction onFailure) {
+        public static final Duration DEFAULT_MONITOR = Duration.ofSeconds(5);
         public static final UpdateConfig DEFAULT = new UpdateConfig(1, Duration.ZERO, false, false);
 
         public UpdateConfig {
@@ -91,6 +103,29 @@ public record ServiceTasks(
                 throw new IllegalArgumentException(
                         "the update parallelism and delay must not be negative: " + parallelism + ", " + delay);
             }
+            if (monitor.isNegative() || monitor.compareTo(MAX_UPDATE_DELAY) > 0) {
+                throw new IllegalArgumentException("invalid monitor period of " + monitor.toSeconds()
+                        + "s: expected 0 to " + MAX_UPDATE_DELAY.toHours() + "h");
+            }
+            if (!(maxFailureRatio >= 0 && maxFailureRatio <= 1)) {
+                throw new IllegalArgumentException(
+                        "invalid maximum failure ratio " + maxFailureRatio + ": expected 0 to 1");
+            }
+        }
+
+        /** Creates a policy with the default monitor period that tolerates no failure. */
+        public UpdateConfig(int parallelism, Duration delay, boolean isStartFirst, boolean isRollbackOnFailure) {
+            this(
+                    parallelism,
+                    delay,
+                    DEFAULT_MONITOR,
+                    0,
+                    isStartFirst,
+                    isRollbackOnFailure ? FailureAction.ROLLBACK : FailureAction.PAUSE);
+        }
+
+        public boolean isRollbackOnFailure() {
+            return onFailure == FailureAction.ROLLBACK;
         }
     }
 
@@ -105,17 +140,30 @@ public record ServiceTasks(
                     + MAX_TOTAL_SPEC_LENGTH
                     + ". Pass large settings to tasks in files");
         }
+        if (maxConcurrent < 0 || maxConcurrent > 0 && (!isJob || replicas == GLOBAL)) {
+            throw new IllegalArgumentException("invalid limit of " + maxConcurrent
+                    + " concurrent tasks: expected a positive number, and a service in the mode replicated-job");
+        }
         constraints = List.copyOf(constraints);
         spread = spread.stream().map(Constraint::parseKey).toList();
+    }
+
+    /** Creates the desired state of a service that is not a job, and whose rollbacks follow its update policy. */
+    public ServiceTasks(
+            String run,
+            String kind,
+            int replicas,
+            List<Constraint> constraints,
+            List<String> spread,
+            Resources reserved,
+            int maxPerNode,
+            UpdateConfig updateConfig) {
+        this(run, kind, replicas, constraints, spread, reserved, maxPerNode, updateConfig, Optional.empty(), false, 0);
     }
 
     /** Returns the desired state of a replicated service without constraints or reservations. */
     public static ServiceTasks of(String kind, String run, int replicas) {
         return new ServiceTasks(run, kind, replicas, List.of(), List.of(), Resources.NONE, 0, UpdateConfig.DEFAULT);
-    }
-
-    private ServiceTasks run(String other) {
-        return new ServiceTasks(other, kind, replicas, constraints, spread, reserved, maxPerNode, updateConfig);
     }
 
     public boolean isGlobal() {
@@ -161,14 +209,13 @@ public record ServiceTasks(
                 lines(settings, SPREAD),
                 new Resources(number(settings, CPUS), number(settings, MEMORY)),
                 (int) number(settings, MAX_PER_NODE),
-                new UpdateConfig(
-                        (int) number(settings, PARALLELISM),
-                        Duration.ofMillis(number(settings, DELAY)),
-                        settings.containsKey(START_FIRST),
-                        settings.containsKey(ROLLBACK_ON_FAILURE)));
+                StoredPolicies.update(settings),
+                StoredPolicies.rollback(settings),
+                settings.containsKey(JOB),
+                (int) number(settings, MAX_CONCURRENT));
     }
 
-    private static long number(Map<String, String> settings, String key) {
+    static long number(Map<String, String> settings, String key) {
         return Long.parseLong(settings.getOrDefault(key, "0"));
     }
 
@@ -176,9 +223,8 @@ public record ServiceTasks(
         return settings.getOrDefault(key, "").lines().toList();
     }
 
-    private SortedMap<String, String> toSettings() {
-        var settings = new TreeMap<String, String>();
-        settings.put(ServiceEntry.RUN, run);
+    /** Writes everything except the task specification. A setting that needs format level 7 is omitted by default. */
+    private void writeTo(Map<String, String> settings) {
         settings.put(ServiceEntry.KIND, kind);
         settings.put(REPLICAS, Integer.toString(replicas));
         settings.put(CONSTRAINTS, constraints.stream().map(Constraint::toString).collect(Collectors.joining("\n")));
@@ -186,32 +232,31 @@ public record ServiceTasks(
         settings.put(CPUS, Long.toString(reserved.milliCpus()));
         settings.put(MEMORY, Long.toString(reserved.memoryBytes()));
         settings.put(MAX_PER_NODE, Integer.toString(maxPerNode));
-        settings.put(PARALLELISM, Integer.toString(updateConfig.parallelism()));
-        settings.put(DELAY, Long.toString(updateConfig.delay().toMillis()));
-        if (updateConfig.isStartFirst()) {
-            settings.put(START_FIRST, "");
-        }
-        if (updateConfig.isRollbackOnFailure()) {
-            settings.put(ROLLBACK_ON_FAILURE, "");
-        }
-        return settings;
+        StoredPolicies.write(settings, updateConfig, rollbackConfig);
+        settings.compute(JOB, (_, _) -> isJob ? "" : null);
+        settings.compute(MAX_CONCURRENT, (_, _) -> maxConcurrent > 0 ? Integer.toString(maxConcurrent) : null);
+        // A manager of an earlier release cannot parse these attributes. The marker makes the service require level 7.
+        boolean usesDescription = Stream.concat(constraints.stream().map(Constraint::key), spread.stream())
+                .anyMatch(Constraint::needsDescription);
+        settings.compute(USES_DESCRIPTION, (_, _) -> usesDescription ? "" : null);
     }
 
     /**
      * Returns a copy of a service's settings with this desired state applied. If the task specification changes, the
-     * previous specification is saved for {@linkplain #rollBack rollback}.
+     * previous specification is saved for {@linkplain #rollBack rollback}, and a new {@linkplain UpdateProgress update}
+     * begins. Otherwise a paused update resumes, and the status of a completed one is removed.
      *
      * @param nowMillis the time of the update, in milliseconds since the epoch
      */
     public SortedMap<String, String> applyTo(SortedMap<String, String> settings, long nowMillis) {
         var after = new TreeMap<>(settings);
-        String previous = settings.get(ServiceEntry.RUN);
-        if (previous != null && !previous.equals(run)) {
-            after.put(ServiceEntry.PREVIOUS_RUN, previous);
-            after.put(CHANGED, Long.toString(nowMillis));
+        writeTo(after);
+        String previous = after.putIfAbsent(ServiceEntry.RUN, run);
+        if (run.equals(previous)) {
+            UpdateProgress.resume(after, nowMillis);
+        } else if (previous != null) {
+            replaceRun(after, run, UpdateProgress.started(false, nowMillis));
         }
-        after.keySet().removeAll(List.of(START_FIRST, ROLLBACK_ON_FAILURE, ROLLED_BACK));
-        after.putAll(toSettings());
         return Collections.unmodifiableSortedMap(after);
     }
 
@@ -220,10 +265,27 @@ public record ServiceTasks(
      * count and the placement are unchanged.
      */
     public static SortedMap<String, String> rollBack(SortedMap<String, String> settings, long nowMillis) {
+        return rollBack(settings, UpdateProgress.started(true, nowMillis));
+    }
+
+    static SortedMap<String, String> rollBack(SortedMap<String, String> settings, UpdateProgress progress) {
         String run = settings.get(ServiceEntry.PREVIOUS_RUN);
-        return run == null
-                ? Collections.emptySortedMap()
-                : read(settings).run(run).applyTo(settings, nowMillis);
+        if (run == null) {
+            return Collections.emptySortedMap();
+        }
+        var _ = read(settings); // Unreadable settings must not be changed.
+        var after = new TreeMap<>(settings);
+        replaceRun(after, run, progress);
+        return Collections.unmodifiableSortedMap(after);
+    }
+
+    private static void replaceRun(Map<String, String> settings, String run, UpdateProgress progress) {
+        settings.put(ServiceEntry.PREVIOUS_RUN, settings.getOrDefault(ServiceEntry.RUN, ""));
+        settings.put(ServiceEntry.RUN, run);
+        Progress.reset(settings, progress.startedMillis(), progress.state().isRollback());
+        if (!settings.containsKey(JOB)) {
+            progress.writeTo(settings);
+        }
     }
 
     /**
@@ -234,19 +296,17 @@ public record ServiceTasks(
      */
     public static SortedMap<String, String> rollBackAutomatically(
             SortedMap<String, String> settings, String failing, long nowMillis) {
-        if (!failing.equals(settings.get(ServiceEntry.RUN)) || settings.containsKey(ROLLED_BACK)) {
+        if (!failing.equals(settings.get(ServiceEntry.RUN)) || Progress.isRolledBack(settings)) {
             return settings;
         }
-        var after = new TreeMap<>(rollBack(settings, nowMillis));
-        after.put(ROLLED_BACK, "");
-        return after;
+        return rollBack(settings, nowMillis);
     }
 
     /** Returns whether a failure of the current specification triggers an automatic rollback. */
     static boolean shouldRollBack(Map<String, String> settings, boolean isUpdating, long nowMillis) {
-        return (isUpdating || nowMillis - number(settings, CHANGED) < MONITOR_MILLIS)
-                && settings.containsKey(ROLLBACK_ON_FAILURE)
-                && !settings.containsKey(ROLLED_BACK)
+        return (isUpdating || nowMillis - Progress.changedMillis(settings) < 60_000)
+                && StoredPolicies.update(settings).isRollbackOnFailure()
+                && !Progress.isRolledBack(settings)
                 && settings.containsKey(ServiceEntry.PREVIOUS_RUN);
     }
 }

@@ -1,0 +1,54 @@
+package io.dunlin.cluster.scheduler;
+
+import io.dunlin.cluster.state.ClusterState;
+import io.dunlin.cluster.state.NodeCapacity;
+import io.dunlin.cluster.state.NodeEntry;
+import io.dunlin.cluster.state.ServiceEntry;
+import io.dunlin.cluster.state.TaskEntry;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.Set;
+
+/**
+ * How many tasks a service should have, and how many have completed.
+ *
+ * @param desired the replica count, or a replicated job's total completions. In the global modes, it is the number of
+ *     eligible nodes that are up
+ * @param completed the number of slots whose task has exited with code 0 and is not restarted
+ */
+public record TaskCounts(int desired, int completed) {
+    /**
+     * Counts the tasks of a service. Both counts are 0 if it has no tasks or its settings are unreadable.
+     *
+     * @param tasks the service's own tasks
+     * @param down the IDs of the nodes that are down
+     */
+    public static TaskCounts of(
+            ClusterState state, ServiceEntry service, Collection<TaskEntry> tasks, Set<String> down) {
+        ServiceTasks desired;
+        Set<String> succeeded;
+        try {
+            desired = ServiceTasks.of(service);
+            succeeded = Progress.slots(service.settings(), Progress.SUCCEEDED);
+        } catch (IllegalArgumentException _) {
+            return new TaskCounts(0, 0); // Such a service is not scheduled, and the scheduler reports it.
+        }
+        if (!desired.isGlobal()) {
+            return new TaskCounts(desired.replicas(), Math.min(desired.replicas(), succeeded.size()));
+        }
+        var nodes = new HashSet<>(succeeded);
+        tasks.stream()
+                .filter(task -> task.isWanted() && !down.contains(task.node()))
+                .forEach(task -> nodes.add(task.node()));
+        for (NodeEntry node : state.nodes()) {
+            NodeCapacity capacity = state.capacities().get(node.id());
+            if (capacity != null
+                    && new Candidate(new NodeInfo(node, down.contains(node.id()), false, capacity))
+                            .rejectionReason(service.id(), desired)
+                            .isEmpty()) {
+                nodes.add(node.id());
+            }
+        }
+        return new TaskCounts(nodes.size(), succeeded.size());
+    }
+}
