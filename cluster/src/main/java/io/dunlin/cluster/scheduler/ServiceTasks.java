@@ -194,6 +194,11 @@ public record ServiceTasks(
         }
     }
 
+    /** Returns whether settings describe a job. No other settings are parsed. */
+    public static boolean isJob(Map<String, String> settings) {
+        return settings.containsKey(JOB);
+    }
+
     /** Returns the error message for a service whose settings cannot be parsed, including recovery instructions. */
     public static String unreadable(String reason) {
         return "its stored settings cannot be read (" + reason.replaceAll("\\p{Cc}", " ")

@@ -2,6 +2,9 @@ package io.dunlin.cluster.scheduler;
 
 /** Provides hints for error messages. Each hint explains how to enable a task kind on a node. */
 public final class TaskKinds {
+    /** The pseudo kind that a node reports before it restarts without stopping its tasks. */
+    public static final String RESTARTING = "(restarting)";
+
     private TaskKinds() {}
 
     /** Returns instructions for enabling the given kind of task on a node that has no runner for it. */
