@@ -39,6 +39,7 @@ control: /run/dunlin/host1.sock
 metrics: 127.0.0.1:9464
 ui: 127.0.0.1:8642
 docker: true
+liveRestore: true
 associations:
   - peer: 192.168.39.2
     port: 4500

@@ -387,6 +387,12 @@ paths:
       responses:
         '200': {description: The state before the request, content: {application/json: {schema: {$ref: '#/components/schemas/Swarm'}}}}
         default: {$ref: '#/components/responses/Refused'}
+  /swarm-stop-tasks:
+    post:
+      summary: "Drains and stops the host's tasks; the node accepts no tasks until it restarts"
+      responses:
+        '200': {description: The tasks have ended, content: {application/json: {schema: {$ref: '#/components/schemas/Swarm'}}}}
+        default: {$ref: '#/components/responses/Refused'}
   /swarm-token:
     post:
       summary: "Returns a join token, optionally after rotating it"
@@ -535,6 +541,10 @@ components:
         address: {type: string}
         labels: {$ref: '#/components/schemas/Labels'}
         since: {type: string}
+        hostname: {type: string}
+        os: {type: string}
+        architecture: {type: string}
+        engineLabels: {$ref: '#/components/schemas/Labels'}
     Network:
       type: object
       properties:

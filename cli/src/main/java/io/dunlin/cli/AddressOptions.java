@@ -12,7 +12,8 @@ final class AddressOptions {
     @Option(
             names = "--advertise-addr",
             paramLabel = "IP|INTERFACE",
-            description = "Set the address advertised to other nodes. Optional if the host has only one address.")
+            description =
+                    "Set the address advertised to other nodes. Optional if the host has one interface with an address; IPv4 is preferred.")
     private @Nullable String advertise;
 
     @Option(

@@ -21,7 +21,8 @@ record HostInfo(
         String devices,
         String privileges,
         String controlSockets,
-        List<Interface> interfaces) {
+        List<Interface> interfaces,
+        SwarmInfo swarm) {
     /** A network interface with at least one address. */
     record Interface(String name, int mtu, List<String> addresses) {}
 
@@ -40,6 +41,9 @@ record HostInfo(
         lines.add(row("control sockets", controlSockets));
         interfaces.forEach(each -> lines.add(
                 row("interface", each.name() + ", MTU " + each.mtu() + ": " + String.join(", ", each.addresses()))));
+        List<String> membership = swarm.lines();
+        lines.add(row("swarm", membership.getFirst()));
+        membership.stream().skip(1).forEach(line -> lines.add(row("", line)));
         return lines;
     }
 

@@ -2,6 +2,7 @@ package io.dunlin.cli;
 
 import io.dunlin.daemon.api.ControlPath;
 import io.dunlin.daemon.errors.ExitCode;
+import io.dunlin.gossip.wire.PrintableText;
 import io.dunlin.ipsec.aead.AeadEngines;
 import io.dunlin.vxlan.io.linux.Linux;
 import io.dunlin.vxlan.wire.IpAddress;
@@ -23,13 +24,13 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** {@code overlay-node info}: shows which node features this host supports. */
+/** {@code overlay-node info}: shows which node features this host supports, and its swarm. */
 @Command(
         name = "info",
         description = {
-            "Show this host's capabilities.",
+            "Show this host's capabilities and its swarm.",
             "Shows the Java runtime, the socket type, TUN support and encryption engine that a node would use (and why faster ones are unavailable),"
-                    + " the process's privileges, and the addresses available for the data path."
+                    + " the process's privileges, the addresses available for the data path, and the swarm of the running node."
         },
         footer = {
             "  overlay-node info",
@@ -47,6 +48,9 @@ final class InfoCommand implements Callable<Integer> {
     @Mixin
     private FormatOption format = new FormatOption();
 
+    @Mixin
+    private ControlOptions node = new ControlOptions();
+
     @Spec
     @SuppressWarnings("NullAway.Init") // set by picocli
     private CommandSpec spec;
@@ -58,12 +62,12 @@ final class InfoCommand implements Callable<Integer> {
         if (format.value() == FormatOption.Format.JSON) {
             out.println(JsonText.line(info));
         } else {
-            info.lines().forEach(out::println);
+            info.lines().forEach(line -> out.println(PrintableText.of(line)));
         }
         return ExitCode.OK;
     }
 
-    private static HostInfo info() throws IOException {
+    private HostInfo info() throws IOException {
         AeadEngines engines = AeadEngines.find(System::nanoTime);
         var missing = new LinkedHashMap<String, String>();
         engines.missing().forEach(each -> missing.put(each.engine(), each.why()));
@@ -82,7 +86,8 @@ final class InfoCommand implements Callable<Integer> {
                 tun(),
                 privileges(),
                 ControlPath.directory(System.getenv()).toString(),
-                interfaces());
+                interfaces(),
+                SwarmInfo.query(node));
     }
 
     private static List<HostInfo.Interface> interfaces() throws IOException {

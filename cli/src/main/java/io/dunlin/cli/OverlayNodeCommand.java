@@ -28,6 +28,7 @@ import picocli.CommandLine.Command;
             SecretCommand.class,
             SwarmCommand.class,
             NodeCommand.class,
+            VersionCommand.class,
             CompletionCommand.class,
             HelpCommand.class
         })

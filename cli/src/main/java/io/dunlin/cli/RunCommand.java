@@ -36,7 +36,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -133,6 +132,12 @@ final class RunCommand implements Callable<Integer> {
                             + " DIRECTORY contains docker.sock or podman/podman.sock. Default: /run.")
     private @Nullable Path docker;
 
+    @Option(
+            names = "--live-restore",
+            description =
+                    "Keep swarm tasks running when SIGTERM stops the node, for the restarted node to adopt. SIGINT still stops them.")
+    private boolean liveRestore;
+
     @Mixin
     private LogOptions log = new LogOptions();
 
@@ -196,20 +201,8 @@ final class RunCommand implements Callable<Integer> {
         NodeHost host = host(plan, progress);
         MonitoringPorts ports = monitoringPorts(plan);
         FileWatcher changes = watch && config != null ? new FileWatcher(config) : null;
-        var stopped = new CountDownLatch(1);
-        // The shutdown hook runs when a signal arrives, even during startup. The JVM then exits with status 128 plus
-        // the signal number.
-        var onSignal = new Thread(() -> {
-            notifier.stopping();
-            try {
-                host.close();
-                progress.accept("node " + host.name() + " stopped");
-            } catch (IOException e) {
-                spec.commandLine().getErr().println(OneLine.of(e));
-            }
-            stopped.countDown();
-        });
-        Runtime.getRuntime().addShutdownHook(onSignal);
+        var shutdown = new NodeShutdown(host, notifier, progress, this::printNotice);
+        shutdown.install(liveRestore || plan.filter(NodePlan::hasLiveRestore).isPresent());
         try {
             host.open(ports);
             Optional<NodeSupervisor> node = host.start(plan);
@@ -229,10 +222,10 @@ final class RunCommand implements Callable<Integer> {
                 notifier.ready(); // The node is ready for "swarm init" or "swarm join".
             }
         } catch (Exception e) {
-            cleanUpFailedStart(host, onSignal, changes);
+            cleanUpFailedStart(shutdown, changes);
             throw e;
         }
-        stopped.await();
+        shutdown.await();
         return ExitCode.OK;
     }
 
@@ -240,17 +233,12 @@ final class RunCommand implements Callable<Integer> {
      * Cleans up after a failed start. This runs before the caller prints the error, so that the error is the last line
      * of output.
      */
-    private void cleanUpFailedStart(NodeHost host, Thread onSignal, @Nullable FileWatcher changes) {
-        try {
-            Runtime.getRuntime().removeShutdownHook(onSignal);
-        } catch (IllegalStateException _) {
-            return; // A signal interrupted the start, and the shutdown hook is cleaning up.
-        }
+    private void cleanUpFailedStart(NodeShutdown shutdown, @Nullable FileWatcher changes) {
         try {
             if (changes != null) {
                 changes.close();
             }
-            host.close();
+            shutdown.afterFailedStart();
         } catch (IOException | RuntimeException e) {
             printNotice("cannot clean up after the failed start: " + OneLine.of(e));
         }

@@ -8,6 +8,7 @@ import io.dunlin.daemon.api.request.SwarmRequests.InitSwarm;
 import io.dunlin.daemon.api.request.SwarmRequests.JoinSwarm;
 import io.dunlin.daemon.api.request.SwarmRequests.LeaveSwarm;
 import io.dunlin.daemon.api.request.SwarmRequests.RestoreSwarm;
+import io.dunlin.daemon.api.request.SwarmRequests.StopTasks;
 import io.dunlin.daemon.config.JoinTokenText;
 import io.dunlin.daemon.errors.BadInput;
 import java.io.IOException;
@@ -36,6 +37,7 @@ import picocli.CommandLine.Parameters;
             SwarmTrustCommands.Ca.class,
             SwarmTrustCommands.Update.class,
             SwarmCommand.Leave.class,
+            SwarmCommand.Stop.class,
             SwarmCommand.Backup.class,
             SwarmCommand.Restore.class
         },
@@ -251,6 +253,22 @@ final class SwarmCommand extends CommandGroup {
                     swarm,
                     withJoinInstructions(
                             "Swarm restored: current node (" + swarm.node() + ") is now its manager.", swarm));
+        }
+    }
+
+    @Command(
+            name = "stop-tasks",
+            description = {
+                "Drain and stop the tasks on this node.",
+                "Use it before the host or its container engine shuts down. It needs no manager. The node keeps forwarding packets, and accepts no"
+                        + " tasks until it restarts."
+            },
+            footer = {"  overlay-node swarm stop-tasks"})
+    static final class Stop extends ClientCommand {
+        @Override
+        Output execute(ControlClient node) throws IOException {
+            SwarmReply swarm = node.sendAndWait(new StopTasks(), () -> printNotice("waiting for the tasks to stop"));
+            return new Output(swarm, List.of("Node " + swarm.name() + " runs no tasks until it restarts."));
         }
     }
 

@@ -7,6 +7,7 @@ import io.dunlin.gossip.wire.PrintableText;
 import io.dunlin.vxlan.io.linux.Linux;
 import io.dunlin.vxlan.io.linux.UnixDatagram;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -20,6 +21,11 @@ import java.util.function.Consumer;
  */
 record SystemdNotifier(Optional<String> socket, Consumer<String> onError) {
     private static final String SOCKET = "NOTIFY_SOCKET";
+
+    /** The time by which each message of {@link #extendTimeoutDuring} extends the timeout. */
+    private static final Duration EXTENSION = Duration.ofSeconds(90);
+
+    private static final Duration EXTENSION_INTERVAL = Duration.ofSeconds(5);
 
     static SystemdNotifier of(Map<String, String> environment, Consumer<String> onError) {
         return new SystemdNotifier(
@@ -47,6 +53,23 @@ record SystemdNotifier(Optional<String> socket, Consumer<String> onError) {
 
     void stopping() {
         send("STOPPING=1");
+    }
+
+    /**
+     * Runs an action, and keeps the service manager from killing the node for as long as the action takes. No fixed
+     * timeout would do, because each service chooses its own stop grace period.
+     */
+    void extendTimeoutDuring(Runnable action) {
+        Thread extender = Thread.ofPlatform().daemon().name("extend-timeout").start(() -> {
+            do {
+                send("EXTEND_TIMEOUT_USEC=" + TimeUnit.MICROSECONDS.convert(EXTENSION));
+            } while (ClientCommand.pause(EXTENSION_INTERVAL));
+        });
+        try {
+            action.run();
+        } finally {
+            extender.interrupt();
+        }
     }
 
     /**

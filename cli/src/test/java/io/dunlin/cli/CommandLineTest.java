@@ -97,6 +97,7 @@ class CommandLineTest {
                         "trace",
                         "keys",
                         "info",
+                        "version",
                         "gossip",
                         "ipam",
                         "service",

@@ -33,7 +33,8 @@ class FormatTest {
 
     private static final String MANAGER = """
             {"id":"n1","name":"host1","isSelf":true,"status":"ready","availability":"active","role":"manager","managerStatus":"leader",\
-            "address":"192.0.2.1:2377","labels":{"rack":"7"},"since":"2026-01-31T12:00:00Z"}""";
+            "address":"192.0.2.1:2377","labels":{"rack":"7"},"since":"2026-01-31T12:00:00Z",\
+            "hostname":"host1.example","os":"linux","architecture":"aarch64","engineLabels":{"disk":"ssd"}}""";
     private static final String WORKER = """
             {"id":"n2","name":"host2","isSelf":false,"status":"down","availability":"drain","role":"worker","managerStatus":"",\
             "address":"","labels":{},"since":"2026-01-31T12:00:01Z"}""";
@@ -46,6 +47,8 @@ class FormatTest {
             "health":null,"maker":"host1","nodes":["host1"],"backends":[],"Endpoint":{"Ports":[]}}""";
 
     private static final Map<String, String> ANSWERS = Map.of(
+            "swarm", """
+            {"swarm":"s1","node":"n1","name":"host1","role":"manager","managers":["192.0.2.1:2377"],"trouble":""}""",
             "nodes", "{\"nodes\":[" + MANAGER + "," + WORKER + "]}",
             "networks", "{\"networks\":[" + NETWORK + "]}",
             "endpoints", "{\"endpoints\":[" + ENDPOINT + "]}",
@@ -146,9 +149,7 @@ class FormatTest {
 
     @Test
     void infoAsJsonMatchesTheText() throws IOException {
-        assertThat(Main.run(new PrintWriter(out), new PrintWriter(err), "info", "--format", "json"))
-                .isZero();
-        assertThat(out.toString().lines()).hasSize(1);
+        assertThat(printed("info --format json").lines()).hasSize(1);
         assertThat(JSON.readTree(out.toString()).fieldNames())
                 .toIterable()
                 .containsExactly(
@@ -161,7 +162,31 @@ class FormatTest {
                         "devices",
                         "privileges",
                         "controlSockets",
-                        "interfaces");
+                        "interfaces",
+                        "swarm");
+    }
+
+    @Test
+    void infoShowsTheSwarm() {
+        assertThat(printed("info"))
+                .contains(
+                        "swarm            active, ID s1",
+                        "node host1 (n1), manager",
+                        "nodes: 1 of 2 ready; managers: 1 of 1 reachable");
+    }
+
+    @Test
+    void nodeInspectShowsWhatConstraintsMatch() {
+        assertThat(printed("node inspect host1"))
+                .containsOnlyOnce("host name: ")
+                .contains("host name: host1.example", "platform: linux/aarch64", "engine labels: {disk=ssd}");
+    }
+
+    @Test
+    void versionNeedsNoNode() {
+        assertThat(Main.run(new PrintWriter(out), new PrintWriter(err), "version"))
+                .isZero();
+        assertThat(out.toString()).startsWith("overlay-node unpackaged").contains("Java " + Runtime.version());
     }
 
     @ParameterizedTest

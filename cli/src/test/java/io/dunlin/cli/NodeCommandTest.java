@@ -21,8 +21,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 class NodeCommandTest {
     /** Returns a reply with one node of the given role. */
     private static NodesReply reply(String role) {
-        return new NodesReply(
-                List.of(new NodesReply.Node("id", "host2", false, "ready", "active", role, "", "", Map.of(), "")));
+        return new NodesReply(List.of(new NodesReply.Node(
+                "id", "host2", false, "ready", "active", role, "", "", Map.of(), "", "", "", "", Map.of())));
     }
 
     @ParameterizedTest

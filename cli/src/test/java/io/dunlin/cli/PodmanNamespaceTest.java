@@ -137,7 +137,7 @@ class PodmanNamespaceTest {
     }
 
     @Test
-    void containersFindEachOtherByName() throws IOException {
+    void containersFindEachOtherByNameAndGetTheAddressThatTheyRequest() throws IOException {
         for (int host = 1; host <= 2; host++) {
             startHost(host);
             importImage(host);
@@ -163,5 +163,21 @@ class PodmanNamespaceTest {
         var answer = Program.run(
                 TIMEOUT, podman(2, "run", "--rm", "--name", "client", "--network", "backend", "box", "sh", "-c", ask));
         assertThat(answer.output()).contains("hello from the other host");
+
+        var fixed = Program.run(
+                TIMEOUT,
+                podman(
+                        2,
+                        "run",
+                        "--rm",
+                        "--network",
+                        "backend",
+                        "--ip",
+                        "10.0.0.77",
+                        "box",
+                        "/bin/busybox",
+                        "ip",
+                        "address"));
+        assertThat(fixed.output()).contains("inet 10.0.0.77/24");
     }
 }

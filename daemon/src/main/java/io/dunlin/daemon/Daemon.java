@@ -52,10 +52,12 @@ public final class Daemon implements AutoCloseable {
     private static final Duration READY_TIMEOUT = Duration.ofSeconds(30);
 
     private final NodeHost host;
+    private final boolean hasLiveRestore;
     private final AtomicBoolean isClosed = new AtomicBoolean();
 
-    private Daemon(NodeHost host) {
+    private Daemon(NodeHost host, boolean hasLiveRestore) {
         this.host = host;
+        this.hasLiveRestore = hasLiveRestore;
     }
 
     /**
@@ -105,20 +107,21 @@ public final class Daemon implements AutoCloseable {
             Path control = ControlPath.checked(plan.control().orElseGet(() -> ControlPath.of(name, System.getenv())));
             var host = new NodeHost(
                     name, Optional.of(file), UnaryOperator.identity(), stateDirectory.apply(name), control, false, log);
-            startOrClose(host, plan);
-            return new Daemon(host);
+            var daemon = new Daemon(host, plan.hasLiveRestore());
+            daemon.startOrClose(plan);
+            return daemon;
         } catch (BadInput e) {
             throw translateException(e);
         }
     }
 
-    private static void startOrClose(NodeHost host, NodePlan plan) throws IOException {
+    private void startOrClose(NodePlan plan) throws IOException {
         try {
             host.open(new MonitoringPorts(plan.metrics(), plan.ui()));
             awaitReady(host.start(Optional.of(plan)).orElseThrow());
         } catch (IOException | RuntimeException e) {
             try {
-                host.close();
+                close();
             } catch (IOException | RuntimeException second) {
                 e.addSuppressed(second);
             }
@@ -190,11 +193,16 @@ public final class Daemon implements AutoCloseable {
 
     /**
      * Stops this host's tasks, the node and all listeners. A swarm node remains a member, and resumes on the next
-     * start. Idempotent.
+     * start. If the file sets {@code liveRestore}, the tasks keep running, and the next daemon adopts them. Idempotent.
      */
     @Override
     public void close() throws IOException {
-        if (!isClosed.getAndSet(true)) {
+        if (isClosed.getAndSet(true)) {
+            return;
+        }
+        if (hasLiveRestore) {
+            host.closeKeepingTasks();
+        } else {
             host.close();
         }
     }

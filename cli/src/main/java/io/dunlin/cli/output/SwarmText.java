@@ -3,8 +3,10 @@ package io.dunlin.cli.output;
 import io.dunlin.daemon.api.reply.NodesReply;
 import io.dunlin.daemon.api.reply.SecretsReply;
 import io.dunlin.node.Problem;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.TreeMap;
 
 /** Formats the nodes and secrets of a swarm. */
 public final class SwarmText {
@@ -38,14 +40,24 @@ public final class SwarmText {
 
     /** Returns the lines that {@code node inspect} prints. */
     public static List<String> details(NodesReply.Node node) {
-        return List.of(
+        var lines = new ArrayList<>(List.of(
                 "node " + node.name() + " (" + node.id() + ")" + (node.isSelf() ? ", this node" : ""),
                 "  " + node.status() + ", " + node.availability() + ", " + node.role()
                         + (node.managerStatus().isEmpty()
                                 ? ""
                                 : " (" + node.managerStatus() + ", " + node.address() + ")"),
                 "  since " + node.since(),
-                "  labels: " + (node.labels().isEmpty() ? "none" : node.labels()));
+                "  labels: " + (node.labels().isEmpty() ? "none" : node.labels())));
+        if (!node.hostname().isEmpty()) {
+            lines.add("  host name: " + node.hostname());
+        }
+        if (!node.os().isEmpty()) {
+            lines.add("  platform: " + node.os() + "/" + node.architecture());
+        }
+        if (!node.engineLabels().isEmpty()) {
+            lines.add("  engine labels: " + new TreeMap<>(node.engineLabels()));
+        }
+        return lines;
     }
 
     public static List<String> secrets(SecretsReply reply) {

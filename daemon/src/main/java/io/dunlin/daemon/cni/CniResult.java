@@ -46,7 +46,7 @@ final class CniResult {
         for (IpAddress address : spec.addresses()) {
             Cidr subnet = network.spec().subnetOf(address).orElseThrow();
             // the gateway address is also the address of the node's DNS server
-            String gateway = subnet.address(1).toString();
+            String gateway = gateway(network, subnet).toString();
             ObjectNode ip = addresses.addObject().put("address", address + "/" + subnet.prefix());
             ip.put("gateway", gateway).put("interface", index);
             if (version.compareTo(LAST_WITH_IP_VERSIONS) <= 0) {
@@ -60,6 +60,11 @@ final class CniResult {
             nameservers.add(gateway);
         }
         return result;
+    }
+
+    /** Returns the gateway address of one of the network's subnets. */
+    static IpAddress gateway(OverlayNetwork network, Cidr subnet) {
+        return network.gateways().stream().filter(subnet::contains).findFirst().orElseThrow();
     }
 
     private static ArrayNode copy(JsonNode from, ObjectNode to, String list) {

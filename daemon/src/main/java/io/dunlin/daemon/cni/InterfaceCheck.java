@@ -47,7 +47,7 @@ final class InterfaceCheck {
             if (!isAssigned(address)) {
                 return Optional.of("is missing the address " + address);
             }
-            if (!isConnected(subnet)) {
+            if (!isConnected(subnet, CniResult.gateway(attached.network(), subnet))) {
                 return Optional.of("is down, or has no route to " + subnet);
             }
         }
@@ -68,9 +68,9 @@ final class InterfaceCheck {
      * the kernel selects. If the lookup fell back to a default route on another interface, that address is outside the
      * subnet.
      */
-    private static boolean isConnected(Cidr subnet) throws IOException {
+    private static boolean isConnected(Cidr subnet, IpAddress gateway) throws IOException {
         try (var socket = DatagramChannel.open()) {
-            socket.connect(new InetSocketAddress(subnet.address(1).toInetAddress(), DISCARD_PORT));
+            socket.connect(new InetSocketAddress(gateway.toInetAddress(), DISCARD_PORT));
             return subnet.contains(IpAddress.of(socket.socket().getLocalAddress()));
         } catch (SocketException e) {
             return false;

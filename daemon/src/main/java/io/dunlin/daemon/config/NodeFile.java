@@ -144,6 +144,7 @@ public final class NodeFile {
                 "metrics",
                 "ui",
                 "docker",
+                "liveRestore",
                 "associations",
                 "networks");
         String name = top.name("node", "node", "host1");
@@ -211,6 +212,8 @@ public final class NodeFile {
         var _ = top.optional("metrics", "127.0.0.1:9464", ListenAddress::parse);
         // Only validate the web UI address here; NodePlan.ui() parses it again when it is needed.
         var _ = top.optional("ui", "127.0.0.1:8642", ListenAddress::parse);
+        // NodePlan.hasLiveRestore() parses this value again, too.
+        var _ = top.optional("liveRestore", "true", NodeFile::parseBoolean);
         var associations = AssociationReader.read(top, RANDOM::nextLong, files);
         Optional<Path> docker = top.optional("docker", "true", NodeFile::docker).flatMap(Function.identity());
         return new NodePlan(

@@ -69,6 +69,11 @@ public record NodePlan(
         return Optional.ofNullable(settings.get("ui")).map(ListenAddress::parse);
     }
 
+    /** Returns whether the host's tasks keep running when the daemon stops. */
+    public boolean hasLiveRestore() {
+        return NodeFile.parseBoolean(settings.getOrDefault("liveRestore", "false"));
+    }
+
     /** Returns a copy with the given address pools. */
     public NodePlan pools(PoolsConfig pools) {
         return new NodePlan(

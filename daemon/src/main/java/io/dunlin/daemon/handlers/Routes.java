@@ -41,6 +41,7 @@ import io.dunlin.daemon.api.request.SwarmRequests.InitSwarm;
 import io.dunlin.daemon.api.request.SwarmRequests.JoinSwarm;
 import io.dunlin.daemon.api.request.SwarmRequests.LeaveSwarm;
 import io.dunlin.daemon.api.request.SwarmRequests.RestoreSwarm;
+import io.dunlin.daemon.api.request.SwarmRequests.StopTasks;
 import io.dunlin.daemon.desired.FileReload;
 import io.dunlin.daemon.handlers.plane.ControlPlane;
 import io.dunlin.daemon.handlers.plane.LocalNetworks;
@@ -73,6 +74,7 @@ public final class Routes {
                     Route.of(InitSwarm.class, swarm::init),
                     Route.of(JoinSwarm.class, swarm::join),
                     Route.of(LeaveSwarm.class, swarm::leave),
+                    Route.of(StopTasks.class, _ -> swarm.stopTasks()),
                     Route.of(GetJoinToken.class, swarm::joinToken),
                     Route.of(ConfigureCa.class, swarm::configureCa).rejectingConflicts(),
                     Route.of(BackUpSwarm.class, swarm::backUp),

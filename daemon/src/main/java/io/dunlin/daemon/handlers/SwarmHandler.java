@@ -20,6 +20,7 @@ import io.dunlin.node.NodeConfig;
 import io.dunlin.swarm.SwarmRole;
 import io.dunlin.swarm.assembly.Credentials;
 import java.io.IOException;
+import java.net.Inet6Address;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -68,9 +69,10 @@ record SwarmHandler(SwarmHost host) {
         }
         if (host.isMember()) {
             host.findManagers(
-                    request.addresses().equals(HostAddresses.DEFAULTS) ? null : resolve(request.addresses()), managers);
+                    request.addresses().equals(HostAddresses.DEFAULTS) ? null : resolve(request.addresses(), managers),
+                    managers);
         } else if (token != null) {
-            host.join(resolve(request.addresses()), token, managers);
+            host.join(resolve(request.addresses(), managers), token, managers);
         } else {
             throw new BadInput(
                     "missing join token: specify --token or --token-file (\"overlay-node swarm join-token worker\" prints it on a manager)");
@@ -82,6 +84,11 @@ record SwarmHandler(SwarmHost host) {
         SwarmReply before = status();
         host.leave(request.force());
         return before;
+    }
+
+    SwarmReply stopTasks() throws IOException {
+        host.stopTasks();
+        return status();
     }
 
     SwarmReply joinToken(GetJoinToken request) throws IOException {
@@ -130,6 +137,13 @@ record SwarmHandler(SwarmHost host) {
     private static SwarmAddresses resolve(HostAddresses addresses) {
         return SwarmAddresses.choose(
                 addresses.advertise(), addresses.listen(), addresses.dataPath(), addresses.dataPathPort());
+    }
+
+    /** Resolves the addresses of a joining node, which prefers the address family in which it reaches the managers. */
+    private static SwarmAddresses resolve(HostAddresses addresses, List<InetSocketAddress> managers) {
+        boolean prefersIpv4 = !(managers.getFirst().getAddress() instanceof Inet6Address);
+        return SwarmAddresses.choose(
+                addresses.advertise(), addresses.listen(), addresses.dataPath(), addresses.dataPathPort(), prefersIpv4);
     }
 
     private SwarmReply reply(@Nullable String token) {

@@ -198,11 +198,27 @@ public final class NodeHost implements SwarmHost.Node, AutoCloseable {
         }
     }
 
-    @Override
-    public void close() throws IOException {
-        NodeSupervisor current = node;
+    /** Drains and stops the swarm's tasks on this host, which can take twice their stop grace period. */
+    public void stopTasks() {
         try {
             swarm.stopTasks();
+        } catch (IOException e) {
+            log.accept(OneLine.of(e));
+        }
+    }
+
+    /** Stops the tasks, and then the node. */
+    @Override
+    public void close() throws IOException {
+        stopTasks();
+        closeKeepingTasks();
+    }
+
+    /** Stops the node, and leaves its tasks running for the next daemon to adopt (live restore). */
+    public void closeKeepingTasks() throws IOException {
+        NodeSupervisor current = node;
+        try {
+            swarm.releaseTasks();
         } catch (IOException e) {
             log.accept(OneLine.of(e));
         }

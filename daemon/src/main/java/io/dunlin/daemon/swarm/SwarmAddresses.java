@@ -14,7 +14,6 @@ import java.net.NetworkInterface;
 import java.net.SocketException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -46,19 +45,29 @@ public record SwarmAddresses(
 
     /**
      * Validates the user's options and fills in the defaults. {@code advertise} is an address or an interface, and
-     * defaults to the listen address or the host's only address.
+     * defaults to the listen address or the host's only address. On a dual-stack interface, that is the IPv4 address.
      *
      * @throws BadInput if an option is invalid or ambiguous
      */
     public static SwarmAddresses choose(
             @Nullable String advertise, @Nullable String listen, @Nullable String dataPath, @Nullable Integer port) {
+        return choose(advertise, listen, dataPath, port, true);
+    }
+
+    /** Like {@link #choose(String, String, String, Integer)}, with the address family to prefer on a dual-stack interface. */
+    public static SwarmAddresses choose(
+            @Nullable String advertise,
+            @Nullable String listen,
+            @Nullable String dataPath,
+            @Nullable Integer port,
+            boolean prefersIpv4) {
         HostPort listening = listen == null ? new HostPort("0.0.0.0", PORT) : parse("--listen-addr", listen);
-        String address = advertise == null ? defaultAddress(listening.host()) : address(advertise);
+        String address = advertise == null ? defaultAddress(listening.host(), prefersIpv4) : address(advertise);
         String device = deviceOf(address).orElse(null);
         if (device == null && dataPath == null) {
             throw new BadInput("no interface of this host has the address " + address
                     + " to advertise: also specify a local address with --data-path-addr, or advertise another one ("
-                    + String.join(", ", addresses()) + ")");
+                    + LocalAddress.format(LocalAddress.all()) + ")");
         }
         if (dataPath != null) {
             var _ = address(dataPath);
@@ -80,7 +89,7 @@ public record SwarmAddresses(
                     .map(IpAddress::toString)
                     .orElseThrow(() -> new BadInput(
                             "interface " + text + " has no address on this host: the available addresses are "
-                                    + String.join(", ", addresses())));
+                                    + LocalAddress.format(LocalAddress.all())));
         }
         try {
             return IpAddress.parse(text).toString();
@@ -89,33 +98,10 @@ public record SwarmAddresses(
         }
     }
 
-    private static String defaultAddress(String listening) {
-        if (!listening.equals("0.0.0.0") && !listening.equals("::")) {
-            return listening;
-        }
-        List<String> all = addresses();
-        if (all.size() != 1) {
-            throw new BadInput(
-                    all.isEmpty()
-                            ? "this host has no address that other nodes could reach: specify one with --advertise-addr"
-                            : "this host has several addresses, so choose the one that other nodes can reach with --advertise-addr: "
-                                    + String.join(", ", all));
-        }
-        return all.getFirst().split(" ", 2)[0];
-    }
-
-    /** Returns this host's addresses that other nodes may be able to reach, each with its interface. */
-    private static List<String> addresses() {
-        try {
-            return NetworkInterface.networkInterfaces()
-                    .flatMap(each -> each.inetAddresses()
-                            .filter(address -> !address.isLoopbackAddress() && !address.isLinkLocalAddress())
-                            .map(address -> IpAddress.of(address) + " (" + each.getName() + ")"))
-                    .sorted()
-                    .toList();
-        } catch (SocketException e) {
-            return List.of();
-        }
+    private static String defaultAddress(String listening, boolean prefersIpv4) {
+        return listening.equals("0.0.0.0") || listening.equals("::")
+                ? LocalAddress.toAdvertise(LocalAddress.all(), prefersIpv4).toString()
+                : listening;
     }
 
     private static Optional<String> deviceOf(String address) {

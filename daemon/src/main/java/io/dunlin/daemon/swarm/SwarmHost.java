@@ -265,6 +265,14 @@ public final class SwarmHost implements AutoCloseable {
         }
     }
 
+    /** Leaves the swarm's tasks on this host running for a live restore. Does nothing if they have been stopped. */
+    public void releaseTasks() throws IOException {
+        SwarmMode current = swarm;
+        if (current != null) {
+            current.releaseTasks();
+        }
+    }
+
     @Override
     public void close() throws IOException {
         SwarmMode current = swarm;

@@ -55,13 +55,21 @@ final class SwarmMode implements ClusterMode {
     }
 
     /**
-     * Stops the tasks on this host. Tasks keep running across a node restart, and are stopped only when the daemon
-     * exits or the host leaves the swarm.
+     * Drains and stops the tasks on this host, and returns when they have ended. Without this call, tasks keep running
+     * when the node is closed, and the next node adopts them.
      */
     void stopTasks() throws IOException {
         SwarmAgent running = agent;
         if (running != null) {
             running.stopTasks();
+        }
+    }
+
+    /** Tells the managers that this node is about to restart, so that they do not reschedule its tasks at once. */
+    void releaseTasks() throws IOException {
+        SwarmAgent running = agent;
+        if (running != null) {
+            running.releaseTasks();
         }
     }
 

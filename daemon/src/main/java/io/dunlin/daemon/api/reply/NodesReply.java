@@ -1,6 +1,8 @@
 package io.dunlin.daemon.api.reply;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
 import io.dunlin.node.Problem;
 import io.dunlin.swarm.SwarmMember;
 import io.dunlin.swarm.SwarmRole;
@@ -36,6 +38,10 @@ public record NodesReply(
      * @param managerStatus {@code leader}, {@code reachable} or {@code unreachable}; empty for a worker
      * @param address the address of a manager; empty for a worker
      * @param since the time at which the node joined (ISO 8601)
+     * @param hostname the name of the node's host, which constraints match; empty in a reply of version 0.2.0
+     * @param os the host's operating system, or empty if the node has not reported it
+     * @param architecture the host's architecture, or empty if the node has not reported it
+     * @param engineLabels the labels of the host's container engine
      */
     public record Node(
             String id,
@@ -47,8 +53,21 @@ public record NodesReply(
             String managerStatus,
             String address,
             Map<String, String> labels,
-            String since) {
+            String since,
+
+            @JsonSetter(nulls = Nulls.AS_EMPTY) @JsonInclude(JsonInclude.Include.NON_EMPTY)
+            String hostname,
+
+            @JsonSetter(nulls = Nulls.AS_EMPTY) @JsonInclude(JsonInclude.Include.NON_EMPTY)
+            String os,
+
+            @JsonSetter(nulls = Nulls.AS_EMPTY) @JsonInclude(JsonInclude.Include.NON_EMPTY)
+            String architecture,
+
+            @JsonSetter(nulls = Nulls.AS_EMPTY) @JsonInclude(JsonInclude.Include.NON_EMPTY)
+            Map<String, String> engineLabels) {
         public Node {
+            engineLabels = Map.copyOf(engineLabels);
             labels = Map.copyOf(labels);
         }
 
@@ -64,7 +83,11 @@ public record NodesReply(
                     member.role() == SwarmRole.MANAGER ? managerStatus : "",
                     member.address().orElse(""),
                     member.labels(),
-                    member.since().toString());
+                    member.since().toString(),
+                    member.hostname(),
+                    member.os(),
+                    member.architecture(),
+                    member.engineLabels());
         }
     }
 

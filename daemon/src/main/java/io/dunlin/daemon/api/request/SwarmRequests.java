@@ -56,6 +56,10 @@ public final class SwarmRequests {
     @Operation(name = "swarm-leave", kind = COMMAND)
     public record LeaveSwarm(boolean force) implements Request<SwarmReply> {}
 
+    /** Drains and stops the host's tasks, and replies when they have ended. The node accepts no tasks until it restarts. */
+    @Operation(name = "swarm-stop-tasks", kind = COMMAND)
+    public record StopTasks() implements Request<SwarmReply> {}
+
     /**
      * Returns a join token.
      *
