@@ -8,7 +8,9 @@ import io.dunlin.cluster.state.ServiceEntry;
 import io.dunlin.ipam.Address;
 import io.dunlin.lb.Service;
 import io.dunlin.node.ServiceSpec;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -18,6 +20,7 @@ import java.util.TreeMap;
  */
 public final class ServiceSettings {
     private static final String SPEC = "spec";
+    private static final String LABEL = "label.";
 
     /** The JSON mapper. It ignores unknown fields, because a manager running a later version may have added some. */
     private static final JsonMapper JSON = JsonMapper.builder()
@@ -33,8 +36,6 @@ public final class ServiceSettings {
      * @param network the ID of the service's network
      */
     public static ServiceEntry entry(String id, String network, ServiceSpec spec) {
-        SortedMap<String, String> settings = new TreeMap<>();
-        settings.put(SPEC, JSON.valueToTree(ServiceJson.of(spec)).toString());
         return new ServiceEntry(
                 id,
                 network,
@@ -44,7 +45,33 @@ public final class ServiceSettings {
                         .map(vip -> new Address(vip.high(), vip.low()))
                         .toList(),
                 List.of(),
-                settings);
+                withSpec(Map.of(), spec));
+    }
+
+    /** Returns a copy of a service's settings with the specification replaced. */
+    public static SortedMap<String, String> withSpec(Map<String, String> settings, ServiceSpec spec) {
+        var after = new TreeMap<>(settings);
+        after.put(SPEC, JSON.valueToTree(ServiceJson.of(spec)).toString());
+        return after;
+    }
+
+    /** Returns a copy of a service's settings with all labels replaced. */
+    public static SortedMap<String, String> withLabels(Map<String, String> settings, Map<String, String> labels) {
+        var after = new TreeMap<>(settings);
+        after.keySet().removeIf(key -> key.startsWith(LABEL));
+        labels.forEach((key, value) -> after.put(LABEL + key, value));
+        return after;
+    }
+
+    /** Returns the labels of a service. */
+    public static Map<String, String> labels(ServiceEntry service) {
+        var labels = new TreeMap<String, String>();
+        service.settings().forEach((key, value) -> {
+            if (key.startsWith(LABEL)) {
+                labels.put(key.substring(LABEL.length()), value);
+            }
+        });
+        return Collections.unmodifiableMap(labels);
     }
 
     /**
