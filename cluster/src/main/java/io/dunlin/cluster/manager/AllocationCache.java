@@ -127,9 +127,11 @@ final class AllocationCache {
             for (TaskEntry task : state.tasks()) {
                 ServiceEntry service = services.get(task.service());
                 if (service != null) {
-                    all.computeIfAbsent(service.network(), _ -> new HashMap<>())
-                            .computeIfAbsent(task.node(), _ -> new TreeSet<>())
-                            .add(service.name());
+                    for (String network : state.networksOf(task)) {
+                        all.computeIfAbsent(network, _ -> new HashMap<>())
+                                .computeIfAbsent(task.node(), _ -> new TreeSet<>())
+                                .add(service.name());
+                    }
                 }
             }
             tasks = all;

@@ -3,10 +3,12 @@ package io.dunlin.cluster.manager;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.Outcome;
+import io.dunlin.cluster.state.SecretEntry;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.Function;
 
@@ -36,6 +38,25 @@ public interface ClusterStore {
      * @throws io.dunlin.cluster.rpc.RejectedException if there is no quorum
      */
     Outcome change(Command command) throws IOException;
+
+    /**
+     * Raises the swarm's state format level if {@link ClusterState#levelToRaise} says so. The outcome is a rejection if
+     * some managers do not support the level.
+     *
+     * @param minLevel the {@linkplain Command#minLevel() level that the next command requires}
+     */
+    default Outcome raiseLevel(int minLevel) throws IOException {
+        OptionalInt level = read(state -> state.levelToRaise(minLevel));
+        if (level.isEmpty()) {
+            return Outcome.DONE;
+        }
+        Outcome outcome = change(new Command.RaiseLevel(level.getAsInt()));
+        if (outcome instanceof Outcome.Done) {
+            // The next command keeps its extensions only if this replica has applied the new level.
+            var _ = find(state -> Optional.of(state.level()).filter(applied -> applied >= level.getAsInt()));
+        }
+        return outcome;
+    }
 
     /** Returns the node ID of the current Raft leader, or empty if this manager knows of none. */
     Optional<String> leader();
@@ -69,7 +90,15 @@ public interface ClusterStore {
     Collection<String> unreachableManagers();
 
     /**
-     * Encrypts a secret's content for storage in the {@link io.dunlin.cluster.state.SecretEntry} with the given name.
+     * Encrypts a secret's content for storage in the {@link SecretEntry} with the given name.
      */
     String encryptSecret(String name, byte[] secret) throws IOException;
+
+    /**
+     * Returns the content of a config or of registry credentials. The content of an ordinary secret is available only to
+     * the nodes whose tasks use it.
+     *
+     * @throws io.dunlin.cluster.rpc.RejectedException if the entry is an ordinary secret
+     */
+    byte[] decrypt(SecretEntry entry) throws IOException;
 }

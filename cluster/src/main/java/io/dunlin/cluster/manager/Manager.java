@@ -23,6 +23,7 @@ import io.dunlin.cluster.state.NodeView;
 import io.dunlin.cluster.state.Outcome;
 import io.dunlin.cluster.state.Request;
 import io.dunlin.cluster.state.Role;
+import io.dunlin.cluster.state.SecretEntry;
 import io.dunlin.ipam.IpamConfig;
 import java.io.Closeable;
 import java.io.IOException;
@@ -72,6 +73,7 @@ public final class Manager implements ClusterStore, Closeable {
     private final AgentQueries queries;
     private final SecretCipher secrets;
     private final RootRotation rotation;
+    private final LevelUpgrade upgrade;
     private volatile boolean hasCaughtUp;
 
     /**
@@ -145,6 +147,7 @@ public final class Manager implements ClusterStore, Closeable {
         updateAddress(setup.advertise());
         this.discovery = new ManagerDiscovery(node(), setup.book(), rpc, this, host);
         this.rotation = new RootRotation(components, rpc, host);
+        this.upgrade = new LevelUpgrade(node(), this, host);
     }
 
     /** Announces this manager's new address, and closes connections that were opened from the old address. */
@@ -299,6 +302,11 @@ public final class Manager implements ClusterStore, Closeable {
         return secrets.encrypt(name, secret);
     }
 
+    @Override
+    public byte[] decrypt(SecretEntry entry) throws IOException {
+        return secrets.decryptForManager(entry);
+    }
+
     /** Returns the Raft voters, and which of them are unreachable. */
     public Quorum quorum() {
         return consensus.quorum();
@@ -311,7 +319,10 @@ public final class Manager implements ClusterStore, Closeable {
     public String problem() {
         return proposer.stopped()
                 .or(consensus::internalError)
-                .orElseGet(() -> server.problem().isEmpty() ? rotation.problem() : server.problem());
+                .or(() -> Stream.of(server.problem(), rotation.problem(), upgrade.problem())
+                        .filter(each -> !each.isEmpty())
+                        .findFirst())
+                .orElse("");
     }
 
     @Override
@@ -373,10 +384,7 @@ public final class Manager implements ClusterStore, Closeable {
     }
 
     private void require(Command command) throws IOException {
-        int level = command.minLevel();
-        if (read(ClusterState::level) < level) {
-            require(change(new Command.RaiseLevel(level)));
-        }
+        require(raiseLevel(command.minLevel()));
         require(change(command));
     }
 
@@ -438,7 +446,7 @@ public final class Manager implements ClusterStore, Closeable {
 
     @Override
     public Outcome change(Command command) throws IOException {
-        Request request = requests.next(command);
+        Request request = requests.next(command.hasExtensions() ? command.atLevel(read(ClusterState::level)) : command);
         try {
             return proposer.commit(request);
         } finally {
@@ -448,6 +456,7 @@ public final class Manager implements ClusterStore, Closeable {
 
     @Override
     public void close() throws IOException {
+        upgrade.close();
         rotation.close();
         discovery.close();
         server.close();

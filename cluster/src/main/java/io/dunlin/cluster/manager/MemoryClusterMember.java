@@ -7,6 +7,7 @@ import io.dunlin.cluster.state.NetworkEntry;
 import io.dunlin.cluster.state.Outcome;
 import io.dunlin.cluster.state.Request;
 import io.dunlin.cluster.state.Role;
+import io.dunlin.cluster.state.SecretEntry;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -201,6 +202,11 @@ public final class MemoryClusterMember implements ClusterMember {
         @Override
         public String encryptSecret(String name, byte[] secret) throws IOException {
             return managers.secretCipher(this).encrypt(name, secret);
+        }
+
+        @Override
+        public byte[] decrypt(SecretEntry entry) throws IOException {
+            return managers.secretCipher(this).decryptForManager(entry);
         }
     }
 }

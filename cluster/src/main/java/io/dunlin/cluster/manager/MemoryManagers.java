@@ -74,7 +74,7 @@ public final class MemoryManagers {
         boolean isFirst = state.swarm().isEmpty();
         var entry = NodeEntry.of(
                 id,
-                name,
+                state.nodeNames().nameFor(id, name),
                 isFirst ? Role.MANAGER : role,
                 ClusterState.NEWEST_LEVEL,
                 host.clock().millis());

@@ -75,7 +75,9 @@ final class Registrar {
             var _ = role(token);
             catchUp();
             Role role = role(token);
-            NodeEntry entry = NodeEntry.of(node, name, role, level, host.clock().millis());
+            String unique = store.read(state -> state.nodeNames().nameFor(node, name));
+            NodeEntry entry =
+                    NodeEntry.of(node, unique, role, level, host.clock().millis());
             Outcome outcome = store.change(new Command.AddNode(entry, ""));
             if (outcome instanceof Outcome.Rejected(var reason, var text) && reason != Outcome.Reason.EXISTS) {
                 throw new RejectedException(text);

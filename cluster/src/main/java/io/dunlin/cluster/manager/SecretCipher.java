@@ -45,7 +45,7 @@ record SecretCipher(ClusterStore store, RootCiphers roots, SecureRandom random) 
     }
 
     private void createKey() throws IOException, GeneralSecurityException {
-        Manager.require(store.change(new Command.RaiseLevel(ClusterState.SECRETS_LEVEL)));
+        Manager.require(store.raiseLevel(ClusterState.SECRETS_LEVEL));
         // A rejection is ignored: it means that another manager has already created a key, which is used instead.
         var _ = store.change(sealed(Identifiers.next(random), AesGcmCipher.newKey(random), roots.get()));
     }
@@ -96,11 +96,27 @@ record SecretCipher(ClusterStore store, RootCiphers roots, SecureRandom random) 
      */
     byte[] decryptForNode(String node, String name) throws IOException {
         SecretEntry secret = store.read(state -> state.secrets().named(name).filter(_ -> isNeeded(state, node, name)))
-                .orElseThrow(() -> new RejectedException("no task on this node uses secret " + name));
+                .orElseThrow(() -> new RejectedException("no task on this node uses " + SecretEntry.describe(name)));
+        return decrypt(secret);
+    }
+
+    /**
+     * Decrypts a config or registry credentials for this manager.
+     *
+     * @throws RejectedException if the entry is an ordinary secret
+     */
+    byte[] decryptForManager(SecretEntry entry) throws IOException {
+        if (entry.isSecret()) {
+            throw new RejectedException("the content of secret " + entry.name() + " is available only to its tasks");
+        }
+        return decrypt(entry);
+    }
+
+    private byte[] decrypt(SecretEntry secret) throws IOException {
         try {
             return decrypt(key(), secret);
         } catch (GeneralSecurityException e) {
-            throw new IOException("cannot decrypt secret " + name, e);
+            throw new IOException("cannot decrypt " + SecretEntry.describe(secret.name()), e);
         }
     }
 

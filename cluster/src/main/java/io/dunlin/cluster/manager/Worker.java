@@ -241,7 +241,8 @@ public final class Worker implements Closeable {
      * @throws IOException if no manager is reachable; the command may or may not have taken effect
      */
     public Outcome change(Command command) throws IOException {
-        return session.change(command);
+        boolean isExtended = view().filter(NodeView::isExtended).isPresent();
+        return session.change(isExtended ? command : command.atLevel(ClusterState.EXTENDED_LEVEL - 1));
     }
 
     /**

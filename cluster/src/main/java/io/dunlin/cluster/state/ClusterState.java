@@ -13,6 +13,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 
 /**
@@ -23,7 +24,7 @@ import java.util.Set;
  */
 public final class ClusterState {
     /** The highest {@linkplain #level() state format level} that this version supports. */
-    public static final int NEWEST_LEVEL = 6;
+    public static final int NEWEST_LEVEL = 7;
 
     /** The lowest state format level that supports tasks. */
     public static final int TASKS_LEVEL = 4;
@@ -33,6 +34,12 @@ public final class ClusterState {
 
     /** The lowest state format level that binds each node's ID to its public key. */
     public static final int NODE_KEYS_LEVEL = 6;
+
+    /**
+     * The lowest state format level that supports extended task specifications, several networks per service, configs,
+     * task details and history, and node descriptions.
+     */
+    public static final int EXTENDED_LEVEL = 7;
 
     /** The prefix of a node's ingress endpoint name, which is followed by the node's name. */
     static final String INGRESS_PREFIX = "ingress-";
@@ -93,6 +100,28 @@ public final class ClusterState {
         return data.level;
     }
 
+    /** Returns whether the swarm is at {@link #EXTENDED_LEVEL} or higher. */
+    public boolean isExtended() {
+        return data.isExtended();
+    }
+
+    /**
+     * Returns the level to which the swarm should be raised before it applies a command, or empty if its level
+     * suffices. A swarm that runs tasks goes straight to {@link #EXTENDED_LEVEL} if all its nodes support that.
+     *
+     * <p>Workers count too, although only managers apply the Raft log: a node below the swarm's level cannot be
+     * promoted, and an operator may need to promote any node during a rolling upgrade.
+     *
+     * @param minLevel the {@linkplain Command#minLevel() level that the command requires}; 1 for no command
+     */
+    public OptionalInt levelToRaise(int minLevel) {
+        boolean canExtend = !isExtended()
+                && Math.max(minLevel, data.level) >= TASKS_LEVEL
+                && nodes().stream().allMatch(node -> node.level() >= EXTENDED_LEVEL);
+        int wanted = canExtend ? Math.max(minLevel, EXTENDED_LEVEL) : minLevel;
+        return wanted > data.level ? OptionalInt.of(wanted) : OptionalInt.empty();
+    }
+
     /** Returns the time of the next data-path key rotation, in milliseconds since the epoch. */
     public long keysDueMillis() {
         return data.keysDueMillis;
@@ -128,6 +157,11 @@ public final class ClusterState {
     /** Finds a node by its ID. */
     public Optional<NodeEntry> node(String id) {
         return data.nodes.find(id);
+    }
+
+    /** Returns the names by which users know the nodes. The result reflects later changes to this state. */
+    public NodeNames nodeNames() {
+        return new NodeNames(data.nodes.all(), data.tasks.capacities());
     }
 
     /** Returns whether a node with this ID has been removed, and therefore must not be admitted again. */
@@ -224,7 +258,7 @@ public final class ClusterState {
 
     /** Finds a network by its case-insensitive name, or by its ID. */
     public Optional<NetworkEntry> network(String name) {
-        return data.networks.named(name).or(() -> data.networks.find(name));
+        return data.networks.namedOrWithId(name);
     }
 
     /** Returns the addresses of an endpoint, given the IDs of its network and node; empty if it is not attached. */
@@ -263,9 +297,38 @@ public final class ClusterState {
         return data.services.find(id);
     }
 
-    /** Returns all tasks, ordered by ID. */
+    /** Returns all tasks that have not ended, ordered by ID. */
     public Collection<TaskEntry> tasks() {
         return data.tasks.all();
+    }
+
+    /**
+     * Returns the most recently ended tasks of the existing services, oldest first. Each has the phase {@code ENDED},
+     * the time of its end, and a {@linkplain TaskEntry#result() result}. The history is empty below
+     * {@link #EXTENDED_LEVEL}, and keeps five tasks per slot and a limited number in total.
+     */
+    public List<TaskEntry> history() {
+        return data.tasks.history().all();
+    }
+
+    /** Returns the part of the {@link #history()} that belongs to the service with the given ID, newest first. */
+    public List<TaskEntry> history(String service) {
+        return data.tasks.history().of(service);
+    }
+
+    /** Returns what a node has reported about its host, or {@link NodeDescription#NONE}. */
+    public NodeDescription description(String node) {
+        NodeCapacity capacity = capacities().get(node);
+        return capacity == null ? NodeDescription.NONE : capacity.description();
+    }
+
+    /** Returns the IDs of a task's networks, in the order of its specification; empty if its service has been removed. */
+    public List<String> networksOf(TaskEntry task) {
+        return data.networksOf(task);
+    }
+
+    Tasks taskTable() {
+        return data.tasks;
     }
 
     /** Returns the capacity that each node has reported, keyed by node ID. */
@@ -287,8 +350,8 @@ public final class ClusterState {
     }
 
     /**
-     * Returns whether an attach request is for a task's endpoint. The task's node and network must match those in the
-     * request.
+     * Returns whether an attach request is for a task's endpoint. The request must name the task's node and one of its
+     * networks.
      */
     boolean isTaskEndpoint(Attach attach) {
         return data.isTaskEndpoint(attach);

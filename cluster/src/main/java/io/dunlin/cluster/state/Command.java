@@ -2,8 +2,10 @@ package io.dunlin.cluster.state;
 
 import io.dunlin.ipam.Address;
 import io.dunlin.ipam.IpamConfig;
+import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.TreeMap;
 
 /** A change to the cluster state. A command carries any new IDs, so that all managers apply it identically. */
 public sealed interface Command {
@@ -127,13 +129,28 @@ public sealed interface Command {
     record CreateService(ServiceEntry service) implements Command {}
 
     /**
-     * Replaces the ports and settings of a service, which keeps its network, name and virtual IPs. Requires format
-     * level 3.
+     * Replaces the ports and settings of a service. It keeps its name, and its virtual IPs in the networks that it stays
+     * in. Requires format level 3.
+     *
+     * @param expected the version that the service must have, or an empty string for any; see {@link #ifUnchanged}
      */
-    record UpdateService(String service, List<PublishedPort> ports, SortedMap<String, String> settings)
+    record UpdateService(String service, List<PublishedPort> ports, SortedMap<String, String> settings, String expected)
             implements Command {
         public UpdateService {
             ports = List.copyOf(ports);
+        }
+
+        public UpdateService(String service, List<PublishedPort> ports, SortedMap<String, String> settings) {
+            this(service, ports, settings, "");
+        }
+
+        /**
+         * Returns an update that is rejected as {@linkplain Outcome.Reason#STALE stale} if the service's ports or
+         * settings differ from those of {@code before}. Below format level 7, the update is unconditional.
+         */
+        public static UpdateService ifUnchanged(
+                ServiceEntry before, List<PublishedPort> ports, SortedMap<String, String> settings) {
+            return new UpdateService(before.id(), ports, settings, before.version());
         }
     }
 
@@ -154,11 +171,29 @@ public sealed interface Command {
      * @param after the number of scheduling plans that had been applied when this plan was computed; the plan is
      *     rejected as stale if that number has changed
      * @param stopped the IDs of the tasks to shut down
+     * @param retired the tasks to move to the history without waiting for their nodes, as a map from task ID to the
+     *     reason. Below format level 7, they are shut down instead
+     * @param updates the service updates to apply together with the plan, before its tasks. If one is
+     *     {@linkplain UpdateService#ifUnchanged stale}, so is the plan. If one is rejected for another reason, its
+     *     service loses its previous specification, so that the rollback is not tried again, and its tasks are left as
+     *     they are. Below format level 7, the updates are dropped
      */
-    record PlanTasks(int after, List<TaskEntry> started, List<String> stopped) implements Command {
+    record PlanTasks(
+            int after,
+            List<TaskEntry> started,
+            List<String> stopped,
+            SortedMap<String, String> retired,
+            List<UpdateService> updates)
+            implements Command {
         public PlanTasks {
             started = List.copyOf(started);
             stopped = List.copyOf(stopped);
+            retired = Collections.unmodifiableSortedMap(new TreeMap<>(retired));
+            updates = List.copyOf(updates);
+        }
+
+        public PlanTasks(int after, List<TaskEntry> started, List<String> stopped) {
+            this(after, started, stopped, new TreeMap<>(), List.of());
         }
     }
 
@@ -178,7 +213,7 @@ public sealed interface Command {
      */
     record SealSecretsKey(String id, SortedMap<String, String> byRoot) implements Command {}
 
-    /** Stores a secret. Requires format level 5. */
+    /** Stores a secret. Requires format level 5, or 7 for labels, a config or registry credentials. */
     record CreateSecret(SecretEntry secret) implements Command {}
 
     /** Removes a secret that no service uses. Requires format level 5. */
@@ -191,18 +226,30 @@ public sealed interface Command {
     default int minLevel() {
         return switch (this) {
             case ReplaceRoot _, Certified _, SetCertificateValidity _ -> 2;
-            case CreateService(var service)
-            when !ServiceEntry.secrets(service.settings()).isEmpty() -> 5;
-            case UpdateService update
-            when !ServiceEntry.secrets(update.settings()).isEmpty() -> 5;
             case CreateService(var service) ->
-                service.hasTasks() ? 4 : service.ports().isEmpty() ? 1 : 3;
-            case UpdateService(String _, List<PublishedPort> _, var settings) ->
-                settings.containsKey(ServiceEntry.RUN) ? 4 : 3;
+                Math.max(
+                        ServiceEntry.minLevel(service.settings()),
+                        service.ports().isEmpty() ? 1 : 3);
+            case UpdateService update -> Math.max(ServiceEntry.minLevel(update.settings()), 3);
+            case CreateSecret(var secret)
+            when !secret.isSecret() || !secret.labels().isEmpty() -> 7;
             case ReportCapacity _, PlanTasks _, ReportTasks _ -> 4;
             case SealSecretsKey _, CreateSecret _, RemoveSecret _ -> 5;
             case ProposeRoot _, HoldsRoot _, RotateRoot _, BindKey _ -> 6;
             default -> 1;
         };
+    }
+
+    /**
+     * Returns whether this command has fields that were added by format level 7, which managers of earlier versions
+     * cannot parse.
+     */
+    default boolean hasExtensions() {
+        return CommandExtensions.arePresent(this);
+    }
+
+    /** Returns this command without the optional fields that a swarm at the given format level does not support. */
+    default Command atLevel(int level) {
+        return level >= ClusterState.EXTENDED_LEVEL || !hasExtensions() ? this : CommandExtensions.remove(this);
     }
 }

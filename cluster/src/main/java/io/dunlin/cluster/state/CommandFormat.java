@@ -37,12 +37,24 @@ import io.dunlin.cluster.state.Command.UpdateService;
 
 /**
  * Encodes and decodes cluster state commands. A command is encoded as a type number, followed by its record components
- * in order. Existing type numbers must never change; new ones are appended.
+ * in order. Existing type numbers must never change; new ones are appended. A command that has
+ * {@link CommandExtensions} is preceded by the type number {@value #EXTENDED}, and followed by the extensions.
  */
 final class CommandFormat {
+    private static final int EXTENDED = 32;
+
     private CommandFormat() {}
 
     static void write(ByteWriter out, Command command) {
+        if (command.hasExtensions()) {
+            writeBase(out.int32(EXTENDED), command);
+            CommandExtensions.write(out, command);
+        } else {
+            writeBase(out, command);
+        }
+    }
+
+    private static void writeBase(ByteWriter out, Command command) {
         switch (command) {
             case InitSwarm(var swarm, var manager, var root, var pools, int dataPathPort) -> {
                 out.int32(1).string(swarm);
@@ -71,7 +83,7 @@ final class CommandFormat {
             case Detach(var network, var node, var endpoint) ->
                 out.int32(13).string(network).string(node).string(endpoint);
             case CreateService(var service) -> service.write(out.int32(14));
-            case UpdateService(var service, var ports, var settings) ->
+            case UpdateService(var service, var ports, var settings, String _) ->
                 out.int32(15).string(service).list(ports, PublishedPort::write).stringMap(settings);
             case RemoveService(var service) -> out.int32(16).string(service);
             case ScheduleKeys(long dueMillis) -> out.int32(17).int64(dueMillis);
@@ -82,7 +94,7 @@ final class CommandFormat {
             case SetCertificateValidity(long seconds) -> out.int32(21).int64(seconds);
             case ReportCapacity(var node, var capacity) ->
                 capacity.write(out.int32(22).string(node));
-            case PlanTasks(int after, var started, var stopped) ->
+            case PlanTasks(int after, var started, var stopped, var _, var _) ->
                 out.int32(23)
                         .int32(after)
                         .list(started, (each, task) -> task.write(each))
@@ -104,6 +116,10 @@ final class CommandFormat {
 
     static Command read(ByteReader in) {
         int kind = in.int32();
+        return kind == EXTENDED ? CommandExtensions.read(in, readBase(in, in.int32())) : readBase(in, kind);
+    }
+
+    private static Command readBase(ByteReader in, int kind) {
         return switch (kind) {
             case 1 ->
                 new InitSwarm(in.string(), NodeEntry.read(in), in.string(), IpamFormat.readConfig(in), in.int32());

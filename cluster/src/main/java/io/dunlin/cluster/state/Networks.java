@@ -54,6 +54,11 @@ final class Networks {
         return Optional.ofNullable(idsByName.get(lowerCase(name))).flatMap(this::find);
     }
 
+    /** Finds a network by its case-insensitive name, or by its ID. */
+    Optional<NetworkEntry> namedOrWithId(String name) {
+        return named(name).or(() -> find(name));
+    }
+
     static String lowerCase(String name) {
         return name.toLowerCase(Locale.ROOT);
     }

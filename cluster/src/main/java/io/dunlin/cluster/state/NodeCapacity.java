@@ -10,9 +10,17 @@ import java.util.List;
  * @param kinds the task kinds that the node can run, such as programs
  * @param resources the total resources that the node's tasks may reserve
  */
-public record NodeCapacity(List<String> kinds, Resources resources) {
+public record NodeCapacity(List<String> kinds, Resources resources, NodeDescription description) {
     public NodeCapacity {
         kinds = List.copyOf(kinds);
+    }
+
+    public NodeCapacity(List<String> kinds, Resources resources) {
+        this(kinds, resources, NodeDescription.NONE);
+    }
+
+    NodeCapacity description(NodeDescription other) {
+        return new NodeCapacity(kinds, resources, other);
     }
 
     void write(ByteWriter out) {

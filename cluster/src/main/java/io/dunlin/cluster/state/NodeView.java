@@ -22,8 +22,12 @@ import java.util.Optional;
  * @param networks the networks in which the node has endpoints or tasks, and those with a service published on the
  *     ingress routing mesh
  * @param endpoints the node's endpoints
- * @param services the services of those networks
+ * @param services the services of those networks, each with only its attachments to those networks. Published ports
+ *     are omitted if the service's own network is not among them
  * @param tasks the tasks assigned to the node; empty if the swarm or the node's version does not support tasks
+ * @param isExtended whether both the swarm and the node are at {@link ClusterState#EXTENDED_LEVEL}. Otherwise the view
+ *     has none of that level's fields, and the managers drop them from the node's reports
+ * @param finishedTasks the IDs of the node's tasks that are in the history, and whose logs it must keep
  */
 public record NodeView(
         String swarm,
@@ -38,7 +42,9 @@ public record NodeView(
         List<NetworkEntry> networks,
         List<Endpoint> endpoints,
         List<ServiceEntry> services,
-        Optional<List<Task>> tasks) {
+        Optional<List<Task>> tasks,
+        boolean isExtended,
+        List<String> finishedTasks) {
     public NodeView {
         managers = List.copyOf(managers);
         roots = List.copyOf(roots);
@@ -47,6 +53,16 @@ public record NodeView(
         endpoints = List.copyOf(endpoints);
         services = List.copyOf(services);
         tasks = tasks.map(List::copyOf);
+        finishedTasks = List.copyOf(finishedTasks);
+    }
+
+    /** Returns the networks of one of this node's tasks, in the order of its specification; empty if its service has been removed. */
+    public List<NetworkEntry> networksOf(Task task) {
+        return services.stream()
+                .filter(service -> service.id().equals(task.service()))
+                .flatMap(service -> (task.networks().isEmpty() ? List.of(service.network()) : task.networks()).stream())
+                .flatMap(id -> networks.stream().filter(network -> network.id().equals(id)))
+                .toList();
     }
 
     /**
@@ -57,16 +73,58 @@ public record NodeView(
      * @param run the encoded task specification
      * @param isWanted whether the task's desired state is running, as opposed to shut down
      * @param isComplete whether the task has completed and must not be restarted
+     * @param isStarted whether the managers have received any report on the task, so that it may have run already
+     * @param attempts the number of restart attempts that the slot's earlier tasks have used
+     * @param failures the highest failure count that the node has reported
+     * @param networks the IDs of the task's networks if the view is extended; use {@link NodeView#networksOf}
      */
-    public record Task(String id, String service, int slot, String run, boolean isWanted, boolean isComplete) {
-        static Task of(TaskEntry task) {
-            return new Task(
+    public record Task(
+            String id,
+            String service,
+            int slot,
+            String run,
+            boolean isWanted,
+            boolean isComplete,
+            boolean isStarted,
+            int attempts,
+            int failures,
+            List<String> networks) {
+        public Task {
+            networks = List.copyOf(networks);
+        }
+
+        /** Creates a task as it appears in a view that is not extended. */
+        public Task(String id, String service, int slot, String run, boolean isWanted, boolean isComplete) {
+            this(id, service, slot, run, isWanted, isComplete, false, 0, 0, List.of());
+        }
+
+        static Task of(TaskEntry task, boolean isExtended) {
+            var base = new Task(
                     task.id(),
                     task.service(),
                     task.slot(),
                     task.run(),
                     task.isWanted(),
                     task.phase() == TaskPhase.COMPLETE);
+            return isExtended
+                    ? base.extension(
+                            task.phase() != TaskPhase.ASSIGNED,
+                            task.attempts(),
+                            task.details().failures(),
+                            task.networks())
+                    : base;
+        }
+
+        private Task extension(boolean started, int used, int failed, List<String> ids) {
+            return new Task(id, service, slot, run, isWanted, isComplete, started, used, failed, ids);
+        }
+
+        private void writeExtension(ByteWriter out) {
+            out.bool(isStarted).int32(attempts).int32(failures).list(networks, ByteWriter::string);
+        }
+
+        private Task readExtension(ByteReader in) {
+            return extension(in.bool(), in.int32(), in.int32(), in.list(ByteReader::string));
         }
 
         private static void write(ByteWriter out, Task task) {
@@ -118,13 +176,22 @@ public record NodeView(
                 .list(endpoints, Endpoint::write)
                 .list(services, (out, service) -> service.write(out));
         tasks.ifPresent(all -> bytes.list(all, Task::write)); // Versions without tasks expect the encoding to end here.
+        if (isExtended) { // Version 0.2.0 expects it to end here.
+            services.forEach(service -> service.writeExtension(bytes));
+            tasks.orElseThrow().forEach(task -> task.writeExtension(bytes));
+            bytes.list(finishedTasks, ByteWriter::string);
+        }
         return bytes.toBytes();
     }
 
     /** Returns the SHA-256 digest of the encoded view. */
     public byte[] digest() {
+        return sha256(toBytes());
+    }
+
+    static byte[] sha256(byte[] bytes) {
         try {
-            return MessageDigest.getInstance("SHA-256").digest(toBytes());
+            return MessageDigest.getInstance("SHA-256").digest(bytes);
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException("the JDK does not provide SHA-256", e);
         }
@@ -151,8 +218,33 @@ public record NodeView(
                 in.list(NetworkEntry::read),
                 in.list(Endpoint::read),
                 in.list(ServiceEntry::read),
-                in.isAtEnd() ? Optional.empty() : Optional.of(in.list(Task::read)));
+                in.isAtEnd() ? Optional.empty() : Optional.of(in.list(Task::read)),
+                false,
+                List.of());
+        if (!in.isAtEnd()) {
+            view = view.readExtension(in);
+        }
         in.requireEnd();
         return view;
+    }
+
+    private NodeView readExtension(ByteReader in) {
+        return new NodeView(
+                swarm,
+                name,
+                dataPathPort,
+                raftId,
+                managers,
+                roots,
+                removals,
+                removed,
+                keysDueMillis,
+                networks,
+                endpoints,
+                services.stream().map(service -> service.readExtension(in)).toList(),
+                tasks.map(
+                        all -> all.stream().map(task -> task.readExtension(in)).toList()),
+                true,
+                in.list(ByteReader::string));
     }
 }

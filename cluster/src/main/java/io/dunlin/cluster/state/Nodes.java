@@ -21,12 +21,6 @@ import java.util.stream.Collectors;
 /** The current nodes in the cluster state, and the IDs of removed nodes. Not thread-safe. */
 final class Nodes {
     /**
-     * The length of the suffix that makes a duplicate node name unique. The suffix is taken from the start of the node
-     * ID.
-     */
-    private static final int SUFFIX_LENGTH = 6;
-
-    /**
      * The maximum number of recent node removals that are announced to the remaining nodes. Older removals need no
      * announcement, because the keys known to those removed nodes are no longer in use.
      */
@@ -128,11 +122,7 @@ final class Nodes {
     /** Returns a unique name for a node, because gossip and commands identify nodes by name. */
     private String unique(NodeEntry node) {
         boolean isTaken = byId.values().stream().anyMatch(other -> other.name().equalsIgnoreCase(node.name()));
-        int maxLength = NodeEntry.MAX_NAME_LENGTH - SUFFIX_LENGTH - 1;
-        return isTaken
-                ? node.name().substring(0, Math.min(node.name().length(), maxLength)) + "-"
-                        + node.id().substring(0, Math.min(node.id().length(), SUFFIX_LENGTH))
-                : node.name();
+        return isTaken ? NodeNames.withSuffix(node.id(), node.name()) : node.name();
     }
 
     Outcome change(String id, UnaryOperator<NodeEntry> change) {

@@ -4,6 +4,7 @@ import io.dunlin.cluster.bytes.ByteReader;
 import io.dunlin.cluster.bytes.ByteWriter;
 import io.dunlin.cluster.state.Command.SealSecretsKey;
 import io.dunlin.cluster.state.Outcome.Reason;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -19,16 +20,22 @@ import java.util.stream.Collectors;
 public final class Secrets {
     /**
      * The maximum total length of all encrypted secrets, in characters. Every manager holds them in its heap and in
-     * each snapshot.
+     * each snapshot. The same limit applies to the configs separately, so that large configs cannot crowd out secrets.
      */
     static final int MAX_TOTAL_LENGTH = 8 << 20;
+
+    /**
+     * How long registry credentials are kept if nothing has ever referred to them. They are stored before the service
+     * that uses them is created, and that second command may fail or never arrive.
+     */
+    static final Duration UNUSED_CREDENTIALS_LIFETIME = Duration.ofMinutes(10);
 
     private final SortedMap<String, SecretEntry> byName = new TreeMap<>();
     private SealSecretsKey key = new SealSecretsKey("", new TreeMap<>());
 
     Secrets() {}
 
-    /** Returns all secrets, sorted by name. */
+    /** Returns all secrets, configs and registry credentials, sorted by name. */
     public List<SecretEntry> all() {
         return List.copyOf(byName.values());
     }
@@ -74,23 +81,50 @@ public final class Secrets {
         return Outcome.rejected(Reason.STALE, "another manager has just changed the swarm's keys: try again");
     }
 
-    Outcome create(SecretEntry secret) {
+    Outcome create(SecretEntry secret, long nowMillis) {
+        String kind = secret.isConfig() ? "configs" : "secrets";
         if (byName.containsKey(secret.name())) {
             return Outcome.rejected(
                     Reason.EXISTS,
-                    "secret " + secret.name() + " already exists, and secrets are immutable: choose another name");
+                    SecretEntry.describe(secret.name()) + " already exists, and " + kind
+                            + " are immutable: choose another name");
         }
         long used = byName.values().stream()
-                .mapToLong(each -> each.sealed().length())
+                .filter(each -> each.isConfig() == secret.isConfig())
+                .mapToLong(SecretEntry::length)
                 .sum();
-        if (used + secret.sealed().length() > MAX_TOTAL_LENGTH) {
+        if (used + secret.length() > MAX_TOTAL_LENGTH) {
+            String name = secret.isSecret() ? secret.name() : SecretEntry.describe(secret.name());
             return Outcome.rejected(
                     Reason.EXHAUSTED,
-                    "the swarm's secrets use " + used + " of " + MAX_TOTAL_LENGTH + " bytes, and " + secret.name()
-                            + " does not fit: remove some secrets first");
+                    "the swarm's " + kind + " use " + used + " of " + MAX_TOTAL_LENGTH + " bytes, and " + name
+                            + " does not fit: remove some " + kind + " first");
         }
-        byName.put(secret.name(), secret);
+        // The age of registry credentials is measured on the state's clock, which may be ahead of the sender's.
+        byName.put(
+                secret.name(),
+                SecretEntry.isRegistryName(secret.name())
+                        ? new SecretEntry(secret.id(), secret.name(), secret.sealed(), nowMillis, secret.labels())
+                        : secret);
         return Outcome.DONE;
+    }
+
+    /**
+     * Returns the names of the registry credentials that are to be removed unless something refers to them.
+     *
+     * @param released the names of the secrets that have just lost a reference
+     */
+    Set<String> removableCredentials(Set<String> released, long nowMillis) {
+        return byName.values().stream()
+                .filter(each -> SecretEntry.isRegistryName(each.name()))
+                .filter(each -> released.contains(each.name())
+                        || nowMillis - each.sinceMillis() > UNUSED_CREDENTIALS_LIFETIME.toMillis())
+                .map(SecretEntry::name)
+                .collect(Collectors.toSet());
+    }
+
+    void discard(String name) {
+        byName.remove(name);
     }
 
     /**
@@ -105,7 +139,8 @@ public final class Secrets {
         for (ServiceEntry service : services.all()) {
             if (byTasks.contains(service.id())
                     || ServiceEntry.secrets(service.settings()).contains(name)) {
-                return Outcome.rejected(Reason.IN_USE, "secret " + name + " is in use by service " + service.name());
+                return Outcome.rejected(
+                        Reason.IN_USE, SecretEntry.describe(name) + " is in use by service " + service.name());
             }
         }
         if (byName.remove(name) == null) {
@@ -124,8 +159,11 @@ public final class Secrets {
     }
 
     private static Outcome notFound(String name) {
-        return Outcome.rejected(
-                Reason.NOT_FOUND, "secret " + name + " not found: run \"overlay-node secret ls\" to list the secrets");
+        String kind = name.startsWith(SecretEntry.CONFIG_PREFIX) ? "config" : "secret";
+        String remedy = SecretEntry.isRegistryName(name)
+                ? "pass the credentials again"
+                : "run \"overlay-node " + kind + " ls\" to list the " + kind + "s";
+        return Outcome.rejected(Reason.NOT_FOUND, SecretEntry.describe(name) + " not found: " + remedy);
     }
 
     void write(ByteWriter out) {
@@ -137,5 +175,13 @@ public final class Secrets {
         secrets.key = new SealSecretsKey(in.string(), in.stringMap());
         in.list(SecretEntry::read).forEach(secret -> secrets.byName.put(secret.name(), secret));
         return secrets;
+    }
+
+    void writeExtension(ByteWriter out) {
+        byName.values().forEach(secret -> out.stringMap(secret.labels()));
+    }
+
+    void readExtension(ByteReader in) {
+        byName.replaceAll((_, secret) -> secret.labels(in.stringMap()));
     }
 }

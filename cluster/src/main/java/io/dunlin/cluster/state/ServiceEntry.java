@@ -3,9 +3,12 @@ package io.dunlin.cluster.state;
 import io.dunlin.cluster.bytes.ByteReader;
 import io.dunlin.cluster.bytes.ByteWriter;
 import io.dunlin.ipam.Address;
+import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -13,11 +16,13 @@ import java.util.TreeMap;
  * A service in the cluster state.
  *
  * @param id the service's unique ID
- * @param network the ID of its network
- * @param name the service's name, which is unique in its network ignoring case
+ * @param network the ID of its own network, which is its first one and carries the traffic of its published ports
+ * @param name the service's name, which is unique in each of its networks ignoring case
  * @param hasVip whether the service has virtual IPs; otherwise its name resolves to the backends (DNS round robin)
- * @param vips one virtual IP for each subnet of the network, allocated when the service is created
+ * @param vips one virtual IP for each subnet of its own network
  * @param settings the key-value settings that managers store and nodes interpret, such as the load balancing policy
+ * @param aliases its additional DNS names in its own network
+ * @param others its other networks. The state machine derives these and the aliases from the task specification
  */
 public record ServiceEntry(
         String id,
@@ -26,7 +31,9 @@ public record ServiceEntry(
         boolean hasVip,
         List<Address> vips,
         List<PublishedPort> ports,
-        SortedMap<String, String> settings) {
+        SortedMap<String, String> settings,
+        List<String> aliases,
+        List<Attachment> others) {
     /** The settings key for the task specification. A service without this setting has no tasks. */
     public static final String RUN = "run";
 
@@ -36,15 +43,56 @@ public record ServiceEntry(
     /** The settings key for the task kind, such as program or image. */
     public static final String KIND = "run.kind";
 
+    /** The prefix of the settings keys that need {@link ClusterState#EXTENDED_LEVEL}. */
+    public static final String EXTENDED_PREFIX = "tasks.v7.";
+
     private static final String CONTAINERS = "image";
 
     /** The key prefixes of the settings that describe tasks. */
     private static final List<String> TASK_KEY_PREFIXES = List.of(RUN, "tasks.", "renewal.", "before.");
 
+    /**
+     * A service's presence in one network.
+     *
+     * @param network the network's ID
+     * @param aliases the service's additional DNS names there, which other services may have too
+     * @param vips one virtual IP for each subnet of the network; empty for DNS round robin
+     */
+    public record Attachment(String network, List<String> aliases, List<Address> vips) {
+        public Attachment {
+            aliases = List.copyOf(aliases);
+            vips = List.copyOf(vips);
+        }
+
+        private static void write(ByteWriter out, Attachment attachment) {
+            out.string(attachment.network)
+                    .list(attachment.aliases, ByteWriter::string)
+                    .list(attachment.vips, ByteWriter::address);
+        }
+
+        private static Attachment read(ByteReader in) {
+            return new Attachment(in.string(), in.list(ByteReader::string), in.list(ByteReader::address));
+        }
+    }
+
     public ServiceEntry {
+        aliases = List.copyOf(aliases);
+        others = List.copyOf(others);
         vips = List.copyOf(vips);
         ports = List.copyOf(ports);
         settings = Collections.unmodifiableSortedMap(new TreeMap<>(settings));
+    }
+
+    /** Creates a service that is in one network and has no aliases. */
+    public ServiceEntry(
+            String id,
+            String network,
+            String name,
+            boolean hasVip,
+            List<Address> vips,
+            List<PublishedPort> ports,
+            SortedMap<String, String> settings) {
+        this(id, network, name, hasVip, vips, ports, settings, List.of(), List.of());
     }
 
     /** Returns a service with a virtual IP and no published ports. */
@@ -52,13 +100,69 @@ public record ServiceEntry(
         return new ServiceEntry(id, network, name, true, List.of(), List.of(), new TreeMap<>());
     }
 
-    public ServiceEntry publish(List<PublishedPort> others) {
-        return new ServiceEntry(id, network, name, hasVip, vips, others, settings);
+    public ServiceEntry publish(List<PublishedPort> otherPorts) {
+        return new ServiceEntry(id, network, name, hasVip, vips, otherPorts, settings, aliases, others);
     }
 
     /** Returns a copy whose settings are replaced by the given ones. */
-    public ServiceEntry settings(SortedMap<String, String> others) {
-        return new ServiceEntry(id, network, name, hasVip, vips, ports, others);
+    public ServiceEntry settings(SortedMap<String, String> otherSettings) {
+        return new ServiceEntry(id, network, name, hasVip, vips, ports, otherSettings, aliases, others);
+    }
+
+    /**
+     * Returns all networks of the service: first those of its task specification, starting with its own, and then those
+     * that only its older tasks still use.
+     */
+    public List<Attachment> attachments() {
+        var all = new ArrayList<Attachment>();
+        all.add(new Attachment(network, aliases, vips));
+        all.addAll(others);
+        return Collections.unmodifiableList(all);
+    }
+
+    /** Returns a copy with the given attachments, the first of which is its own network. */
+    public ServiceEntry attachments(List<Attachment> all) {
+        Attachment own = all.getFirst();
+        return new ServiceEntry(
+                id,
+                own.network(),
+                name,
+                hasVip,
+                own.vips(),
+                ports,
+                settings,
+                own.aliases(),
+                all.subList(1, all.size()));
+    }
+
+    /** Finds the service's attachment to the network with the given ID. */
+    public Optional<Attachment> attachment(String networkId) {
+        return attachments().stream()
+                .filter(each -> each.network().equals(networkId))
+                .findFirst();
+    }
+
+    /** Returns whether the service is attached to the network with the given ID. */
+    public boolean isIn(String networkId) {
+        return network.equals(networkId)
+                || !others.isEmpty() && attachment(networkId).isPresent();
+    }
+
+    /** Returns a digest of the ports and settings, which changes with every effective update. */
+    String version() {
+        return HexFormat.of()
+                .formatHex(NodeView.sha256(new ByteWriter()
+                        .list(ports, PublishedPort::write)
+                        .stringMap(settings)
+                        .toBytes()));
+    }
+
+    String run() {
+        return settings.getOrDefault(RUN, "");
+    }
+
+    String previousRun() {
+        return settings.getOrDefault(PREVIOUS_RUN, "");
     }
 
     /** Returns whether the swarm runs tasks for this service. Otherwise its backends are attached manually. */
@@ -74,36 +178,34 @@ public record ServiceEntry(
         if (!hasTasks()) {
             return this;
         }
-        var others = new TreeMap<>(settings);
-        others.keySet().removeIf(key -> TASK_KEY_PREFIXES.stream().anyMatch(key::startsWith));
-        return settings(others);
+        var remaining = new TreeMap<>(settings);
+        remaining.keySet().removeIf(key -> TASK_KEY_PREFIXES.stream().anyMatch(key::startsWith));
+        return settings(remaining);
     }
 
     /** Returns the names of the secrets that these settings pass to tasks. */
     static List<String> secrets(Map<String, String> settings) {
-        return EncodedTaskSpec.of(settings.getOrDefault(RUN, "")).secrets();
+        return EncodedTaskSpec.secretsOf(settings.getOrDefault(RUN, ""));
     }
 
-    /**
-     * Returns a copy of this service with its rollback specification removed, if that specification uses the given
-     * secret. The service can then no longer be rolled back.
-     */
-    ServiceEntry withoutSecret(String secret) {
-        var others = new TreeMap<>(settings);
-        if (EncodedTaskSpec.of(settings.getOrDefault(PREVIOUS_RUN, ""))
-                .secrets()
-                .contains(secret)) {
-            others.remove(PREVIOUS_RUN);
+    /** Returns the lowest state format level that supports these settings. */
+    static int minLevel(SortedMap<String, String> settings) {
+        if (settings.keySet().stream().anyMatch(key -> key.startsWith(EXTENDED_PREFIX))) {
+            return ClusterState.EXTENDED_LEVEL;
         }
-        return settings(others);
+        String run = settings.get(RUN);
+        return run == null ? 1 : EncodedTaskSpec.minLevel(run);
+    }
+
+    /** Returns a copy without the previous task specification, so that the service cannot be rolled back. */
+    ServiceEntry withoutRollback() {
+        var remaining = new TreeMap<>(settings);
+        remaining.remove(PREVIOUS_RUN);
+        return settings(remaining);
     }
 
     boolean hasContainers() {
         return CONTAINERS.equals(settings.get(KIND));
-    }
-
-    ServiceEntry vips(List<Address> others) {
-        return new ServiceEntry(id, network, name, hasVip, others, ports, settings);
     }
 
     void write(ByteWriter out) {
@@ -125,5 +227,22 @@ public record ServiceEntry(
                 in.list(ByteReader::address),
                 in.list(PublishedPort::read),
                 in.stringMap());
+    }
+
+    void writeExtension(ByteWriter out) {
+        out.list(aliases, ByteWriter::string).list(others, Attachment::write);
+    }
+
+    ServiceEntry readExtension(ByteReader in) {
+        return new ServiceEntry(
+                id,
+                network,
+                name,
+                hasVip,
+                vips,
+                ports,
+                settings,
+                in.list(ByteReader::string),
+                in.list(Attachment::read));
     }
 }

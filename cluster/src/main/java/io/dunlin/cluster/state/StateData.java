@@ -12,6 +12,9 @@ import java.util.List;
 /**
  * The tables and scalar values of a {@link ClusterState}, and their encoding in snapshots and backups. Only {@link
  * Transitions} changes them. Not thread-safe.
+ *
+ * <p>The fields that {@link ClusterState#EXTENDED_LEVEL} adds to services, tasks, capacities and secrets follow the
+ * encoding of level 6, in the same order as the entries that they belong to.
  */
 final class StateData {
     String swarm = "";
@@ -39,6 +42,17 @@ final class StateData {
         return level >= ClusterState.TASKS_LEVEL;
     }
 
+    boolean isExtended() {
+        return level >= ClusterState.EXTENDED_LEVEL;
+    }
+
+    /** Returns the IDs of a task's networks; empty if its service has been removed. */
+    List<String> networksOf(TaskEntry task) {
+        return services.find(task.service())
+                .map(service -> task.networks().isEmpty() ? List.of(service.network()) : task.networks())
+                .orElse(List.of());
+    }
+
     List<String> managerIds() {
         return nodes.all().stream()
                 .filter(node -> node.role() == Role.MANAGER)
@@ -47,14 +61,14 @@ final class StateData {
     }
 
     /**
-     * Returns whether an attach request is for a task's endpoint. The task's node and network must match those in the
-     * request. For a program task, the endpoint name must also end with the short task ID; container endpoint names
+     * Returns whether an attach request is for a task's endpoint. The request must name the task's node and one of its
+     * networks. For a program task, the endpoint name must also end with the short task ID; container endpoint names
      * cannot be verified.
      */
     boolean isTaskEndpoint(Attach attach) {
         return tasks.on(attach.node()).stream()
                 .anyMatch(task -> services.find(task.service())
-                        .filter(service -> service.network().equals(attach.network()))
+                        .filter(_ -> networksOf(task).contains(attach.network()))
                         .filter(service ->
                                 service.hasContainers() || attach.endpoint().endsWith("." + task.shortId()))
                         .isPresent());
@@ -79,6 +93,11 @@ final class StateData {
         if (level >= ClusterState.SECRETS_LEVEL) {
             secrets.write(out);
         }
+        if (isExtended()) {
+            services.writeExtension(out);
+            tasks.writeExtension(out);
+            secrets.writeExtension(out);
+        }
         return out.toBytes();
     }
 
@@ -101,6 +120,11 @@ final class StateData {
         state.services = Services.read(in, state.pools, state.networks);
         state.tasks = level >= ClusterState.TASKS_LEVEL ? Tasks.read(in) : new Tasks();
         state.secrets = level >= ClusterState.SECRETS_LEVEL ? Secrets.read(in) : new Secrets();
+        if (level >= ClusterState.EXTENDED_LEVEL) {
+            state.services.readExtension(in);
+            state.tasks.readExtension(in);
+            state.secrets.readExtension(in);
+        }
         in.requireEnd();
         state.level = level;
         state.swarm = swarm;

@@ -12,10 +12,13 @@ import java.util.List;
  * @param slot the slot number within the service, starting at 1; 0 for a global service
  * @param node the ID of the node that it is assigned to
  * @param run the encoded task specification, copied from the service when the task was created
- * @param isWanted whether the desired state is running. Otherwise the node stops the task, which is then removed from
- *     the state
+ * @param isWanted whether the desired state is running. Otherwise the node stops the task, which then moves to the
+ *     {@linkplain ClusterState#history() history}
  * @param text the human-readable status message, such as the reason for a failure
- * @param sinceMillis when the current phase began, in milliseconds since the epoch
+ * @param sinceMillis when the current phase began, in milliseconds since the epoch. A failure restarts it
+ * @param attempts the number of restart attempts that the slot's earlier tasks have used
+ * @param networks the IDs of the task's networks, which the state machine records. It is empty below
+ *     {@link ClusterState#EXTENDED_LEVEL}, so use {@link ClusterState#networksOf}
  */
 public record TaskEntry(
         String id,
@@ -26,20 +29,115 @@ public record TaskEntry(
         boolean isWanted,
         TaskPhase phase,
         String text,
-        long sinceMillis) {
+        long sinceMillis,
+        TaskDetails details,
+        int attempts,
+        List<String> networks,
+        TaskResult result) {
     private static final int SHORT_ID_LENGTH = 6;
+
+    public TaskEntry {
+        networks = List.copyOf(networks);
+    }
+
+    /** Creates a task without the fields of {@link ClusterState#EXTENDED_LEVEL}. */
+    public TaskEntry(
+            String id,
+            String service,
+            int slot,
+            String node,
+            String run,
+            boolean isWanted,
+            TaskPhase phase,
+            String text,
+            long sinceMillis) {
+        this(
+                id,
+                service,
+                slot,
+                node,
+                run,
+                isWanted,
+                phase,
+                text,
+                sinceMillis,
+                TaskDetails.NONE,
+                0,
+                List.of(),
+                TaskResult.NONE);
+    }
 
     /** Returns a newly assigned task, which its node has not acknowledged yet. */
     public static TaskEntry of(String id, String service, int slot, String node, String run) {
         return new TaskEntry(id, service, slot, node, run, true, TaskPhase.ASSIGNED, "", 0);
     }
 
-    TaskEntry markedForShutdown() {
-        return new TaskEntry(id, service, slot, node, run, false, phase, text, sinceMillis);
+    /** Returns a copy with the number of restart attempts that the slot's earlier tasks have used. */
+    public TaskEntry attempts(int used) {
+        return extension(details, used, networks, result);
     }
 
-    TaskEntry phase(TaskPhase other, String message, long nowMillis) {
-        return new TaskEntry(id, service, slot, node, run, isWanted, other, message, nowMillis);
+    TaskEntry networks(List<String> ids) {
+        return extension(details, attempts, ids, result);
+    }
+
+    private TaskEntry extension(TaskDetails otherDetails, int used, List<String> ids, TaskResult otherResult) {
+        return new TaskEntry(
+                id, service, slot, node, run, isWanted, phase, text, sinceMillis, otherDetails, used, ids, otherResult);
+    }
+
+    private TaskEntry status(boolean wanted, TaskPhase other, String message, long millis) {
+        return new TaskEntry(
+                id, service, slot, node, run, wanted, other, message, millis, details, attempts, networks, result);
+    }
+
+    /** Returns a planned task as it enters the cluster state. */
+    TaskEntry assigned(List<String> ids, long nowMillis) {
+        return status(isWanted, TaskPhase.ASSIGNED, "", nowMillis)
+                .extension(TaskDetails.NONE, attempts, ids, TaskResult.NONE);
+    }
+
+    TaskEntry markedForShutdown() {
+        return status(false, phase, text, sinceMillis);
+    }
+
+    /** Returns a copy whose result is derived from the current status, unless it has been decided already. */
+    TaskEntry withResult() {
+        return result == TaskResult.NONE ? extension(details, attempts, networks, currentResult()) : this;
+    }
+
+    private TaskResult currentResult() {
+        if (phase == TaskPhase.COMPLETE) {
+            return details.exitCode().orElse(0) == 0 ? TaskResult.COMPLETE : TaskResult.FAILED;
+        }
+        return phase == TaskPhase.FAILED || details.health() == TaskDetails.Health.UNHEALTHY
+                ? TaskResult.FAILED
+                : TaskResult.SHUTDOWN;
+    }
+
+    /** Returns whether the task had exited or failed before it was stopped. Its message then says why. */
+    private boolean hasEndedByItself() {
+        return result == TaskResult.FAILED || result == TaskResult.COMPLETE;
+    }
+
+    /** Returns the task after a report from its node. */
+    TaskEntry reported(TaskPhase other, String message, TaskDetails report, long nowMillis) {
+        TaskEntry before = other == TaskPhase.ENDED ? markedForShutdown().withResult() : this;
+        TaskDetails updated = details.updatedBy(report);
+        // Keep the timestamp if the phase is unchanged: a node reports the same phase again after a restart.
+        boolean isSame = phase == other && updated.failures() == details.failures();
+        boolean keepsCause = before.hasEndedByItself() && (other == TaskPhase.ENDING || other == TaskPhase.ENDED);
+        return before.status(before.isWanted, other, keepsCause ? text : message, isSame ? sinceMillis : nowMillis)
+                .extension(keepsCause ? details : updated, attempts, networks, before.result);
+    }
+
+    /** Returns the task as it enters the history without a report from its node. */
+    TaskEntry retired(String reason, long nowMillis) {
+        TaskEntry before = withResult();
+        return before.hasEndedByItself()
+                ? before.status(false, TaskPhase.ENDED, text, nowMillis)
+                : status(false, TaskPhase.ENDED, reason, nowMillis)
+                        .extension(details, attempts, networks, TaskResult.LOST);
     }
 
     /** Returns the short task ID, which is used as the suffix of the task's endpoint name. */
@@ -54,7 +152,7 @@ public record TaskEntry(
 
     /** Returns the names of the secrets that the task uses. */
     public List<String> secrets() {
-        return EncodedTaskSpec.of(run).secrets();
+        return EncodedTaskSpec.secretsOf(run);
     }
 
     public boolean isRunning() {
@@ -84,5 +182,14 @@ public record TaskEntry(
                 in.constant(TaskPhase.class),
                 in.string(),
                 in.int64());
+    }
+
+    void writeExtension(ByteWriter out) {
+        details.write(out);
+        out.int32(attempts).list(networks, ByteWriter::string).constant(result);
+    }
+
+    TaskEntry readExtension(ByteReader in) {
+        return extension(TaskDetails.read(in), in.int32(), in.list(ByteReader::string), in.constant(TaskResult.class));
     }
 }

@@ -9,7 +9,15 @@ import io.dunlin.cluster.bytes.ByteWriter;
  * @param task the task's ID
  * @param text the human-readable status message, such as the reason for a failure
  */
-public record TaskReport(String task, TaskPhase phase, String text) {
+public record TaskReport(String task, TaskPhase phase, String text, TaskDetails details) {
+    public TaskReport(String task, TaskPhase phase, String text) {
+        this(task, phase, text, TaskDetails.NONE);
+    }
+
+    TaskReport details(TaskDetails other) {
+        return new TaskReport(task, phase, text, other);
+    }
+
     static void write(ByteWriter out, TaskReport report) {
         out.string(report.task).constant(report.phase).string(report.text);
     }

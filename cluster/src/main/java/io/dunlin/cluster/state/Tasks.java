@@ -3,8 +3,7 @@ package io.dunlin.cluster.state;
 import io.dunlin.cluster.bytes.ByteReader;
 import io.dunlin.cluster.bytes.ByteWriter;
 import io.dunlin.cluster.state.Command.PlanTasks;
-import io.dunlin.cluster.state.Command.ReportTasks;
-import io.dunlin.cluster.state.Outcome.Reason;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
@@ -12,15 +11,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Predicate;
 
-/** The tasks in the cluster state, and the task capacity that each node has reported. Not thread-safe. */
+/** The live and the ended tasks in the cluster state, and the task capacity that each node has reported. Not thread-safe. */
 final class Tasks {
     /** The maximum length of a task's status message. */
     private static final int MAX_MESSAGE_LENGTH = 500;
 
     private final SortedMap<String, TaskEntry> byId = new TreeMap<>();
     private final SortedMap<String, NodeCapacity> capacities = new TreeMap<>();
+    private final TaskHistory history = new TaskHistory();
     private int plans;
 
     Collection<TaskEntry> all() {
@@ -37,57 +36,52 @@ final class Tasks {
         return plans;
     }
 
-    void setCapacity(String node, NodeCapacity offered) {
-        capacities.put(node, offered);
-    }
-
-    /**
-     * Applies a scheduling plan. Tasks whose service or node has been removed since the plan was computed are skipped.
-     */
-    Outcome plan(PlanTasks plan, Predicate<String> isService, Predicate<String> isNode, long nowMillis) {
-        if (plan.after() != plans) {
-            return Outcome.rejected(
-                    Reason.STALE,
-                    "stale plan: it is based on plan " + plan.after() + ", but the latest plan is " + plans);
-        }
+    void countPlan() {
         plans++;
-        plan.started().stream()
-                .filter(task -> isService.test(task.service()) && isNode.test(task.node()))
-                .forEach(task -> byId.put(task.id(), task.phase(TaskPhase.ASSIGNED, "", nowMillis)));
-        plan.stopped().forEach(id -> byId.computeIfPresent(id, (_, task) -> task.markedForShutdown()));
-        return Outcome.DONE;
     }
 
-    Outcome report(ReportTasks command, long nowMillis) {
-        for (TaskReport report : command.reports()) {
-            Optional<TaskEntry> task = Optional.ofNullable(byId.get(report.task()))
-                    .filter(each -> each.node().equals(command.node()));
-            if (task.isEmpty()) {
-                continue; // The task has already been removed.
-            }
-            if (report.phase() == TaskPhase.ENDED) {
-                byId.remove(report.task());
-                continue;
-            }
-            String text = report.text().substring(0, Math.min(report.text().length(), MAX_MESSAGE_LENGTH));
-            // Keep the timestamp if the phase is unchanged: a node reports the same phase again after a restart.
-            boolean isSame = task.get().phase() == report.phase();
-            byId.put(
-                    report.task(),
-                    task.get().phase(report.phase(), text, isSame ? task.get().sinceMillis() : nowMillis));
-        }
-        return Outcome.DONE;
+    TaskHistory history() {
+        return history;
     }
 
-    /** Marks the tasks of a removed service for shutdown. */
-    void shutDown(String service) {
-        byId.replaceAll((_, task) -> task.service().equals(service) ? task.markedForShutdown() : task);
+    void setCapacity(String node, NodeCapacity offered) {
+        capacities.put(node, offered.description(offered.description().sanitized()));
     }
 
-    /** Removes the tasks and the capacity of a removed node. */
-    void removeNode(String node) {
-        byId.values().removeIf(task -> task.node().equals(node));
+    void removeCapacity(String node) {
         capacities.remove(node);
+    }
+
+    Optional<TaskEntry> find(String id) {
+        return Optional.ofNullable(byId.get(id));
+    }
+
+    void put(TaskEntry task) {
+        byId.put(task.id(), task);
+    }
+
+    void remove(String id) {
+        byId.remove(id);
+    }
+
+    /** Returns a task as it is after a report, or empty if the node has no such task. Changes nothing. */
+    Optional<TaskEntry> reported(String node, TaskReport report, long nowMillis) {
+        return find(report.task())
+                .filter(task -> task.node().equals(node))
+                .map(task -> task.reported(report.phase(), truncated(report.text()), report.details(), nowMillis));
+    }
+
+    /** Returns the tasks that a plan retires, as they enter the history. Changes nothing. */
+    List<TaskEntry> retiredBy(PlanTasks plan, long nowMillis) {
+        var retired = new ArrayList<TaskEntry>();
+        plan.retired()
+                .forEach((id, reason) ->
+                        find(id).ifPresent(task -> retired.add(task.retired(truncated(reason), nowMillis))));
+        return retired;
+    }
+
+    static String truncated(String message) {
+        return message.substring(0, Math.min(message.length(), MAX_MESSAGE_LENGTH));
     }
 
     List<TaskEntry> on(String node) {
@@ -106,5 +100,17 @@ final class Tasks {
         in.list(TaskEntry::read).forEach(task -> tasks.byId.put(task.id(), task));
         in.list(each -> tasks.capacities.put(each.string(), NodeCapacity.read(each)) == null);
         return tasks;
+    }
+
+    void writeExtension(ByteWriter out) {
+        byId.values().forEach(task -> task.writeExtension(out));
+        capacities.values().forEach(capacity -> capacity.description().write(out));
+        history.write(out);
+    }
+
+    void readExtension(ByteReader in) {
+        byId.replaceAll((_, task) -> task.readExtension(in));
+        capacities.replaceAll((_, capacity) -> capacity.description(NodeDescription.read(in)));
+        history.read(in);
     }
 }

@@ -45,9 +45,11 @@ import java.util.Optional;
  */
 final class Transitions {
     private final StateData data;
+    private final TaskTransitions tasks;
 
     Transitions(StateData data) {
         this.data = data;
+        this.tasks = new TaskTransitions(data);
     }
 
     Outcome apply(Request request) {
@@ -71,7 +73,7 @@ final class Transitions {
             return known.get();
         }
         data.nowMillis = Math.max(data.nowMillis, request.nowMillis());
-        Outcome outcome = apply(request.command());
+        Outcome outcome = apply(request.command().atLevel(data.level));
         completeRotation();
         data.changes++;
         if (data.nodes.find(request.sender()).isPresent()) {
@@ -114,12 +116,8 @@ final class Transitions {
                 data.networks.detach(network, node, endpoint, data.nowMillis);
             case CreateService(var service) ->
                 data.secrets.missing(service.settings()).orElseGet(() -> data.services.create(service, data.nowMillis));
-            case UpdateService update ->
-                data.secrets.missing(update.settings()).orElseGet(() -> data.services.update(update));
-            case RemoveService(var service) -> {
-                data.tasks.shutDown(service);
-                yield data.services.remove(service, data.nowMillis);
-            }
+            case UpdateService update -> tasks.updateService(update);
+            case RemoveService(var service) -> tasks.removeService(service);
             case ScheduleKeys(long dueMillis) -> {
                 data.keysDueMillis = dueMillis;
                 yield Outcome.DONE;
@@ -152,15 +150,10 @@ final class Transitions {
                 data.tasks.setCapacity(node, capacity);
                 yield Outcome.DONE;
             }
-            case PlanTasks plan ->
-                data.tasks.plan(
-                        plan,
-                        service -> data.services.find(service).isPresent(),
-                        node -> data.nodes.find(node).isPresent(),
-                        data.nowMillis);
-            case ReportTasks report -> data.tasks.report(report, data.nowMillis);
+            case PlanTasks plan -> tasks.plan(plan);
+            case ReportTasks report -> tasks.report(report);
             case SealSecretsKey key -> data.secrets.storeKey(key, data.trust.wrappingRoots());
-            case CreateSecret(var secret) -> data.secrets.create(secret);
+            case CreateSecret(var secret) -> data.secrets.create(secret, data.nowMillis);
             case RemoveSecret(var name) -> data.secrets.remove(name, data.services, data.tasks);
         };
     }
@@ -265,24 +258,25 @@ final class Transitions {
         data.networks.handOver(node, successor, data.nowMillis);
         data.trust.removeNode(node);
         data.outcomes.removeNode(node);
-        data.tasks.removeNode(node);
+        tasks.removeNode(node);
         // Rotate the data-path keys immediately, because the removed node knows the current keys.
         data.keysDueMillis = data.nowMillis;
     }
 
     private Outcome remove(RemoveNetwork remove) {
         Optional<ServiceEntry> user = data.services.firstIn(remove.network());
-        return user.isPresent()
-                ? Outcome.rejected(
-                        Reason.IN_USE,
-                        "network "
-                                + data.networks
-                                        .find(remove.network())
-                                        .map(NetworkEntry::name)
-                                        .orElse(remove.network())
-                                + " is in use by service "
-                                + user.get().name())
-                : data.networks.remove(remove.network(), remove.isForced(), data.nowMillis);
+        if (user.isPresent()) {
+            String name =
+                    data.networks.find(remove.network()).map(NetworkEntry::name).orElse(remove.network());
+            return Outcome.rejected(
+                    Reason.IN_USE,
+                    "network " + name + " is in use by service " + user.get().name());
+        }
+        Outcome outcome = data.networks.remove(remove.network(), remove.isForced(), data.nowMillis);
+        if (outcome instanceof Outcome.Done && data.isExtended()) {
+            data.services.onNetworkRemoved();
+        }
+        return outcome;
     }
 
     private Outcome raise(int higher) {
@@ -293,7 +287,11 @@ final class Transitions {
             return Outcome.rejected(
                     Reason.TOO_NEW, "format level " + higher + " is not supported by all managers: upgrade " + older);
         }
+        boolean wasExtended = data.isExtended();
         data.level = Math.max(data.level, higher);
+        if (data.isExtended() && !wasExtended) {
+            tasks.onExtendedLevel();
+        }
         return Outcome.DONE;
     }
 }

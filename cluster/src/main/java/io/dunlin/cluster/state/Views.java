@@ -27,7 +27,9 @@ import io.dunlin.cluster.state.Command.SetLevel;
 import io.dunlin.cluster.state.Command.SetNode;
 import io.dunlin.cluster.state.Command.SetRole;
 import io.dunlin.cluster.state.Command.UpdateService;
+import io.dunlin.cluster.state.ServiceEntry.Attachment;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -50,17 +52,18 @@ public final class Views {
                 .map(ServiceEntry::network)
                 .collect(Collectors.toSet());
         List<TaskEntry> tasks = state.tasksOn(node);
-        Set<String> ofTasks = tasks.stream()
-                .flatMap(task -> state.service(task.service()).stream())
-                .map(ServiceEntry::network)
-                .collect(Collectors.toSet());
+        Set<String> ofTasks = new HashSet<>();
+        for (TaskEntry task : tasks) {
+            state.service(task.service()).ifPresent(service -> ofTasks.add(service.network()));
+            ofTasks.addAll(state.networksOf(task));
+        }
         List<NetworkEntry> networks = state.networks().stream()
                 .filter(network -> published.contains(network.id())
                         || ofTasks.contains(network.id())
                         || state.nodesIn(network.id()).contains(node))
                 .toList();
-        Predicate<String> isOwn =
-                id -> networks.stream().anyMatch(network -> network.id().equals(id));
+        Set<String> visible = networks.stream().map(NetworkEntry::id).collect(Collectors.toSet());
+        boolean isExtended = supports(state, node, ClusterState.EXTENDED_LEVEL);
         return new NodeView(
                 state.swarm(),
                 state.node(node).map(NodeEntry::name).orElse(""),
@@ -79,19 +82,67 @@ public final class Views {
                         .flatMap(network -> state.endpoints(network.id(), node).stream())
                         .toList(),
                 state.services().stream()
-                        .filter(service -> isOwn.test(service.network()))
+                        .flatMap(service -> isExtended
+                                ? restricted(service, visible).stream()
+                                : perNetwork(state, service, visible, tasks))
                         .map(ServiceEntry::withoutTasks)
                         .toList(),
-                takesTasks(state, node)
-                        ? Optional.of(tasks.stream().map(NodeView.Task::of).toList())
-                        : Optional.empty());
+                supports(state, node, ClusterState.TASKS_LEVEL)
+                        ? Optional.of(tasks.stream()
+                                .map(task -> NodeView.Task.of(task, isExtended))
+                                .toList())
+                        : Optional.empty(),
+                isExtended,
+                state.history().stream()
+                        .filter(task -> isExtended && task.node().equals(node))
+                        .map(TaskEntry::id)
+                        .toList());
     }
 
-    private static boolean takesTasks(ClusterState state, String node) {
-        return state.runsTasks()
-                && state.node(node)
-                        .filter(each -> each.level() >= ClusterState.TASKS_LEVEL)
-                        .isPresent();
+    private static boolean supports(ClusterState state, String node, int level) {
+        return state.level() >= level
+                && state.node(node).filter(each -> each.level() >= level).isPresent();
+    }
+
+    /** Returns a service with only its attachments to the given networks, or empty if it has none. */
+    private static Optional<ServiceEntry> restricted(ServiceEntry service, Set<String> visible) {
+        if (service.others().isEmpty()) {
+            return Optional.of(service).filter(_ -> visible.contains(service.network()));
+        }
+        List<Attachment> attachments = service.attachments().stream()
+                .filter(each -> visible.contains(each.network()))
+                .toList();
+        if (attachments.isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.of(service.attachments(attachments)
+                .publish(visible.contains(service.network()) ? service.ports() : List.of()));
+    }
+
+    /**
+     * Presents a service to a node whose version knows only one network per service, as one service for each visible
+     * network. The node can then reach it by its name, though not by its aliases. The node attaches a task to the
+     * network of the entry that has the service's ID, so that entry is in the network of the node's task.
+     */
+    private static Stream<ServiceEntry> perNetwork(
+            ClusterState state, ServiceEntry service, Set<String> visible, List<TaskEntry> tasks) {
+        String main = service.others().isEmpty()
+                ? service.network()
+                : tasks.stream()
+                        .filter(task -> task.service().equals(service.id()))
+                        .flatMap(task -> state.networksOf(task).stream())
+                        .findFirst()
+                        .orElse(service.network());
+        return service.attachments().stream()
+                .filter(each -> visible.contains(each.network()))
+                .map(each -> new ServiceEntry(
+                        each.network().equals(main) ? service.id() : service.id() + "." + each.network(),
+                        each.network(),
+                        service.name(),
+                        service.hasVip(),
+                        each.vips(),
+                        each.network().equals(service.network()) ? service.ports() : List.of(),
+                        service.settings()));
     }
 
     /** Returns whether a service is published on the ingress routing mesh, so that every node needs its network. */
@@ -119,19 +170,13 @@ public final class Views {
             case RaiseLevel _ -> _ -> true;
             case SetNode _, RotateToken _, CreateNetwork _, SetCertificateValidity _, ReportCapacity _ -> _ -> false;
             case SealSecretsKey _, CreateSecret _, RemoveSecret _ -> _ -> false;
-            case PlanTasks(int _, var begun, var ended) -> {
-                Set<String> tasks = Set.copyOf(ended);
-                yield among(Stream.concat(
-                                begun.stream(), state.tasks().stream().filter(task -> tasks.contains(task.id())))
-                        .map(TaskEntry::node)
-                        .collect(Collectors.toSet()));
-            }
-            case ReportTasks report -> report.node()::equals;
+            case PlanTasks plan -> ofPlan(state, plan);
+            case ReportTasks report -> ofReport(state, report);
             case RemoveNetwork(var network, boolean _) -> among(state.nodesIn(network));
             case Attach attach -> attach.node()::equals;
             case Detach detach -> detach.node()::equals;
             case CreateService(var service) ->
-                isPublished(service) ? _ -> true : among(state.nodesIn(service.network()));
+                isPublished(service) ? _ -> true : inNetworks(state, networksOf(state, service));
             case UpdateService _ -> _ -> true;
             case RemoveService(var service) -> ofService(state, service);
             // Conservatively treat all nodes as affected: recomputing an unchanged view is slower, but always correct.
@@ -143,6 +188,57 @@ public final class Views {
         return Set.copyOf(nodes)::contains;
     }
 
+    private static Predicate<String> ofPlan(ClusterState state, PlanTasks plan) {
+        Tasks tasks = state.taskTable();
+        // A task with an earlier specification may attach its service to a network again.
+        boolean mayAttach = state.isExtended()
+                && plan.started().stream()
+                        .anyMatch(task -> state.service(task.service())
+                                .filter(service -> !service.run().equals(task.run()))
+                                .isPresent());
+        boolean changesServices = plan.updates().stream()
+                .anyMatch(update -> state.service(update.service())
+                        .filter(service -> isVisibleChange(service, update))
+                        .isPresent());
+        if (mayAttach || changesServices) {
+            return _ -> true;
+        }
+        return among(Stream.concat(
+                                plan.started().stream(), plan.stopped().stream().flatMap(id -> tasks.find(id).stream()))
+                        .map(TaskEntry::node)
+                        .toList())
+                .or(ofEnded(state, tasks.retiredBy(plan, 0)));
+    }
+
+    private static boolean isVisibleChange(ServiceEntry before, UpdateService update) {
+        ServiceEntry after = before.publish(update.ports()).settings(update.settings());
+        return !after.run().equals(before.run()) || !after.withoutTasks().equals(before.withoutTasks());
+    }
+
+    private static Predicate<String> ofReport(ClusterState state, ReportTasks command) {
+        List<TaskEntry> ended = command.reports().stream()
+                .filter(report -> report.phase() == TaskPhase.ENDED)
+                .flatMap(report -> state.taskTable().reported(command.node(), report, 0).stream())
+                .toList();
+        return ofEnded(state, ended).or(command.node()::equals);
+    }
+
+    /** A task that ends may evict another node's task from the history, and may detach its service from a network. */
+    private static Predicate<String> ofEnded(ClusterState state, List<TaskEntry> ended) {
+        boolean mayDetach = ended.stream()
+                .anyMatch(task -> state.service(task.service())
+                        .filter(Services::hasRetainedNetworks)
+                        .isPresent());
+        if (mayDetach) {
+            return _ -> true;
+        }
+        List<TaskEntry> recorded = ended.stream()
+                .filter(task -> state.service(task.service()).isPresent())
+                .toList();
+        return among(ended.stream().map(TaskEntry::node).toList())
+                .or(among(state.taskTable().history().nodesEvictedBy(recorded)));
+    }
+
     private static Predicate<String> ofService(ClusterState state, String id) {
         Optional<ServiceEntry> service = state.service(id);
         if (service.isEmpty()) {
@@ -151,10 +247,37 @@ public final class Views {
         if (isPublished(service.get())) {
             return _ -> true;
         }
-        Predicate<String> runsIt = among(state.tasks().stream()
-                .filter(task -> task.service().equals(id))
-                .map(TaskEntry::node)
-                .collect(Collectors.toSet()));
-        return runsIt.or(among(state.nodesIn(service.get().network())));
+        return inNetworks(
+                        state,
+                        service.get().attachments().stream()
+                                .map(Attachment::network)
+                                .toList())
+                .or(among(state.taskTable().history().nodesOf(id)));
+    }
+
+    /** Returns the IDs of the networks that a service is about to be created in. */
+    private static List<String> networksOf(ClusterState state, ServiceEntry requested) {
+        return Stream.concat(
+                        Stream.of(requested.network()),
+                        EncodedTaskSpec.of(requested.run()).networks().stream()
+                                .flatMap(each -> state.network(each.name()).stream())
+                                .map(NetworkEntry::id))
+                .toList();
+    }
+
+    /** Matches the nodes that see any of the networks, because of an endpoint, a task or a published port. */
+    private static Predicate<String> inNetworks(ClusterState state, List<String> networks) {
+        if (state.services().stream()
+                .anyMatch(service -> isPublished(service) && networks.contains(service.network()))) {
+            return _ -> true;
+        }
+        Set<String> nodes = new HashSet<>();
+        networks.forEach(network -> nodes.addAll(state.nodesIn(network)));
+        state.tasks().stream()
+                .filter(task -> state.service(task.service())
+                        .filter(service -> networks.stream().anyMatch(service::isIn))
+                        .isPresent())
+                .forEach(task -> nodes.add(task.node()));
+        return nodes::contains;
     }
 }

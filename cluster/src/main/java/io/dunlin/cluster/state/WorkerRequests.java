@@ -33,8 +33,6 @@ public final class WorkerRequests {
      */
     private static final int MAX_ENDPOINTS_PER_NETWORK = 16_384;
 
-    private static final int MAX_REPORT_TEXT = 500;
-
     /** The maximum length of an ingress endpoint's name, which the node truncates to one DNS label. */
     private static final int MAX_INGRESS_NAME = 63;
 
@@ -130,26 +128,37 @@ public final class WorkerRequests {
     }
 
     /**
-     * Strips the parts of a task report that the state machine would ignore: other nodes' tasks, duplicates and
-     * overlong status messages. Rejecting the report instead would make the worker retry it forever.
+     * Strips the parts of a report that the state machine would ignore: other nodes' tasks, duplicates, overlong status
+     * messages, and invalid parts of the node's description. Rejecting the report instead would make the worker retry it forever.
      */
     public static Request trimmed(ClusterState state, Request request) {
-        if (!(request.command() instanceof ReportTasks(var node, var reports))) {
-            return request;
-        }
-        Set<String> own = state.tasksOn(node).stream().map(TaskEntry::id).collect(Collectors.toSet());
-        var latest = new LinkedHashMap<String, TaskReport>();
-        for (TaskReport report : reports) {
-            if (own.contains(report.task())) {
-                String text = report.text().substring(0, Math.min(report.text().length(), MAX_REPORT_TEXT));
-                latest.put(report.task(), new TaskReport(report.task(), report.phase(), text));
-            }
-        }
+        Command command = switch (request.command()) {
+            case ReportTasks(var node, var reports) -> new ReportTasks(node, trimmed(state, node, reports));
+            case ReportCapacity(var node, var capacity) ->
+                new ReportCapacity(
+                        node, capacity.description(capacity.description().sanitized()));
+            default -> request.command();
+        };
+        // A worker's extensions must not reach the Raft log while some managers cannot parse them.
         return new Request(
                 request.sender(),
                 request.number(),
                 request.answeredBelow(),
                 request.nowMillis(),
-                new ReportTasks(node, List.copyOf(latest.values())));
+                command.atLevel(state.level()));
+    }
+
+    private static List<TaskReport> trimmed(ClusterState state, String node, List<TaskReport> reports) {
+        Set<String> own = state.tasksOn(node).stream().map(TaskEntry::id).collect(Collectors.toSet());
+        var latest = new LinkedHashMap<String, TaskReport>();
+        for (TaskReport report : reports) {
+            if (own.contains(report.task())) {
+                latest.put(
+                        report.task(),
+                        new TaskReport(
+                                report.task(), report.phase(), Tasks.truncated(report.text()), report.details()));
+            }
+        }
+        return List.copyOf(latest.values());
     }
 }

@@ -1,0 +1,66 @@
+package io.dunlin.cluster.manager;
+
+import io.dunlin.cluster.state.ClusterState;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.time.Duration;
+
+/**
+ * Completes a rolling upgrade. While this manager is the leader, it raises the state format level of a swarm that runs
+ * tasks as soon as {@linkplain ClusterState#levelToRaise all nodes support the new level}. Thread-safe.
+ */
+final class LevelUpgrade implements Closeable {
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
+
+    private final String self;
+    private final ClusterStore store;
+    private final Host host;
+    private final Thread thread;
+    private volatile String problem = "";
+
+    LevelUpgrade(String self, ClusterStore store, Host host) {
+        this.self = self;
+        this.store = store;
+        this.host = host;
+        this.thread = Thread.ofVirtual().name("dunlin-level-upgrade").start(this::run);
+    }
+
+    private void run() {
+        try {
+            do {
+                host.pause(POLL_INTERVAL);
+            } while (!step());
+        } catch (InterruptedIOException _) {
+            problem = ""; // The manager was closed.
+        }
+    }
+
+    /** Returns whether the swarm has reached the newest level. */
+    private boolean step() {
+        try {
+            if (store.leader().filter(self::equals).isPresent()) {
+                // A rejection means that a manager of an earlier version has just joined, so the upgrade is not due.
+                var _ = store.raiseLevel(1);
+            }
+            boolean isDone = store.read(ClusterState::isExtended);
+            problem = "";
+            return isDone;
+        } catch (IOException _) {
+            return false; // The manager is stopped or has no quorum, and reports that itself.
+        } catch (RuntimeException e) {
+            problem = "this manager cannot raise the swarm's format level because of an internal error: " + e;
+            return false;
+        }
+    }
+
+    /** Returns the error that prevents the upgrade, or an empty string if there is none. */
+    String problem() {
+        return problem;
+    }
+
+    @Override
+    public void close() {
+        thread.interrupt();
+    }
+}

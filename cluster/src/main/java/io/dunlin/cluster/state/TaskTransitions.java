@@ -1,0 +1,167 @@
+package io.dunlin.cluster.state;
+
+import io.dunlin.cluster.state.Command.PlanTasks;
+import io.dunlin.cluster.state.Command.ReportTasks;
+import io.dunlin.cluster.state.Command.UpdateService;
+import io.dunlin.cluster.state.Outcome.Reason;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/**
+ * The transitions that span tasks, services and secrets. From {@link ClusterState#EXTENDED_LEVEL} on, the end of a task
+ * has three effects:
+ * <ol>
+ *   <li>The task moves to the {@link TaskHistory}, unless its service has been removed.
+ *   <li>Its service is detached from the networks that only this task still used.
+ *   <li>Registry credentials that nothing refers to any more are removed.
+ * </ol>
+ */
+final class TaskTransitions {
+    private final StateData data;
+
+    TaskTransitions(StateData data) {
+        this.data = data;
+    }
+
+    /** Records the networks of the tasks that were created below the extended level. */
+    void onExtendedLevel() {
+        for (TaskEntry task : List.copyOf(data.tasks.all())) {
+            data.tasks.put(task.networks(data.networksOf(task)));
+        }
+    }
+
+    /**
+     * Applies a scheduling plan. Tasks whose service, node or network has been removed since the plan was computed are
+     * skipped.
+     */
+    Outcome plan(PlanTasks plan) {
+        if (plan.after() != data.tasks.plans()) {
+            return Outcome.rejected(
+                    Reason.STALE,
+                    "stale plan: it is based on plan " + plan.after() + ", but the latest plan is "
+                            + data.tasks.plans());
+        }
+        Optional<Outcome> stale = plan.updates().stream()
+                .flatMap(update -> data.services.stale(update).stream())
+                .findFirst();
+        if (stale.isPresent()) {
+            return stale.get();
+        }
+        data.tasks.countPlan();
+        Set<String> skipped = new HashSet<>();
+        for (UpdateService update : plan.updates()) {
+            // Rejecting the whole plan would let one service block the scheduling of all others.
+            if (updateService(update) instanceof Outcome.Rejected) {
+                skipped.add(update.service());
+                data.services.discardRollback(update.service());
+            }
+        }
+        for (TaskEntry task : plan.started()) {
+            if (!skipped.contains(task.service())
+                    && data.services.find(task.service()).isPresent()
+                    && data.nodes.find(task.node()).isPresent()) {
+                Optional<List<String>> networks =
+                        data.isExtended() ? data.services.attach(task, data.nowMillis) : Optional.of(List.of());
+                networks.ifPresent(all -> data.tasks.put(task.assigned(all, data.nowMillis)));
+            }
+        }
+        plan.stopped()
+                .forEach(id -> data.tasks
+                        .find(id)
+                        .filter(task -> !skipped.contains(task.service()))
+                        .ifPresent(this::shutDown));
+        end(data.tasks.retiredBy(plan, data.nowMillis));
+        return Outcome.DONE;
+    }
+
+    private void shutDown(TaskEntry task) {
+        data.tasks.put(data.isExtended() ? task.markedForShutdown().withResult() : task.markedForShutdown());
+    }
+
+    Outcome report(ReportTasks command) {
+        for (TaskReport report : command.reports()) {
+            // The task may have been removed already.
+            data.tasks.reported(command.node(), report, data.nowMillis).ifPresent(data.tasks::put);
+            data.tasks
+                    .find(report.task())
+                    .filter(task -> task.node().equals(command.node()) && report.phase() == TaskPhase.ENDED)
+                    .ifPresent(task -> end(List.of(task)));
+        }
+        return Outcome.DONE;
+    }
+
+    void removeNode(String node) {
+        end(data.tasks.on(node).stream()
+                .map(task -> task.retired("its node was removed from the swarm", data.nowMillis))
+                .toList());
+        data.tasks.removeCapacity(node);
+    }
+
+    private void end(List<TaskEntry> ended) {
+        for (TaskEntry task : ended) {
+            boolean hasCredentials = task.secrets().stream().anyMatch(SecretEntry::isRegistryName);
+            data.tasks.remove(task.id());
+            if (data.isExtended() && data.services.find(task.service()).isPresent()) {
+                var _ = data.tasks.history().add(task);
+                data.services.detachUnused(task.service(), data.tasks.all(), data.nowMillis);
+            }
+            if (data.isExtended() && hasCredentials) {
+                removeUnusedCredentials(Set.copyOf(task.secrets()));
+            }
+        }
+    }
+
+    Outcome updateService(UpdateService update) {
+        return changeService(update.service(), () -> {
+            Outcome outcome = data.secrets
+                    .missing(update.settings())
+                    .orElseGet(() -> data.services.update(update, data.nowMillis));
+            if (outcome instanceof Outcome.Done) {
+                data.services.detachUnused(update.service(), data.tasks.all(), data.nowMillis);
+            }
+            return outcome;
+        });
+    }
+
+    Outcome removeService(String service) {
+        List.copyOf(data.tasks.all()).stream()
+                .filter(task -> task.service().equals(service))
+                .forEach(this::shutDown);
+        data.tasks.history().removeService(service);
+        return changeService(service, () -> data.services.remove(service, data.nowMillis));
+    }
+
+    private Outcome changeService(String id, Supplier<Outcome> change) {
+        Set<String> before = new HashSet<>();
+        data.services.find(id).ifPresent(service -> addSecrets(service, before));
+        Outcome outcome = change.get();
+        if (outcome instanceof Outcome.Done && data.isExtended()) {
+            removeUnusedCredentials(before);
+        }
+        return outcome;
+    }
+
+    /**
+     * Removes the registry credentials that no service, rollback specification or task refers to.
+     *
+     * @param released the names of the secrets that have just lost a reference
+     */
+    private void removeUnusedCredentials(Set<String> released) {
+        Set<String> unused = data.secrets.removableCredentials(released, data.nowMillis);
+        if (unused.isEmpty()) {
+            return;
+        }
+        Set<String> used = new HashSet<>();
+        data.services.all().forEach(service -> addSecrets(service, used));
+        data.tasks.all().forEach(task -> used.addAll(task.secrets()));
+        unused.stream().filter(name -> !used.contains(name)).forEach(data.secrets::discard);
+    }
+
+    private static void addSecrets(ServiceEntry service, Set<String> names) {
+        names.addAll(EncodedTaskSpec.secretsOf(service.run()));
+        names.addAll(EncodedTaskSpec.secretsOf(service.previousRun()));
+    }
+}
