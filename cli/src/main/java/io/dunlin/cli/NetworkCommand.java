@@ -126,7 +126,8 @@ final class NetworkCommand extends CommandGroup {
         @Option(
                 names = "--gateway",
                 paramLabel = "ADDRESS",
-                description = "Set the gateway address, which must be the first address of a subnet (swarm only).")
+                description =
+                        "Set the gateway address of a subnet, instead of its first address (swarm only). Repeatable.")
         private List<String> gateways = new ArrayList<>();
 
         @Option(

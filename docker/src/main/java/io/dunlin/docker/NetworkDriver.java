@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.dunlin.node.OverlayNetwork;
-import io.dunlin.vxlan.wire.Cidr;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.util.Optional;
@@ -125,10 +124,8 @@ final class NetworkDriver {
         String device = attachments.join(endpoint, sandbox);
         ObjectNode response = object();
         response.putObject("InterfaceName").put("SrcName", device).put("DstPrefix", "eth");
-        for (Cidr subnet : networks.overlay(network).spec().subnets()) {
-            response.put(
-                    subnet.base().isIpv4() ? "Gateway" : "GatewayIPv6",
-                    subnet.address(1).toString());
+        for (IpAddress gateway : networks.overlay(network).gateways()) {
+            response.put(gateway.isIpv4() ? "Gateway" : "GatewayIPv6", gateway.toString());
         }
         return response;
     }

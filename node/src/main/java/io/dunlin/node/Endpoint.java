@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.net.BindException;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import javax.net.ServerSocketFactory;
 import javax.net.SocketFactory;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +30,9 @@ public final class Endpoint implements AutoCloseable {
     private final EndpointOptions options;
     private final EndpointHealth health;
     private final Optional<RouteMonitor> routes;
+
+    /** Whether the workload's namespace has policy routing rules for this endpoint's replies. */
+    private final AtomicBoolean hasReplyRoutes = new AtomicBoolean();
 
     /** The endpoint record that this node announces through gossip. Guarded by the node's lock. */
     private EndpointRecord record;
@@ -77,6 +81,30 @@ public final class Endpoint implements AutoCloseable {
      */
     public String interfaceName() throws IOException {
         return network.node().platform().interfaceName(device);
+    }
+
+    /**
+     * Makes replies to external clients leave through this endpoint's device, if the workload's default route may lead
+     * elsewhere. An endpoint that is attached as a backend has these routes from the start.
+     */
+    void routeReplies() {
+        boolean mayLeaveElsewhere = network.spec().isInternal()
+                || network.node()
+                        .names()
+                        .hasOtherNetworks(network.vni(), spec.addresses().getFirst());
+        if (mayLeaveElsewhere
+                && spec.service() == null
+                && !(device instanceof MemoryDevice)
+                && hasReplyRoutes.compareAndSet(false, true)) {
+            network.node().platform().addReplyRoutes(spec, device);
+        }
+    }
+
+    /** Reverts the changes to the workload's namespace that do not disappear with the device. */
+    void cleanUp() {
+        if ((spec.service() != null || hasReplyRoutes.get()) && !(device instanceof MemoryDevice)) {
+            network.node().platform().removeReplyRoutes(spec);
+        }
     }
 
     EndpointOptions options() {

@@ -1,6 +1,5 @@
 package io.dunlin.node;
 
-import io.dunlin.lb.Backend;
 import io.dunlin.tcp.sockets.Names;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.net.InetAddress;
@@ -11,13 +10,13 @@ import java.util.Optional;
 
 /**
  * Resolves host names for the sockets of an endpoint. Names are looked up among the network's services, then among its
- * endpoints, and finally with the system resolver.
+ * endpoints, then among its other DNS names, such as aliases, and finally with the system resolver.
  */
 record EndpointNames(OverlayNetwork network) implements Names {
     @Override
     public List<IpAddress> find(String host) {
         List<IpAddress> service =
-                network.services().status(host).map(EndpointNames::addresses).orElse(List.of());
+                network.services().status(host).flatMap(_ -> findInZone(host)).orElse(List.of());
         if (!service.isEmpty()) {
             return service;
         }
@@ -30,6 +29,7 @@ record EndpointNames(OverlayNetwork network) implements Names {
                         .filter(remote -> remote.spec().name().equalsIgnoreCase(host))
                         .map(remote -> remote.spec().addresses())
                         .findFirst())
+                .or(() -> findInZone(host))
                 .orElseGet(() -> resolveOnHost(host));
     }
 
@@ -40,14 +40,8 @@ record EndpointNames(OverlayNetwork network) implements Names {
                 .findFirst();
     }
 
-    /** Returns the service's virtual IPs or, if it has none, the addresses of its healthy backends. */
-    private static List<IpAddress> addresses(ServiceStatus service) {
-        return !service.spec().vips().isEmpty()
-                ? service.spec().vips()
-                : service.backends().stream()
-                        .filter(backend -> backend.state() == Backend.State.HEALTHY)
-                        .flatMap(backend -> backend.addresses().stream())
-                        .toList();
+    private Optional<List<IpAddress>> findInZone(String host) {
+        return network.services().zone().flatMap(zone -> zone.addressesOf(host));
     }
 
     private static List<IpAddress> resolveOnHost(String host) {

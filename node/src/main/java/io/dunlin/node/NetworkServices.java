@@ -250,6 +250,22 @@ public final class NetworkServices {
     }
 
     /**
+     * Replaces the aliases of a service, which need not exist yet. For the workloads of this node, an alias resolves
+     * like the service's name, also after {@code tasks.}. A name that several services share resolves to all of them.
+     * Aliases are not announced to other nodes; in a swarm, each node gets them from the managers.
+     *
+     * @throws IllegalArgumentException if a name is invalid
+     * @throws IllegalStateException if the network is closed
+     */
+    public void setAliases(String service, List<String> aliases) {
+        LegalName.check("service", service);
+        node.change(() -> {
+            network.requireOpen();
+            node.services().setAliases(network.vni(), service, aliases);
+        });
+    }
+
+    /**
      * Sets the services for which a local endpoint is a backend, replacing any previous assignment. The services need
      * not exist yet. If the endpoint is drained or fails its health check, all of these services are affected.
      *
@@ -258,9 +274,12 @@ public final class NetworkServices {
      * @throws IllegalStateException if this node has no such endpoint
      */
     public void assign(String endpoint, List<String> services) {
+        services.forEach(service -> LegalName.check("service", service));
+        if (!services.isEmpty()) {
+            find(endpoint).routeReplies();
+        }
         node.change(() -> {
             Endpoint assigned = require(endpoint);
-            services.forEach(service -> LegalName.check("service", service));
             if (services.isEmpty()) {
                 reannounce(assigned, assigned.record().withServices(null, List.of()));
             } else {
@@ -305,10 +324,7 @@ public final class NetworkServices {
      * @throws IllegalStateException if this node has no such endpoint
      */
     public boolean probe(String endpoint, HealthCheck check) {
-        Endpoint probed;
-        synchronized (lock()) {
-            probed = require(endpoint);
-        }
+        Endpoint probed = find(endpoint);
         return probed.spec().place() instanceof EndpointSpec.Place.InMemory
                 || probed.health().passes(check);
     }
@@ -350,6 +366,12 @@ public final class NetworkServices {
 
     private void record(ServiceRole role, String backend, String change) {
         RareEvents.drain(node.name(), networkName(), role.service(), backend, change);
+    }
+
+    private Endpoint find(String name) {
+        synchronized (lock()) {
+            return require(name);
+        }
     }
 
     private Endpoint require(String name) {

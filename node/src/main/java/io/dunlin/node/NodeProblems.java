@@ -98,9 +98,12 @@ record NodeProblems(
     private static Optional<Problem> ofService(OverlayNetwork network, ServiceStatus service) {
         long unhealthy = service.backends().stream()
                 .filter(backend -> backend.state() == Backend.State.UNHEALTHY)
+                .filter(backend -> !backend.readiness().isStarting())
                 .count();
         boolean isServing = service.backends().stream().anyMatch(backend -> backend.state() == Backend.State.HEALTHY);
-        if (unhealthy == 0 && (isServing || service.backends().isEmpty())) {
+        boolean isStarting = service.backends().stream()
+                .anyMatch(backend -> backend.readiness().isStarting());
+        if (unhealthy == 0 && (isServing || isStarting || service.backends().isEmpty())) {
             return Optional.empty();
         }
         return Optional.of(new Problem(

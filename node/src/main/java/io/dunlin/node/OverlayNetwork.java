@@ -73,7 +73,7 @@ public final class OverlayNetwork implements AutoCloseable {
         this.spec = spec;
         this.vni = Objects.requireNonNull(spec.vni());
         this.mtu = mtu;
-        this.plan = new SubnetPlan(spec, mtu);
+        this.plan = new SubnetPlan(spec, node.addresses().gateways(spec.name()), mtu);
         this.zone = node.config().names().zone(spec);
         this.services = new NetworkServices(node, this);
         this.egress = new NetworkEgress(node, this);
@@ -427,9 +427,7 @@ public final class OverlayNetwork implements AutoCloseable {
             node.devices().release(endpoint.device());
         } finally {
             detachedTraffic = detachedTraffic.plus(endpoint.traffic());
-            if (!(endpoint.spec().place() instanceof EndpointSpec.Place.InMemory)) {
-                node.platform().cleanUp(endpoint.spec());
-            }
+            endpoint.cleanUp();
             if (endpoint.options().reservation().isEmpty()) {
                 node.addresses().detach(spec.name(), endpoint.spec().name());
             }

@@ -11,36 +11,39 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The address layout of a network's subnets. The first host address of each subnet is the gateway address, which the
- * node handles itself. The network address and the IPv4 broadcast address are reserved. All other addresses are
+ * The address layout of a network's subnets. Each subnet has a gateway address, by default its first host address,
+ * which the node handles itself. The network address and the IPv4 broadcast address are reserved. All other addresses are
  * available for endpoints and services. Immutable.
  */
 final class SubnetPlan {
     private final NetworkSpec network;
     private final Vni vni;
+    private final List<IpAddress> customGateways;
     private final int mtu;
 
     /**
      * Creates the subnet layout of a network.
      *
      * @param network the complete specification, with VNI and subnets
+     * @param customGateways the gateway addresses that replace the first address of their subnet
      * @param mtu the size of the largest inner IP packet, in bytes
      */
-    SubnetPlan(NetworkSpec network, int mtu) {
+    SubnetPlan(NetworkSpec network, List<IpAddress> customGateways, int mtu) {
+        this.customGateways = List.copyOf(customGateways);
         this.network = network;
         this.vni = Objects.requireNonNull(network.vni());
         this.mtu = mtu;
     }
 
     List<IpAddress> gateways() {
-        return network.subnets().stream().map(SubnetPlan::gatewayOf).toList();
+        return network.subnets().stream().map(this::gatewayOf).toList();
     }
 
     /** Returns the gateway address of each subnet in which the endpoint has an address. */
     List<IpAddress> gatewaysOf(EndpointSpec endpoint) {
         return endpoint.addresses().stream()
                 .flatMap(address -> network.subnetOf(address).stream())
-                .map(SubnetPlan::gatewayOf)
+                .map(this::gatewayOf)
                 .toList();
     }
 
@@ -68,7 +71,7 @@ final class SubnetPlan {
     }
 
     /** Describes what the address is reserved for, or returns null if it is assignable. */
-    private static @Nullable String specialUse(IpAddress address, Cidr subnet) {
+    private @Nullable String specialUse(IpAddress address, Cidr subnet) {
         return address.equals(gatewayOf(subnet))
                 ? "the network's gateway"
                 : address.equals(subnet.base())
@@ -102,7 +105,12 @@ final class SubnetPlan {
                 .orElse(null);
     }
 
-    private static IpAddress gatewayOf(Cidr subnet) {
+    private IpAddress gatewayOf(Cidr subnet) {
+        for (IpAddress gateway : customGateways) {
+            if (subnet.contains(gateway)) {
+                return gateway;
+            }
+        }
         return subnet.address(1);
     }
 }

@@ -19,6 +19,9 @@ public interface SwarmNetwork {
 
     List<Cidr> subnets();
 
+    /** Returns the gateway address of each subnet, in the same order. */
+    List<IpAddress> gateways();
+
     boolean isEncrypted();
 
     boolean isInternal();

@@ -2,6 +2,7 @@ package io.dunlin.swarm;
 
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.vxlan.wire.Cidr;
+import io.dunlin.vxlan.wire.IpAddress;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -16,6 +17,7 @@ import java.util.TreeMap;
 public final class SwarmNetworkSpec {
     private final NetworkSpec network;
     private final List<Cidr> ranges;
+    private final List<IpAddress> gateways;
     private final boolean isAttachable;
     private final boolean isIngress;
     private final int underlayMtu;
@@ -24,12 +26,14 @@ public final class SwarmNetworkSpec {
     private SwarmNetworkSpec(
             NetworkSpec network,
             List<Cidr> ranges,
+            List<IpAddress> gateways,
             boolean isAttachable,
             boolean isIngress,
             int underlayMtu,
             SortedMap<String, String> labels) {
         this.network = network;
         this.ranges = List.copyOf(ranges);
+        this.gateways = List.copyOf(gateways);
         this.isAttachable = isAttachable;
         this.isIngress = isIngress;
         this.underlayMtu = underlayMtu;
@@ -50,7 +54,7 @@ public final class SwarmNetworkSpec {
             throw new IllegalArgumentException("network \"" + network.name()
                     + "\": cannot set the MTU of a swarm network: set the underlay MTU instead");
         }
-        return new SwarmNetworkSpec(network, List.of(), true, false, 0, new TreeMap<>());
+        return new SwarmNetworkSpec(network, List.of(), List.of(), true, false, 0, new TreeMap<>());
     }
 
     /** Encrypts all of the network's traffic between nodes. */
@@ -64,7 +68,7 @@ public final class SwarmNetworkSpec {
     }
 
     private SwarmNetworkSpec with(NetworkSpec other) {
-        return new SwarmNetworkSpec(other, ranges, isAttachable, isIngress, underlayMtu, labels);
+        return new SwarmNetworkSpec(other, ranges, gateways, isAttachable, isIngress, underlayMtu, labels);
     }
 
     /**
@@ -74,29 +78,39 @@ public final class SwarmNetworkSpec {
     public SwarmNetworkSpec range(String cidr) {
         var all = new ArrayList<>(ranges);
         all.add(Cidr.parse(cidr));
-        return new SwarmNetworkSpec(network, all, isAttachable, isIngress, underlayMtu, labels);
+        return new SwarmNetworkSpec(network, all, gateways, isAttachable, isIngress, underlayMtu, labels);
+    }
+
+    /**
+     * Sets the gateway address of the subnet that contains it, instead of the subnet's first address. Every node answers
+     * DNS queries and pings at this address. Requires that no node of the swarm runs version 0.2.0 or earlier.
+     */
+    public SwarmNetworkSpec gateway(String address) {
+        var all = new ArrayList<>(gateways);
+        all.add(IpAddress.parse(address));
+        return new SwarmNetworkSpec(network, ranges, all, isAttachable, isIngress, underlayMtu, labels);
     }
 
     /** Restricts the network to the swarm's tasks, so that no other endpoints can be attached. */
     public SwarmNetworkSpec notAttachable() {
-        return new SwarmNetworkSpec(network, ranges, false, isIngress, underlayMtu, labels);
+        return new SwarmNetworkSpec(network, ranges, gateways, false, isIngress, underlayMtu, labels);
     }
 
     /** Makes this the ingress network, which carries the traffic of published ports. A swarm has only one. */
     public SwarmNetworkSpec ingress() {
-        return new SwarmNetworkSpec(network, ranges, false, true, underlayMtu, labels);
+        return new SwarmNetworkSpec(network, ranges, gateways, false, true, underlayMtu, labels);
     }
 
     /** Sets the underlay MTU that all nodes use for this network, overriding each node's own underlay MTU. */
     public SwarmNetworkSpec underlayMtu(int bytes) {
-        return new SwarmNetworkSpec(network, ranges, isAttachable, isIngress, bytes, labels);
+        return new SwarmNetworkSpec(network, ranges, gateways, isAttachable, isIngress, bytes, labels);
     }
 
     /** Adds a label, which is metadata for users and scripts. */
     public SwarmNetworkSpec label(String key, String value) {
         var all = new TreeMap<>(labels);
         all.put(key, value);
-        return new SwarmNetworkSpec(network, ranges, isAttachable, isIngress, underlayMtu, all);
+        return new SwarmNetworkSpec(network, ranges, gateways, isAttachable, isIngress, underlayMtu, all);
     }
 
     public NetworkSpec network() {
@@ -106,6 +120,11 @@ public final class SwarmNetworkSpec {
     /** Returns the IP ranges from which addresses are allocated automatically. */
     public List<Cidr> ranges() {
         return ranges;
+    }
+
+    /** Returns the gateway addresses that have been set. */
+    public List<IpAddress> gateways() {
+        return gateways;
     }
 
     public boolean isAttachable() {
@@ -128,6 +147,7 @@ public final class SwarmNetworkSpec {
     @Override
     public String toString() {
         return network + (isAttachable ? ", attachable" : "") + (isIngress ? ", ingress" : "") + ", ranges " + ranges
-                + ", underlay MTU " + underlayMtu + ", labels " + labels;
+                + (gateways.isEmpty() ? "" : ", gateways " + gateways) + ", underlay MTU " + underlayMtu + ", labels "
+                + labels;
     }
 }

@@ -2,6 +2,7 @@ package io.dunlin.docker.dns;
 
 import io.dunlin.lb.dns.Zone;
 import io.dunlin.node.OverlayNetwork;
+import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Comparator;
@@ -133,9 +134,9 @@ public final class ContainerDns {
             failures.remove(member.sandbox());
             return;
         }
-        String gateway = member.overlay().spec().subnets().stream()
-                .filter(subnet -> subnet.base().isIpv4())
-                .map(subnet -> subnet.address(1).toString())
+        String gateway = member.overlay().gateways().stream()
+                .filter(IpAddress::isIpv4)
+                .map(IpAddress::toString)
                 .findFirst()
                 .orElse("GATEWAY");
         String problem = "container " + member.container()

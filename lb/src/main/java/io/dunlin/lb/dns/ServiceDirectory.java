@@ -1,12 +1,17 @@
 package io.dunlin.lb.dns;
 
+import io.dunlin.lb.LegalName;
 import io.dunlin.lb.NamedEndpoint;
 import io.dunlin.lb.Service;
 import io.dunlin.lb.ServiceTable;
 import io.dunlin.vxlan.wire.Vni;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -18,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 public final class ServiceDirectory {
     private final ServiceTable table;
     private final Map<Integer, Zone> zones;
+    private final Map<Integer, Aliases> aliases;
     /**
      * The VNIs in ascending order; {@code zoneAt} holds each VNI's DNS zone at the same index. This allows a zone to be
      * found by binary search, without boxing the VNI.
@@ -26,8 +32,9 @@ public final class ServiceDirectory {
 
     private final Zone[] zoneAt;
 
-    private ServiceDirectory(ServiceTable table, Map<Integer, Zone> zones) {
+    private ServiceDirectory(ServiceTable table, Map<Integer, Zone> zones, Map<Integer, Aliases> aliases) {
         this.table = table;
+        this.aliases = Map.copyOf(aliases);
         this.zones = Map.copyOf(zones);
         this.vnis = zones.keySet().stream().mapToInt(Integer::intValue).sorted().toArray();
         this.zoneAt = IntStream.of(vnis).mapToObj(zones::get).toArray(Zone[]::new);
@@ -35,7 +42,7 @@ public final class ServiceDirectory {
 
     /** Returns a service directory with the given table's services and no DNS zones. */
     public static ServiceDirectory of(ServiceTable table) {
-        return new ServiceDirectory(table, Map.of());
+        return new ServiceDirectory(table, Map.of(), Map.of());
     }
 
     public ServiceTable table() {
@@ -57,19 +64,33 @@ public final class ServiceDirectory {
         var edits = new HashMap<Integer, Zone.Edit>();
         var specs = new HashMap<Integer, ZoneSpec>();
         var after = new HashMap<>(zones);
-        ServiceTable tableAfter = table.with(services -> changes.accept(new Edit(services, after, edits, specs)));
+        var aliasesAfter = new HashMap<>(aliases);
+        ServiceTable tableAfter = table.with(services -> {
+            var edit = new Edit(services, after, edits, specs, aliasesAfter);
+            changes.accept(edit);
+            edit.updateAliases();
+        });
         edits.forEach((vni, edit) -> after.computeIfPresent(vni, (_, _) -> edit.commit()));
-        specs.forEach((vni, spec) -> after.put(vni, filled(spec, new Vni(vni), tableAfter)));
-        return new ServiceDirectory(tableAfter, after);
+        specs.forEach((vni, spec) ->
+                after.put(vni, filled(spec, new Vni(vni), tableAfter, aliasesAfter.getOrDefault(vni, Aliases.NONE))));
+        return new ServiceDirectory(tableAfter, after, aliasesAfter);
     }
 
-    private static Zone filled(ZoneSpec spec, Vni network, ServiceTable table) {
+    private static Zone filled(ZoneSpec spec, Vni network, ServiceTable table, Aliases aliases) {
         return Zone.of(spec).with(edit -> {
             table.forEachService(service -> {
                 if (service.network().equals(network)) {
                     edit.putService(service);
                 }
             });
+            for (String alias : aliases.byAlias().keySet()) {
+                edit.putAlias(
+                        alias,
+                        aliases.servicesCalled(alias).stream()
+                                .map(name -> table.service(network.value(), name))
+                                .filter(Objects::nonNull)
+                                .toList());
+            }
             table.forEachEndpoint(endpoint -> {
                 if (endpoint.network().equals(network)) {
                     edit.putEndpoint(endpoint.name(), endpoint.addresses());
@@ -87,12 +108,20 @@ public final class ServiceDirectory {
         private final Map<Integer, Zone> zones;
         private final Map<Integer, Zone.Edit> edits;
         private final Map<Integer, ZoneSpec> specs;
+        private final Map<Integer, Aliases> aliases;
+
+        /** The aliases whose records must be derived again when all changes have been made. */
+        private final Set<Alias> staleAliases = new HashSet<>();
+
+        private record Alias(Vni network, String name) {}
 
         private Edit(
                 ServiceTable.Edit services,
                 Map<Integer, Zone> zones,
                 Map<Integer, Zone.Edit> edits,
-                Map<Integer, ZoneSpec> specs) {
+                Map<Integer, ZoneSpec> specs,
+                Map<Integer, Aliases> aliases) {
+            this.aliases = aliases;
             this.services = services;
             this.zones = zones;
             this.edits = edits;
@@ -107,10 +136,11 @@ public final class ServiceDirectory {
             specs.put(network.value(), spec);
         }
 
-        /** Disables DNS for a network. Does nothing if it is not enabled. */
+        /** Disables DNS for a network, and removes its aliases. Does nothing if it is not enabled. */
         public void removeZone(Vni network) {
             specs.remove(network.value());
             zones.remove(network.value());
+            aliases.remove(network.value());
         }
 
         /** Returns a service by name; see {@link ServiceTable.Edit#service}. */
@@ -122,12 +152,45 @@ public final class ServiceDirectory {
         public void putService(Service service) {
             services.putService(service);
             editZoneIfPresent(service.network(), zone -> zone.putService(service));
+            markStale(service.network(), service.name());
         }
 
         /** Removes a service and its DNS names; see {@link ServiceTable.Edit#removeService}. */
         public void removeService(Vni network, String service) {
             services.removeService(network, service);
             editZoneIfPresent(network, zone -> zone.removeService(service));
+            markStale(network, service);
+        }
+
+        /**
+         * Replaces the aliases of a service, which need not exist yet. An alias resolves like the service's name, also
+         * after {@code tasks.}. If several services have the same alias or name, it resolves to all of them.
+         *
+         * @throws IllegalArgumentException if an alias is not a valid name
+         */
+        public void putAliases(Vni network, String service, List<String> names) {
+            names.forEach(name -> LegalName.check("alias", name));
+            markStale(network, service);
+            aliases.put(network.value(), aliasesOf(network).with(service, names));
+            markStale(network, service);
+        }
+
+        private Aliases aliasesOf(Vni network) {
+            return aliases.getOrDefault(network.value(), Aliases.NONE);
+        }
+
+        private void markStale(Vni network, String service) {
+            aliasesOf(network).dependingOn(service).forEach(name -> staleAliases.add(new Alias(network, name)));
+        }
+
+        private void updateAliases() {
+            for (Alias alias : staleAliases) {
+                List<Service> called = aliasesOf(alias.network()).servicesCalled(alias.name()).stream()
+                        .map(name -> services.service(alias.network(), name))
+                        .filter(Objects::nonNull)
+                        .toList();
+                editZoneIfPresent(alias.network(), zone -> zone.putAlias(alias.name(), called));
+            }
         }
 
         /** Adds or replaces an endpoint and its DNS names; see {@link ServiceTable.Edit#putEndpoint}. */

@@ -230,6 +230,13 @@ public final class Zone {
             put(Kind.TASKS, TASKS + name, backends);
         }
 
+        /** Makes a name resolve to all of the given services, or removes it if there are none. It gets no PTR record. */
+        void putAlias(String name, List<Service> services) {
+            ServiceAddresses addresses = ServiceAddresses.of(services);
+            put(Kind.SERVICE, name, services.isEmpty() ? null : addresses.ofName());
+            put(Kind.TASKS, TASKS + name, services.isEmpty() ? null : addresses.ofTasks());
+        }
+
         /** Removes a service. Does nothing if there is no such service. */
         public void removeService(String name) {
             removeReverse(Kind.SERVICE, name);

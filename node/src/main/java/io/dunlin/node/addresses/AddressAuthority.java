@@ -25,6 +25,11 @@ public interface AddressAuthority {
      */
     List<NetworkSpec> open(List<NetworkSpec> requested);
 
+    /** Returns the gateway addresses of an open network, except those that are the first address of their subnet. */
+    default List<IpAddress> gateways(String network) {
+        return List.of();
+    }
+
     /** Detaches the node from a network. */
     void close(String network);
 

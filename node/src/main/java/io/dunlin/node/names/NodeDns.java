@@ -134,6 +134,11 @@ public final class NodeDns implements AutoCloseable {
         }
     }
 
+    /** Returns whether the workload with the given address is attached to further networks. Thread-safe. */
+    public boolean hasOtherNetworks(Vni vni, IpAddress address) {
+        return !workloads.otherNetworks(vni, address).isEmpty();
+    }
+
     public void detached(Vni vni, EndpointSpec endpoint) {
         workloads.detached(vni, endpoint);
         interception.remove(vni, endpoint.addresses());

@@ -67,7 +67,7 @@ final class LinuxPlatform implements Platform {
         }
         TunDevice device = tun.open();
         if (endpoint.service() != null) {
-            addReplyRoutes(endpoint);
+            addReplyRoutes(endpoint, device);
         }
         LOG.info(
                 "endpoint {}: {}, offloads: {}",
@@ -101,13 +101,11 @@ final class LinuxPlatform implements Platform {
         new InterfaceRoutes(namespace(endpoint.place()), endpoint.device(), endpoint.routes()).restore();
     }
 
-    /**
-     * Adds policy routing rules so that a backend's replies to external clients leave through the endpoint's device. If
-     * the rules cannot be added, client connections fall back to source NAT with the ingress endpoint's address.
-     */
-    private static void addReplyRoutes(EndpointSpec endpoint) {
+    @Override
+    public void addReplyRoutes(EndpointSpec endpoint, PacketDevice device) {
         try {
-            replyRoutes(endpoint).add();
+            // A container engine may have renamed the device.
+            replyRoutes(endpoint.device(interfaceName(device))).add();
         } catch (IOException e) {
             LOG.warn(
                     "endpoint {}: cannot preserve client addresses, so clients of published ports appear to connect from their ingress node's address: {}",
@@ -121,13 +119,11 @@ final class LinuxPlatform implements Platform {
     }
 
     @Override
-    public void cleanUp(EndpointSpec endpoint) {
-        if (endpoint.service() != null) {
-            try {
-                replyRoutes(endpoint).remove();
-            } catch (IOException e) {
-                // the namespace has been deleted, along with its rules
-            }
+    public void removeReplyRoutes(EndpointSpec endpoint) {
+        try {
+            replyRoutes(endpoint).remove();
+        } catch (IOException e) {
+            // the namespace has been deleted, along with its rules
         }
     }
 

@@ -87,8 +87,15 @@ public interface Platform {
     /** Restores any of the {@link EndpointSpec#routes} that are missing from the endpoint's namespace. */
     default void restoreRoutes(EndpointSpec endpoint) throws IOException {}
 
-    /** Reverts the changes that {@link #openDevice} made to the endpoint's namespace, other than the device itself. */
-    default void cleanUp(EndpointSpec endpoint) {}
+    /**
+     * Adds policy routing rules so that a backend's replies to external clients leave through the endpoint's device. If
+     * the rules cannot be added, client connections fall back to source NAT with the ingress endpoint's address.
+     * {@link #openDevice} does this for an endpoint that specifies a service.
+     */
+    default void addReplyRoutes(EndpointSpec endpoint, PacketDevice device) {}
+
+    /** Removes the rules of {@link #addReplyRoutes}, which outlive the device. */
+    default void removeReplyRoutes(EndpointSpec endpoint) {}
 
     /**
      * Runs code, for example to open a socket, in the namespace of an endpoint's workload. Not supported for in-memory

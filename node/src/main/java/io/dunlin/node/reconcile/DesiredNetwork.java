@@ -133,8 +133,20 @@ public record DesiredNetwork(
         }
     }
 
-    /** A service that this node defines in the network. */
-    public record Service(Origin origin, ServiceSpec spec) implements Part {
+    /**
+     * A service that this node defines in the network.
+     *
+     * @param aliases its additional DNS names, which can change without recreating the service
+     */
+    public record Service(Origin origin, ServiceSpec spec, List<String> aliases) implements Part {
+        public Service {
+            aliases = List.copyOf(aliases);
+        }
+
+        public Service(Origin origin, ServiceSpec spec) {
+            this(origin, spec, List.of());
+        }
+
         @Override
         public String name() {
             return spec.name();

@@ -15,6 +15,7 @@ import io.dunlin.node.upkeep.ServiceReconciler;
 import io.dunlin.vxlan.io.linux.LinuxException;
 import java.io.IOException;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -44,6 +45,9 @@ final class JoinedNetwork {
     private final Map<StateDiff.ResourceId, ResourceReconciler> reconcilers = new ConcurrentHashMap<>();
     private final Map<StateDiff.ResourceId, RemoteEndpoint> remotes = new ConcurrentHashMap<>();
 
+    /** The aliases that have been applied, keyed by service name. */
+    private final Map<String, List<String>> aliases = new HashMap<>();
+
     JoinedNetwork(OverlayNetwork network, ReconcileLoop loop, Consumer<String> log) {
         this.network = network;
         this.loop = loop;
@@ -64,6 +68,7 @@ final class JoinedNetwork {
                 isNew.test(item(part)) && !reconcilers.containsKey(item(part)) && !remotes.containsKey(item(part));
         // Add remote endpoints before local ones, so that a workload's first packet can be forwarded.
         addRemotes(desired.remotes().stream().filter(isMissing).toList());
+        applyAliases(desired.services());
         var progress = new LinkedHashMap<StateDiff.ResourceId, ReconcileLoop.Progress>();
         List<DesiredNetwork.Endpoint> endpoints =
                 desired.endpoints().stream().filter(isMissing).toList();
@@ -89,6 +94,29 @@ final class JoinedNetwork {
             }
         }
         return progress;
+    }
+
+    private void applyAliases(List<DesiredNetwork.Service> services) {
+        var desired = new HashMap<String, List<String>>();
+        services.stream()
+                .filter(service -> !service.aliases().isEmpty())
+                .forEach(service -> desired.put(service.name(), service.aliases()));
+        try {
+            for (String service : List.copyOf(aliases.keySet())) {
+                if (!desired.containsKey(service)) {
+                    network.services().setAliases(service, List.of());
+                    aliases.remove(service);
+                }
+            }
+            desired.forEach((service, names) -> {
+                if (!names.equals(aliases.get(service))) {
+                    network.services().setAliases(service, names);
+                    aliases.put(service, names);
+                }
+            });
+        } catch (IllegalArgumentException | IllegalStateException e) {
+            throw new RejectedStateException(String.valueOf(e.getMessage()), e);
+        }
     }
 
     private StateDiff.ResourceId item(DesiredNetwork.Part part) {

@@ -75,7 +75,7 @@ record SwarmServiceMerge(Map<String, List<OfferedService>> services) {
                 .map(each -> lowerCase.apply(each.spec().name()))
                 .collect(Collectors.toSet());
         return concat(
-                offered.stream().map(each -> new DesiredNetwork.Service(Origin.SWARM, each.spec())),
+                offered.stream().map(each -> new DesiredNetwork.Service(Origin.SWARM, each.spec(), each.aliases())),
                 before.stream()
                         .filter(own ->
                                 !own.origin().equals(Origin.SWARM) && !names.contains(lowerCase.apply(own.name())))

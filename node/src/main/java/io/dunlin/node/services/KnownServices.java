@@ -196,6 +196,11 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
                 .toList();
     }
 
+    /** Replaces the aliases of a service in an open network, and publishes them immediately. */
+    public void setAliases(Vni vni, String service, List<String> aliases) {
+        publish(directory.getPlain().with(edit -> edit.putAliases(vni, service, aliases)));
+    }
+
     /** Records a service that this node announces, or removes it if the record is null. */
     public void announce(String key, @Nullable ServiceRecord record) {
         changedServices.addAll(

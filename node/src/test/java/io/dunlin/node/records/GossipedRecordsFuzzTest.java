@@ -23,6 +23,9 @@ class GossipedRecordsFuzzTest {
         EndpointRecord.decode(bytes)
                 .filter(_ -> isKnownVersion)
                 .ifPresent(endpoint -> assertThat(endpoint.encode()).isEqualTo(bytes));
+        EndpointRecord.decode(bytes)
+                .ifPresent(endpoint ->
+                        assertThat(EndpointRecord.decode(endpoint.encode())).contains(endpoint));
         ServiceRecord.decode(bytes)
                 .filter(_ -> isThisVersion)
                 .ifPresent(service -> assertThat(service.encode()).isEqualTo(bytes));

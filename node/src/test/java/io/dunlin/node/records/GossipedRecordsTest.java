@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.lb.Backend;
 import io.dunlin.lb.FlowTimeouts;
+import io.dunlin.lb.Readiness;
 import io.dunlin.lb.ServicePort;
 import io.dunlin.lb.Strategy;
 import io.dunlin.node.HealthCheck;
@@ -165,7 +166,7 @@ class GossipedRecordsTest {
     void readsTheKnownPrefixOfALaterVersion() {
         assertThat(NodeRecord.decode(bytes("04" + FREE_PORT_NODE.substring(2) + "cafe")))
                 .contains(FREE_PORT_NODE_RECORD);
-        assertThat(EndpointRecord.decode(bytes("ff" + CONTAINER.substring(2) + "cafe")))
+        assertThat(EndpointRecord.decode(bytes("ff" + CONTAINER.substring(2) + "0000" + "cafe")))
                 .contains(CONTAINER_RECORD);
         assertThat(ServiceRecord.decode(bytes("02" + SERVICE.substring(2) + "cafe")))
                 .contains(SERVICE_RECORD);
@@ -188,13 +189,38 @@ class GossipedRecordsTest {
     void anEndpointOfALaterVersionMayHaveNoService() {
         assertThat(EndpointRecord.decode(bytes("02" + ENDPOINT.substring(2) + "00")))
                 .contains(ENDPOINT_RECORD);
-        assertThat(EndpointRecord.decode(bytes("04" + ENDPOINT.substring(2) + "00" + "00" + "00" + "cafe")))
+        assertThat(EndpointRecord.decode(bytes("05" + ENDPOINT.substring(2) + "00" + "00" + "00" + "0000" + "cafe")))
                 .contains(ENDPOINT_RECORD);
+    }
+
+    /** Version 3 ends before the last field, so its readers see the states 2 (unhealthy) and 0 (healthy). */
+    @Test
+    void readinessIsAppendedToTheFieldsOfVersion3() {
+        String backend = "04" + ENDPOINT.substring(2) + "03776562" + "02";
+        assertEncoding(Readiness.STARTING, backend + "02" + "00000000" + "00" + "00" + "01" + "00");
+        String healthy = backend + "00" + "00000000" + "00" + "00" + "00";
+        assertEncoding(Readiness.except(List.of(80, 81, 443)), healthy + "02" + "00500051" + "01bb01bb");
+        assertEncoding(Readiness.UNHEALTHY, "02" + backend.substring(2) + "02" + "00000000");
+        for (String invalid :
+                List.of("01" + "00000001", "01" + "00510050", "41" + "00500050".repeat(65), "00" + "00")) {
+            assertThat(EndpointRecord.decode(bytes(healthy + invalid)))
+                    .as(invalid)
+                    .isEmpty();
+        }
+    }
+
+    private static void assertEncoding(Readiness readiness, String hex) {
+        var record = ENDPOINT_RECORD.withServices(ServiceRole.of("web", 2).readiness(readiness), List.of());
+        assertThat(record.encode()).isEqualTo(bytes(hex));
+        assertThat(EndpointRecord.decode(bytes(hex))).contains(record);
+        for (int length = 0; length < hex.length(); length += 2) {
+            assertThat(EndpointRecord.decode(bytes(hex.substring(0, length)))).isEmpty();
+        }
     }
 
     @Test
     void unknownValuesOfALaterVersionMapToSafeDefaults() {
-        String paused = "04" + ENDPOINT.substring(2) + "03776562" + "02" + "07" + "00007530" + "00" + "00";
+        String paused = "05" + ENDPOINT.substring(2) + "03776562" + "02" + "07" + "00007530" + "00" + "00" + "0000";
         assertThat(EndpointRecord.decode(bytes(paused)).orElseThrow().role())
                 .isEqualTo(ServiceRole.of("web", 2).state(Backend.State.UNHEALTHY));
         String later = SERVICE.replaceFirst("^010202", "020203").replaceFirst("011f90", "031f90");

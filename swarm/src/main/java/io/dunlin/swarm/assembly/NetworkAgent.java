@@ -56,7 +56,7 @@ public final class NetworkAgent implements JoinPolicy, TaskNetworks, AutoCloseab
         }
         var withoutPorts = new HashMap<>(all);
         withoutPorts.replaceAll((_, offered) -> offered.stream()
-                .map(each -> new OfferedService(each.spec(), List.of()))
+                .map(each -> new OfferedService(each.spec(), List.of(), each.aliases()))
                 .toList());
         return withoutPorts;
     }

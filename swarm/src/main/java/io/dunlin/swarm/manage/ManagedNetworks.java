@@ -8,6 +8,7 @@ import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.NetworkEntry;
 import io.dunlin.cluster.state.NodeEntry;
+import io.dunlin.cluster.state.ServiceEntry;
 import io.dunlin.ipam.Address;
 import io.dunlin.ipam.AddressPlan;
 import io.dunlin.ipam.Family;
@@ -25,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /** Lists, creates and removes the networks of a swarm. */
 record ManagedNetworks(ClusterMember member, Host host, OverlayNode node) {
@@ -39,6 +41,7 @@ record ManagedNetworks(ClusterMember member, Host host, OverlayNode node) {
             String name,
             int vni,
             List<Cidr> subnets,
+            List<IpAddress> gateways,
             boolean isEncrypted,
             boolean isInternal,
             boolean isAttachable,
@@ -92,6 +95,10 @@ record ManagedNetworks(ClusterMember member, Host host, OverlayNode node) {
                 network.subnets().stream()
                         .map(plan -> Cidr.parse(plan.subnet().toString()))
                         .toList(),
+                network.subnets().stream()
+                        .flatMap(plan -> plan.gatewayAddress().stream())
+                        .map(ManagedNetworks::ip)
+                        .toList(),
                 network.isEncrypted(),
                 network.isInternal(),
                 network.isAttachable(),
@@ -142,7 +149,7 @@ record ManagedNetworks(ClusterMember member, Host host, OverlayNode node) {
                 Identifiers.next(host.random()),
                 network.name(),
                 network.vni() == null ? 0 : network.vni().value(),
-                plans(network.subnets(), spec.ranges()),
+                plans(network.subnets(), spec.ranges(), spec.gateways()),
                 network.isEncrypted(),
                 network.isInternal(),
                 spec.isAttachable(),
@@ -151,8 +158,14 @@ record ManagedNetworks(ClusterMember member, Host host, OverlayNode node) {
                 new TreeMap<>(spec.labels()));
     }
 
-    /** Assigns each IP range to the subnet that contains it. */
-    private static List<AddressPlan> plans(List<Cidr> subnets, List<Cidr> ranges) {
+    /** Assigns each IP range and gateway to the subnet that contains it. */
+    private static List<AddressPlan> plans(List<Cidr> subnets, List<Cidr> ranges, List<IpAddress> gateways) {
+        for (IpAddress gateway : gateways) {
+            if (subnets.stream().noneMatch(subnet -> subnet.contains(gateway))) {
+                throw new IllegalArgumentException(
+                        "no matching subnet for gateway " + gateway + ": specify the subnet that contains it");
+            }
+        }
         List<Subnet> left = new ArrayList<>(
                 ranges.stream().map(range -> Subnet.parse(range.toString())).toList());
         var plans = new ArrayList<AddressPlan>();
@@ -160,7 +173,7 @@ record ManagedNetworks(ClusterMember member, Host host, OverlayNode node) {
             Subnet subnet = Subnet.parse(each.toString());
             Optional<Subnet> range = left.stream().filter(subnet::contains).findFirst();
             range.ifPresent(left::remove);
-            plans.add(new AddressPlan(subnet, null, range.orElse(null)));
+            plans.add(new AddressPlan(subnet, customGateway(each, gateways), range.orElse(null)));
         }
         if (!left.isEmpty()) {
             throw new IllegalArgumentException("no matching subnet for range " + left.getFirst());
@@ -168,12 +181,48 @@ record ManagedNetworks(ClusterMember member, Host host, OverlayNode node) {
         return plans;
     }
 
+    /**
+     * Returns the gateway in a subnet, or null if it is the first address. The default is not stored, so that such a
+     * network also works on nodes that support no other gateway.
+     */
+    private static @Nullable Address customGateway(Cidr subnet, List<IpAddress> gateways) {
+        List<IpAddress> inSubnet =
+                gateways.stream().filter(subnet::contains).distinct().toList();
+        if (inSubnet.size() > 1) {
+            throw new IllegalArgumentException(
+                    "subnet " + subnet + " has the gateways " + inSubnet + ": expected at most one");
+        }
+        if (inSubnet.isEmpty() || inSubnet.getFirst().equals(subnet.address(1))) {
+            return null;
+        }
+        IpAddress gateway = inSubnet.getFirst();
+        if (gateway.equals(subnet.base()) || gateway.isIpv4() && gateway.equals(subnet.last())) {
+            throw new IllegalArgumentException("invalid gateway " + gateway + " for subnet " + subnet
+                    + ": expected a host address, not the network or broadcast address");
+        }
+        return new Address(gateway.high(), gateway.low());
+    }
+
     SwarmNetwork remove(String name, boolean isForced) throws IOException {
         ClusterStore manager = member.requireManager();
         SwarmNetwork before = manager.read(state -> state.network(name).map(each -> describe(state, each)))
                 .orElseThrow(() -> new IllegalStateException(
                         "network " + name + " not found: run \"overlay-node network ls\" to list the networks"));
+        Optional<String> publisher =
+                before.isIngress() ? manager.read(ManagedNetworks::firstPublisher) : Optional.empty();
+        if (publisher.isPresent()) {
+            throw new IllegalStateException("ingress network " + before.name() + " is in use by service "
+                    + publisher.get() + ", which publishes ports: remove the service or its published ports first");
+        }
         Commits.requireAccepted(manager.change(new Command.RemoveNetwork(before.id(), isForced)));
         return before;
+    }
+
+    /** Returns the name of a service that publishes a port on the ingress routing mesh. */
+    private static Optional<String> firstPublisher(ClusterState state) {
+        return state.services().stream()
+                .filter(service -> service.ports().stream().anyMatch(port -> !port.isHostMode()))
+                .map(ServiceEntry::name)
+                .findFirst();
     }
 }

@@ -33,6 +33,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Obtains networks and addresses from the swarm's managers. Existing allocations are stored on disk, so the node can
@@ -166,6 +167,15 @@ final class ManagedAddresses implements AddressAuthority {
                 entry.isEncrypted(),
                 requested.isInternal() || entry.isInternal(),
                 mtu);
+    }
+
+    @Override
+    public List<IpAddress> gateways(String network) {
+        return Optional.ofNullable(open.get(network)).stream()
+                .flatMap(entry -> entry.subnets().stream())
+                .flatMap(plan -> Stream.ofNullable(plan.gateway()))
+                .map(IpamAddresses::ip)
+                .toList();
     }
 
     @Override

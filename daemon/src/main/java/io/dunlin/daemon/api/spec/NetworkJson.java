@@ -6,7 +6,6 @@ import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.swarm.SwarmNetworkSpec;
 import io.dunlin.vxlan.wire.Cidr;
-import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Vni;
 import java.util.List;
 import java.util.Map;
@@ -37,8 +36,7 @@ public record NetworkJson(
     /**
      * The swarm-only network settings.
      *
-     * @param gateways gateway addresses, accepted for compatibility with Docker; each must be the first address of its
-     *     subnet
+     * @param gateways the gateway addresses, at most one per subnet; the default is a subnet's first address
      * @param ranges the IP ranges within the subnets from which endpoint addresses are allocated
      * @param ingress whether this is the ingress network, which carries traffic for published ports
      * @param underlayMtu the underlay MTU in bytes, or 0 to let each node use its own
@@ -96,9 +94,10 @@ public record NetworkJson(
                     "--mtu " + mtu
                             + " is not available in a swarm: set the underlay's MTU with --opt com.docker.network.driver.mtu=N");
         }
-        NetworkSpec network = commonSpec();
-        swarm.gateways().forEach(address -> checkGateway(network.subnets(), IpAddress.parse(address)));
-        SwarmNetworkSpec spec = SwarmNetworkSpec.of(network);
+        SwarmNetworkSpec spec = SwarmNetworkSpec.of(commonSpec());
+        for (String address : swarm.gateways()) {
+            spec = spec.gateway(address);
+        }
         for (String range : swarm.ranges()) {
             spec = spec.range(range);
         }
@@ -121,22 +120,6 @@ public record NetworkJson(
                     mtu);
         } catch (IllegalArgumentException e) {
             throw new BadInput(e);
-        }
-    }
-
-    /**
-     * Checks that the gateway is the first address of its subnet. No other address is supported, because every node
-     * acts as the gateway at that address.
-     */
-    private static void checkGateway(List<Cidr> subnets, IpAddress gateway) {
-        Cidr subnet = subnets.stream()
-                .filter(each -> each.contains(gateway))
-                .findFirst()
-                .orElseThrow(() -> new BadInput("no matching subnet for gateway " + gateway));
-        var first = new IpAddress(subnet.base().high(), subnet.base().low() + 1);
-        if (!gateway.equals(first)) {
-            throw new BadInput(
-                    "invalid gateway " + gateway + " for subnet " + subnet + ": expected its first address, " + first);
         }
     }
 }
