@@ -69,8 +69,9 @@ final class SwarmAllocations implements Allocations {
     private static SwarmAllocations of(NodeView view, List<NetworkAllocations> all) {
         Map<String, NetworkEntry> networks =
                 view.networks().stream().collect(Collectors.toMap(NetworkEntry::id, network -> network));
-        Map<String, List<ServiceEntry>> services =
-                view.services().stream().collect(Collectors.groupingBy(ServiceEntry::network));
+        Map<String, List<ServiceEntry>> services = view.services().stream()
+                .flatMap(service -> service.attachments().stream().map(each -> service.attachments(List.of(each))))
+                .collect(Collectors.groupingBy(ServiceEntry::network));
         var indexed = new SwarmAllocations();
         for (NetworkAllocations allocations : all) {
             NetworkEntry network = networks.get(allocations.network());

@@ -8,6 +8,7 @@ import io.dunlin.cluster.state.NodeView;
 import io.dunlin.cluster.state.ServiceEntry;
 import io.dunlin.node.reconcile.OfferedService;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -100,20 +101,31 @@ public final class SwarmServices implements AutoCloseable {
     /** @param skipped receives the reason for each service that cannot be read */
     private static Map<String, List<OfferedService>> services(NodeView view, Map<String, String> skipped) {
         Map<String, List<OfferedService>> byNetwork = new HashMap<>();
+        Map<String, List<OfferedService>> byId = new HashMap<>();
         for (NetworkEntry network : view.networks()) {
-            byNetwork.put(
-                    network.name(),
-                    view.services().stream()
-                            .filter(service -> service.network().equals(network.id()))
-                            .flatMap(service -> offered(service, skipped).stream())
-                            .toList());
+            var offered = new ArrayList<OfferedService>();
+            byNetwork.put(network.name(), offered);
+            byId.put(network.id(), offered);
+        }
+        for (ServiceEntry service : view.services()) {
+            for (ServiceEntry.Attachment attachment : service.attachments()) {
+                List<OfferedService> offered = byId.get(attachment.network());
+                if (offered != null) {
+                    offered(service, attachment, skipped).ifPresent(offered::add);
+                }
+            }
         }
         return byNetwork;
     }
 
-    private static Optional<OfferedService> offered(ServiceEntry service, Map<String, String> skipped) {
+    /** Returns a service as it appears in one of its networks. Only its own network carries its published ports. */
+    private static Optional<OfferedService> offered(
+            ServiceEntry service, ServiceEntry.Attachment attachment, Map<String, String> skipped) {
         try {
-            return Optional.of(new OfferedService(ServiceSettings.spec(service), PublishedPorts.of(service)));
+            return Optional.of(new OfferedService(
+                    ServiceSettings.spec(service.attachments(List.of(attachment))),
+                    attachment.network().equals(service.network()) ? PublishedPorts.of(service) : List.of(),
+                    attachment.aliases()));
         } catch (RuntimeException e) {
             skipped.put(
                     "service " + service.name() + " is not available on this node",
