@@ -12,6 +12,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The state that the managers send to one node. This class is not a record, because a record's {@code toString} would
@@ -91,6 +93,21 @@ public final class Assignments {
 
     private static List<Shard> shards(List<NetworkAllocations> all) {
         return all.stream().flatMap(network -> network.shards().stream()).toList();
+    }
+
+    /**
+     * Returns whether earlier assignments show a task as not started that has been started since. A node that restarted
+     * from them would run that task again, even if it must run only once.
+     */
+    boolean hasStartedTaskSince(Assignments earlier) {
+        Set<String> started =
+                tasks().filter(NodeView.Task::isStarted).map(NodeView.Task::id).collect(Collectors.toSet());
+        return earlier.view.isExtended()
+                && earlier.tasks().anyMatch(task -> !task.isStarted() && started.contains(task.id()));
+    }
+
+    private Stream<NodeView.Task> tasks() {
+        return view.tasks().stream().flatMap(List::stream);
     }
 
     /** Returns the full encoding, which a node stores on disk. */

@@ -374,6 +374,11 @@ public final class Worker implements Closeable {
         byte[] bytes = now.toBytes();
         if (!Arrays.equals(bytes, delivered)) {
             files.writeEventually(ASSIGNMENTS, bytes);
+            files.discardIfOutdated(
+                    ASSIGNMENTS,
+                    outdated -> readAssignments(outdated)
+                            .filter(now::hasStartedTaskSince)
+                            .isPresent());
             assignments = Optional.of(now);
             credentials.trust(now.view().roots());
             setup.listener().accept(now);

@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -72,6 +73,22 @@ final class WorkerFiles implements Closeable {
         pending.put(name, content);
         if (retrier == null && !isClosed && !flush()) {
             retrier = Thread.ofVirtual().name("dunlin-node-files").start(this::retry);
+        }
+    }
+
+    /**
+     * Deletes the outdated content of a file whose replacement is still pending, if that content must not be read after
+     * a restart. Deleting works on a full disk.
+     */
+    synchronized void discardIfOutdated(String name, Predicate<byte[]> isUnsafe) {
+        byte[] outdated = stored.get(name);
+        if (outdated != null && pending.containsKey(name) && isUnsafe.test(outdated)) {
+            try {
+                files.remove(name);
+                stored.remove(name);
+            } catch (IOException e) {
+                problem = "cannot replace or delete " + path(name) + ": " + e.getMessage();
+            }
         }
     }
 

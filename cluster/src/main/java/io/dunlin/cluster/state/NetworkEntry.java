@@ -45,6 +45,11 @@ public record NetworkEntry(
         return new NetworkEntry(id, name, vni, subnets, isEncrypted, isInternal, false, true, mtu, labels);
     }
 
+    /** Returns whether a subnet has its own gateway address, which nodes below format level 7 would ignore. */
+    boolean hasCustomGateway() {
+        return subnets.stream().anyMatch(plan -> plan.gateway() != null);
+    }
+
     /** Returns a copy with the given VNI and subnets. */
     public NetworkEntry withAllocation(int otherVni, List<AddressPlan> otherSubnets) {
         return new NetworkEntry(

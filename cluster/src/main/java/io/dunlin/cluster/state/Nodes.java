@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
@@ -162,12 +163,12 @@ final class Nodes {
     }
 
     /**
-     * Returns a comma-separated list of the managers that do not support the given state format level, or an empty
+     * Returns a comma-separated list of the selected nodes that do not support the given state format level, or an empty
      * string if all do.
      */
-    String olderThan(int level) {
+    String olderThan(int level, Predicate<NodeEntry> isSelected) {
         return byId.values().stream()
-                .filter(node -> node.role() == Role.MANAGER && node.level() < level)
+                .filter(node -> isSelected.test(node) && node.level() < level)
                 .map(NodeEntry::describe)
                 .collect(Collectors.joining(", "));
     }

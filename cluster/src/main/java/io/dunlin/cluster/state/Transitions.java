@@ -106,7 +106,7 @@ final class Transitions {
             }
             case AddRoot(var root) -> data.trust.add(root);
             case RemoveRoot(var root) -> data.trust.remove(root);
-            case CreateNetwork(var network) -> data.networks.create(network, data.nowMillis);
+            case CreateNetwork(var network) -> create(network);
             case RemoveNetwork remove -> remove(remove);
             case Attach attach ->
                 data.nodes.find(attach.node()).isEmpty()
@@ -239,6 +239,16 @@ final class Transitions {
         if (add.node().role() == Role.MANAGER && isTooOld(add.node())) {
             return tooOld(add.node());
         }
+        Optional<NetworkEntry> unsupported = data.networks.all().stream()
+                .filter(network -> network.hasCustomGateway() && add.node().level() < ClusterState.EXTENDED_LEVEL)
+                .findFirst();
+        if (unsupported.isPresent()) {
+            return Outcome.rejected(
+                    Reason.TOO_NEW,
+                    "node " + add.node().describe()
+                            + " runs a version that does not support the custom gateway of network "
+                            + unsupported.get().name() + ": upgrade it first");
+        }
         Outcome outcome = data.nodes.add(add);
         if (outcome instanceof Outcome.Done && !add.replaced().isEmpty()) {
             releaseNode(add.replaced(), Optional.of(add.node().id()));
@@ -263,6 +273,16 @@ final class Transitions {
         data.keysDueMillis = data.nowMillis;
     }
 
+    private Outcome create(NetworkEntry network) {
+        String older = data.nodes.olderThan(ClusterState.EXTENDED_LEVEL, _ -> network.hasCustomGateway());
+        return older.isEmpty()
+                ? data.networks.create(network, data.nowMillis)
+                : Outcome.rejected(
+                        Reason.TOO_NEW,
+                        "network " + network.name() + " has a custom gateway, which not all nodes support: upgrade "
+                                + older);
+    }
+
     private Outcome remove(RemoveNetwork remove) {
         Optional<ServiceEntry> user = data.services.firstIn(remove.network());
         if (user.isPresent()) {
@@ -280,7 +300,7 @@ final class Transitions {
     }
 
     private Outcome raise(int higher) {
-        String older = data.nodes.olderThan(higher);
+        String older = data.nodes.olderThan(higher, node -> node.role() == Role.MANAGER);
         // The outcome must not depend on this manager's own version, because all managers must compute the same
         // outcome.
         if (!older.isEmpty()) {
