@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The scheduling settings of a service: its replica count, placement rules and rolling update policy. Immutable; each
@@ -63,7 +64,9 @@ public final class Replicas {
         long reservedMemory;
         int mostOnNode;
         UpdatePolicy update = UpdatePolicy.DEFAULT;
-        UpdatePolicy rollback = UpdatePolicy.DEFAULT;
+
+        @Nullable
+        UpdatePolicy rollback;
 
         Settings copy() {
             try {
@@ -274,9 +277,17 @@ public final class Replicas {
         return settings.update;
     }
 
-    /** Returns the policy for rollbacks. */
+    /** Returns whether rollbacks have their own policy. */
+    public boolean hasRollbackPolicy() {
+        return settings.rollback != null;
+    }
+
+    /** Returns the policy for rollbacks. Unless one has been set, they follow the update policy. */
     public UpdatePolicy rollback() {
-        return settings.rollback;
+        if (settings.rollback != null) {
+            return settings.rollback;
+        }
+        return exchange().isTakenBack() ? update().failureAction(UpdatePolicy.FailureAction.PAUSE) : update();
     }
 
     /** Returns the basic settings of the rolling update policy. */

@@ -131,7 +131,7 @@ public interface Swarm {
      *
      * @param network the service's network, or null to find the service by name only
      * @param change returns the new definition, given the current one. It is called again if the service is changed
-     *     concurrently. The tasks that it receives always list their {@linkplain TaskOption#NETWORK networks}
+     *     concurrently. The tasks that it receives always list their {@linkplain TaskOption#NETWORK networks}. Tasks that list none are in the service's own network only
      */
     default SwarmService updateService(
             @Nullable String network, String service, UnaryOperator<ServiceDefinition> change) throws IOException {

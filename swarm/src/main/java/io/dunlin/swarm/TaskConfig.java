@@ -23,7 +23,8 @@ public record TaskConfig(String source, String target, int uid, int gid, int mod
 
     /** Returns a reference to the named config. The file has the config's name, and is readable by all users. */
     public static TaskConfig named(String source) {
-        return parse("source=" + source);
+        TaskSecret file = asSecret(() -> TaskSecret.named(source));
+        return new TaskConfig(source, source, file.uid(), file.gid(), file.mode());
     }
 
     /**

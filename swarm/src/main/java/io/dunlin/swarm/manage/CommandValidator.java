@@ -7,6 +7,7 @@ import io.dunlin.cluster.state.NodeEntry;
 import io.dunlin.cluster.state.PublishedPort;
 import io.dunlin.cluster.state.Request;
 import io.dunlin.cluster.state.ServiceEntry;
+import io.dunlin.swarm.overlay.ServiceSettings;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
@@ -47,6 +48,8 @@ final class CommandValidator {
                                 service(state, before.publish(update.ports()).settings(update.settings())));
             case Command.CreateNetwork create ->
                 TextRules.labels(Map.of(), create.network().labels());
+            case Command.CreateSecret create ->
+                TextRules.labels(Map.of(), create.secret().labels());
             case Command.SetNode set ->
                 TextRules.labels(
                         state.node(set.node())
@@ -61,6 +64,12 @@ final class CommandValidator {
         String error = StoredService.read(service).error();
         if (!error.isEmpty()) {
             return Optional.of("cannot parse the settings of service " + service.name() + ": " + error);
+        }
+        Optional<String> labels = TextRules.labels(
+                state.service(service.id()).map(ServiceSettings::labels).orElse(Map.of()),
+                ServiceSettings.labels(service));
+        if (labels.isPresent()) {
+            return labels;
         }
         boolean hasSamePorts = state.service(service.id())
                 .filter(before -> before.ports().equals(service.ports()))

@@ -1,7 +1,6 @@
 package io.dunlin.swarm.manage;
 
 import io.dunlin.cluster.manager.ClusterStore;
-import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.Outcome;
 import java.io.IOException;
@@ -20,16 +19,18 @@ final class Commits {
      * @throws IllegalStateException if the managers rejected the command
      */
     static void commit(ClusterStore manager, Command command) throws IOException {
+        requireAccepted(propose(manager, command));
+    }
+
+    /** Works like {@link #commit}, but returns a rejection of the command instead of throwing. */
+    static Outcome propose(ClusterStore manager, Command command) throws IOException {
         Optional<String> violation = manager.read(state -> CommandValidator.violation(state, command))
                 .or(() -> CommandValidator.unreadable(command));
         if (violation.isPresent()) {
             throw new IllegalArgumentException(violation.get());
         }
-        int level = command.minLevel();
-        if (manager.read(ClusterState::level) < level) {
-            requireAccepted(manager.change(new Command.RaiseLevel(level)));
-        }
-        requireAccepted(manager.change(command));
+        requireAccepted(manager.raiseLevel(command.minLevel()));
+        return manager.change(command);
     }
 
     /** Throws an {@link IllegalStateException} with the managers' reason if they rejected a command. */

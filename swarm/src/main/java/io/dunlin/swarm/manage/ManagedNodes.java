@@ -4,6 +4,7 @@ import io.dunlin.cluster.manager.ClusterMember;
 import io.dunlin.cluster.manager.ClusterStore;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Command;
+import io.dunlin.cluster.state.NodeDescription;
 import io.dunlin.cluster.state.NodeEntry;
 import io.dunlin.cluster.state.Role;
 import io.dunlin.node.OverlayNode;
@@ -15,6 +16,7 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -37,8 +39,22 @@ record ManagedNodes(ClusterMember member, OverlayNode node) {
             boolean isLeader,
             boolean isReachable,
             Optional<String> address,
-            Instant since)
+            Instant since,
+            String hostname,
+            String os,
+            String architecture,
+            Map<String, String> engineLabels)
             implements SwarmMember {}
+
+    /** A node's names and host description, which depend on more than its own entry in the cluster state. */
+    private record Identity(String name, String hostname, NodeDescription host) {
+        static Identity of(ClusterState state, NodeEntry node) {
+            return new Identity(
+                    state.nodeNames().displayName(node),
+                    state.nodeNames().hostname(node),
+                    state.description(node.id()));
+        }
+    }
 
     List<SwarmMember> all() throws IOException {
         ClusterStore manager = member.requireManager();
@@ -61,8 +77,8 @@ record ManagedNodes(ClusterMember member, OverlayNode node) {
 
     private static NodeEntry find(ClusterState state, String text, String self) {
         String desired = text.equals("self") ? self : text;
-        List<NodeEntry> exact =
-                select(state, node -> node.id().equals(desired) || node.name().equalsIgnoreCase(desired));
+        List<NodeEntry> exact = select(
+                state, node -> node.id().equals(desired) || state.nodeNames().isNamed(node, desired));
         List<NodeEntry> found =
                 exact.isEmpty() ? select(state, node -> node.id().startsWith(desired)) : exact;
         if (found.size() != 1) {
@@ -79,28 +95,37 @@ record ManagedNodes(ClusterMember member, OverlayNode node) {
         return state.nodes().stream().filter(isWanted).toList();
     }
 
-    private SwarmMember describe(ClusterStore manager, NodeEntry entry) {
+    private SwarmMember describe(ClusterStore manager, NodeEntry entry) throws IOException {
         return describeAll(manager, List.of(entry)).getFirst();
     }
 
-    private List<SwarmMember> describeAll(ClusterStore manager, List<NodeEntry> entries) {
+    private List<SwarmMember> describeAll(ClusterStore manager, List<NodeEntry> entries) throws IOException {
         Set<String> up = node.peers().all().stream()
                 .filter(peer -> peer.state() != PeerStatus.State.FAILED)
                 .map(PeerStatus::name)
                 .collect(Collectors.toSet());
         up.add(node.name());
         Set<String> unreachable = Set.copyOf(manager.unreachableManagers());
+        Optional<String> leader = manager.leader();
+        Map<String, Identity> identities = manager.read(state ->
+                entries.stream().collect(Collectors.toMap(NodeEntry::id, each -> Identity.of(state, each))));
         return entries.stream()
-                .map(each -> describe(each, up.contains(each.name()), unreachable, manager.leader()))
+                .map(each -> describe(
+                        each,
+                        Objects.requireNonNull(identities.get(each.id())),
+                        up.contains(each.name()),
+                        unreachable,
+                        leader))
                 .toList();
     }
 
-    private SwarmMember describe(NodeEntry entry, boolean isUp, Set<String> unreachable, Optional<String> leader) {
+    private SwarmMember describe(
+            NodeEntry entry, Identity identity, boolean isUp, Set<String> unreachable, Optional<String> leader) {
         boolean isManager = entry.role() == Role.MANAGER;
         boolean isLeader = leader.equals(Optional.of(entry.id()));
         return new NodeSnapshot(
                 entry.id(),
-                entry.name(),
+                identity.name(),
                 SwarmRole.valueOf(entry.role().name()),
                 Availability.valueOf(entry.availability().name()),
                 entry.labels(),
@@ -109,7 +134,11 @@ record ManagedNodes(ClusterMember member, OverlayNode node) {
                 isManager && isLeader,
                 isManager && (isLeader || isUp && !unreachable.contains(entry.id())),
                 member.find(entry.id()).filter(_ -> isManager).map(at -> at.getHostString() + ":" + at.getPort()),
-                Instant.ofEpochMilli(entry.sinceMillis()));
+                Instant.ofEpochMilli(entry.sinceMillis()),
+                identity.hostname(),
+                identity.host().os(),
+                identity.host().architecture(),
+                identity.host().engineLabels());
     }
 
     SwarmMember setRole(String name, SwarmRole desired, boolean isForced) throws IOException {

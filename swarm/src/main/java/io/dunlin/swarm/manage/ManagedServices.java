@@ -1,12 +1,12 @@
 package io.dunlin.swarm.manage;
 
-import io.dunlin.cluster.identity.Identifiers;
 import io.dunlin.cluster.manager.ClusterMember;
 import io.dunlin.cluster.manager.ClusterStore;
-import io.dunlin.cluster.manager.Host;
 import io.dunlin.cluster.scheduler.ServiceTasks;
+import io.dunlin.cluster.scheduler.UpdateProgress;
 import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.NetworkEntry;
+import io.dunlin.cluster.state.NodeView;
 import io.dunlin.cluster.state.ServiceEntry;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.OverlayNode;
@@ -17,20 +17,22 @@ import io.dunlin.node.ServiceStatus.BackendStatus;
 import io.dunlin.swarm.Replicas;
 import io.dunlin.swarm.SwarmService;
 import io.dunlin.swarm.TaskSpec;
-import io.dunlin.swarm.overlay.PublishedPorts;
+import io.dunlin.swarm.UpdateStatus;
 import io.dunlin.swarm.overlay.ServiceSettings;
+import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
-import java.util.ArrayList;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lists, creates, updates and removes the services of a swarm. Their specifications come from the cluster state. Their
+ * Lists and removes the services of a swarm. Their specifications come from the cluster state. Their
  * backends come from the local node, which knows them only for the networks that it has joined.
  */
-record ManagedServices(ClusterMember member, Host host, OverlayNode node, ManagedTasks running) {
+record ManagedServices(ClusterMember member, OverlayNode node, ManagedTasks running) {
     /** An immutable snapshot of a service. */
     private record ServiceSnapshot(
             String id,
@@ -43,38 +45,47 @@ record ManagedServices(ClusterMember member, Host host, OverlayNode node, Manage
             Replicas replicas,
             int running,
             String waitsFor,
-            String error)
+            String error,
+            List<Network> networks,
+            Map<String, String> labels,
+            int desired,
+            int completed,
+            Optional<UpdateStatus> update)
             implements SwarmService {}
 
+    private record UpdateSnapshot(State state, String message, Instant started, Optional<Instant> completed)
+            implements UpdateStatus {}
+
     List<SwarmService> all() throws IOException {
+        return matching(_ -> true);
+    }
+
+    private List<SwarmService> matching(Predicate<ServiceEntry> filter) throws IOException {
         Optional<? extends ClusterStore> manager = member.manager();
-        List<ServiceEntry> entries = member.assignments().orElseThrow().view().services();
+        NodeView view = member.assignments().orElseThrow().view();
+        List<ServiceEntry> entries = view.services();
+        List<NetworkEntry> known = view.networks();
         if (manager.isPresent()) {
             manager.get().catchUp();
             entries = manager.get().read(state -> List.copyOf(state.services()));
+            known = manager.get().read(state -> List.copyOf(state.networks()));
         }
-        Map<String, ManagedTasks.Summary> summaries = running.summaries();
-        var all = new ArrayList<SwarmService>();
-        for (ServiceEntry each : entries) {
-            all.add(describe(each, summaries));
-        }
-        return all;
+        var networks = new ServiceNetworks(known);
+        Map<String, ManagedTasks.Summary> summaries = running.summaries(node);
+        return entries.stream()
+                .filter(filter)
+                .map(each -> describe(each, networks, summaries.getOrDefault(each.id(), ManagedTasks.Summary.NONE)))
+                .toList();
     }
 
-    private SwarmService describe(ServiceEntry service) throws IOException {
-        return describe(service, running.summaries());
-    }
-
-    private SwarmService describe(ServiceEntry service, Map<String, ManagedTasks.Summary> summaries)
-            throws IOException {
-        String network = networkOf(service);
+    private SwarmService describe(ServiceEntry service, ServiceNetworks networks, ManagedTasks.Summary summary) {
+        String network = networks.nameOf(service.network());
         Optional<ServiceStatus> seen = node.networks().stream()
                 .filter(each -> each.spec().name().equalsIgnoreCase(network))
                 .map(OverlayNetwork::services)
                 .flatMap(services -> services.status(service.name()).stream())
                 .findFirst();
         StoredService stored = StoredService.read(service);
-        ManagedTasks.Summary summary = summaries.getOrDefault(service.id(), ManagedTasks.Summary.NONE);
         String error = stored.error().isEmpty() ? "" : ServiceTasks.unreadable(stored.error());
         return new ServiceSnapshot(
                 service.id(),
@@ -87,111 +98,59 @@ record ManagedServices(ClusterMember member, Host host, OverlayNode node, Manage
                 stored.replicas(),
                 summary.running(),
                 error.isEmpty() ? summary.waitsFor() : error,
-                error);
+                error,
+                service.attachments().stream()
+                        .map(each -> describe(each, networks))
+                        .toList(),
+                ServiceSettings.labels(service),
+                summary.counts().desired(),
+                summary.counts().completed(),
+                UpdateProgress.of(service).map(ManagedServices::describe));
     }
 
-    private String networkOf(ServiceEntry service) throws IOException {
-        Optional<? extends ClusterStore> manager = member.manager();
-        Optional<NetworkEntry> network = manager.isPresent()
-                ? manager.get().read(state -> state.network(service.network()))
-                : member.assignments().orElseThrow().view().networks().stream()
-                        .filter(each -> each.id().equals(service.network()))
-                        .findFirst();
-        return network.map(NetworkEntry::name).orElse(service.network());
+    private static SwarmService.Network describe(ServiceEntry.Attachment attachment, ServiceNetworks networks) {
+        return new SwarmService.Network(
+                networks.nameOf(attachment.network()),
+                attachment.aliases(),
+                attachment.vips().stream()
+                        .map(vip -> IpAddress.parse(vip.toString()))
+                        .toList());
     }
 
-    SwarmService create(@Nullable String network, ServiceSpec spec, List<PublishedPort> published) throws IOException {
-        return create(networks -> network(networks, network), spec, published, Optional.empty());
-    }
-
-    /**
-     * Creates a service that runs tasks.
-     *
-     * @param network the network's name or ID; null selects the only user-defined network, or the ingress network if
-     *     there is none
-     */
-    SwarmService create(@Nullable String network, ServiceSpec spec, List<PublishedPort> published, ServiceTasks tasks)
-            throws IOException {
-        TaskRules.check(tasks);
-        return create(networks -> networkForTasks(networks, network), spec, published, Optional.of(tasks));
-    }
-
-    private static NetworkEntry networkForTasks(List<NetworkEntry> networks, @Nullable String name) {
-        boolean isOnlyIngress = networks.stream().allMatch(NetworkEntry::isIngress);
-        return name == null && isOnlyIngress
-                ? networks.stream().findFirst().orElseGet(() -> network(networks, null))
-                : network(networks, name);
-    }
-
-    /**
-     * Selects the network of a new service. The selector runs on the caller's thread, so that its exceptions reach the
-     * caller unwrapped.
-     */
-    private interface NetworkSelector {
-        NetworkEntry network(List<NetworkEntry> networks);
-    }
-
-    private SwarmService create(
-            NetworkSelector selector, ServiceSpec spec, List<PublishedPort> published, Optional<ServiceTasks> tasks)
-            throws IOException {
-        PublishedPort.check(spec, published);
-        ClusterStore manager = member.requireManager();
-        NetworkEntry in = selector.network(manager.read(state -> List.copyOf(state.networks())));
-        ServiceEntry plain =
-                PublishedPorts.set(ServiceSettings.entry(Identifiers.next(host.random()), in.id(), spec), published);
-        ServiceEntry entry = tasks.map(all -> plain.settings(
-                        all.applyTo(plain.settings(), host.clock().millis())))
-                .orElse(plain);
-        Commits.commit(manager, new Command.CreateService(entry));
-        return describe(manager.find(state -> state.service(entry.id())));
-    }
-
-    SwarmService publish(@Nullable String network, String name, List<PublishedPort> published) throws IOException {
-        ClusterStore manager = member.requireManager();
-        SwarmService before = findReadable(network, name);
-        PublishedPort.check(before.spec(), published);
-        ServiceEntry entry = PublishedPorts.set(manager.find(state -> state.service(before.id())), published);
-        Commits.commit(manager, new Command.UpdateService(entry.id(), entry.ports(), entry.settings()));
-        return describe(
-                manager.find(state -> state.service(entry.id()).filter(each -> PublishedPorts.has(each, published))));
-    }
-
-    private static NetworkEntry network(List<NetworkEntry> networks, @Nullable String name) {
-        List<NetworkEntry> all = networks.stream()
-                .filter(network -> name == null
-                        ? !network.isIngress()
-                        : network.name().equalsIgnoreCase(name) || network.id().equals(name))
-                .toList();
-        if (all.size() != 1) {
-            throw new IllegalStateException(
-                    name != null || all.isEmpty()
-                            ? "network " + (name == null ? "" : name + " ")
-                                    + "not found: create one with \"overlay-node network create\""
-                            : "the swarm has several networks, choose one with --network: "
-                                    + String.join(
-                                            ", ",
-                                            all.stream().map(NetworkEntry::name).toList()));
-        }
-        return all.getFirst();
+    private static UpdateStatus describe(UpdateProgress progress) {
+        return new UpdateSnapshot(
+                UpdateStatus.State.valueOf(progress.state().name()),
+                progress.message(),
+                Instant.ofEpochMilli(progress.startedMillis()),
+                Optional.of(progress.completedMillis())
+                        .filter(millis -> millis != 0)
+                        .map(Instant::ofEpochMilli));
     }
 
     SwarmService find(@Nullable String network, String name) throws IOException {
-        List<SwarmService> found = all().stream()
-                .filter(each ->
-                        each.spec().name().equalsIgnoreCase(name) || each.id().equals(name))
-                .toList();
+        List<SwarmService> found =
+                matching(each -> each.name().equalsIgnoreCase(name) || each.id().equals(name));
         if (network != null && found.size() > 1) {
             found = found.stream()
-                    .filter(each -> each.network().equalsIgnoreCase(network))
+                    .filter(each ->
+                            each.networks().stream().anyMatch(in -> in.name().equalsIgnoreCase(network)))
                     .toList();
         }
-        if (found.size() != 1) {
+        if (found.size() > 1) {
             throw new IllegalStateException(
-                    found.isEmpty()
-                            ? "service " + name + " not found: run \"overlay-node service ls\" to list the services"
-                            : "several networks have a service named " + name + ": choose one with --network");
+                    "several networks have a service named " + name + ": choose one with --network");
         }
-        return found.getFirst();
+        return found.stream().findFirst().orElseThrow(() -> notFound(name));
+    }
+
+    static IllegalStateException notFound(String service) {
+        return new IllegalStateException(
+                "service " + service + " not found: run \"overlay-node service ls\" to list the services");
+    }
+
+    static IllegalStateException noTasks(String service) {
+        return new IllegalStateException(
+                "service " + service + " has no swarm tasks: its backends were attached manually");
     }
 
     /**

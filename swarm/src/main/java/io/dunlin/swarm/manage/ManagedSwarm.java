@@ -6,7 +6,11 @@ import io.dunlin.node.OverlayNode;
 import io.dunlin.node.PublishedPort;
 import io.dunlin.node.ServiceSpec;
 import io.dunlin.swarm.Availability;
+import io.dunlin.swarm.LogPage;
+import io.dunlin.swarm.LogQuery;
 import io.dunlin.swarm.Replicas;
+import io.dunlin.swarm.ServiceDefinition;
+import io.dunlin.swarm.StoredConfig;
 import io.dunlin.swarm.Swarm;
 import io.dunlin.swarm.SwarmMember;
 import io.dunlin.swarm.SwarmNetwork;
@@ -17,10 +21,10 @@ import io.dunlin.swarm.SwarmService;
 import io.dunlin.swarm.SwarmTask;
 import io.dunlin.swarm.TaskOutput;
 import io.dunlin.swarm.TaskSpec;
-import io.dunlin.swarm.overlay.TaskSettings;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** Implements {@link Swarm} on top of one node's view of the cluster state. */
@@ -31,6 +35,9 @@ public final class ManagedSwarm implements Swarm {
     private final ManagedServices services;
     private final ManagedTasks tasks;
     private final ManagedSecrets secrets;
+    private final ManagedConfigs configs;
+    private final ManagedLogs logs;
+    private final ServiceChanges changes;
 
     /**
      * Creates the swarm management interface for one node.
@@ -43,7 +50,10 @@ public final class ManagedSwarm implements Swarm {
         this.networks = new ManagedNetworks(member, host, node);
         this.secrets = new ManagedSecrets(member, host);
         this.tasks = new ManagedTasks(member, host);
-        this.services = new ManagedServices(member, host, node, tasks);
+        this.services = new ManagedServices(member, node, tasks);
+        this.configs = new ManagedConfigs(member, host);
+        this.logs = new ManagedLogs(member);
+        this.changes = new ServiceChanges(member, host);
     }
 
     @Override
@@ -118,13 +128,13 @@ public final class ManagedSwarm implements Swarm {
 
     @Override
     public SwarmService createService(@Nullable String network, ServiceSpec service) throws IOException {
-        return services.create(network, service, List.of());
+        return createService(network, service, List.of());
     }
 
     @Override
     public SwarmService createService(@Nullable String network, ServiceSpec service, List<PublishedPort> published)
             throws IOException {
-        return services.create(network, service, published);
+        return createService(ServiceDefinition.of(service).network(network).published(published));
     }
 
     @Override
@@ -135,22 +145,38 @@ public final class ManagedSwarm implements Swarm {
             TaskSpec tasks,
             Replicas replicas)
             throws IOException {
-        return services.create(network, service, published, TaskSettings.of(tasks, replicas));
+        return createService(ServiceDefinition.of(service)
+                .network(network)
+                .published(published)
+                .tasks(tasks)
+                .replicas(replicas));
+    }
+
+    @Override
+    public SwarmService createService(ServiceDefinition service) throws IOException {
+        return services.find(null, changes.create(service));
+    }
+
+    @Override
+    public SwarmService updateService(@Nullable String network, String service, UnaryOperator<ServiceDefinition> change)
+            throws IOException {
+        var _ = member.requireManager();
+        String id = services.findReadable(network, service).id();
+        changes.update(id, change);
+        return services.find(null, id);
     }
 
     @Override
     public SwarmService updateTasks(@Nullable String network, String service, TaskSpec spec, Replicas replicas)
             throws IOException {
-        SwarmService before = updatable(network, service);
-        tasks.update(before.id(), spec, replicas);
-        return services.find(network, before.id());
+        return updateService(network, service, before -> before.tasks(spec).replicas(replicas));
     }
 
     @Override
     public SwarmService rollBack(@Nullable String network, String service) throws IOException {
-        SwarmService before = updatable(network, service);
-        tasks.rollBack(before.id());
-        return services.find(network, before.id());
+        String id = updatable(network, service).id();
+        changes.rollBack(id);
+        return services.find(null, id);
     }
 
     @Override
@@ -159,8 +185,18 @@ public final class ManagedSwarm implements Swarm {
     }
 
     @Override
+    public List<SwarmTask> taskHistory(@Nullable String network, String service) throws IOException {
+        return tasks.history(findWithTasks(network, service).id());
+    }
+
+    @Override
     public TaskOutput output(String task, String position, int lines, int mostBytes) throws IOException {
-        return tasks.output(task, position, lines, mostBytes);
+        return logs.output(task, position, lines, mostBytes);
+    }
+
+    @Override
+    public LogPage logs(String task, LogQuery query) throws IOException {
+        return logs.logs(task, query);
     }
 
     private SwarmService findWithTasks(@Nullable String network, String name) throws IOException {
@@ -175,8 +211,7 @@ public final class ManagedSwarm implements Swarm {
 
     private static SwarmService requireTasks(SwarmService service) {
         if (service.tasks().isEmpty()) {
-            throw new IllegalStateException(
-                    "service " + service.spec().name() + " has no swarm tasks: its backends were attached manually");
+            throw ManagedServices.noTasks(service.spec().name());
         }
         return service;
     }
@@ -184,7 +219,10 @@ public final class ManagedSwarm implements Swarm {
     @Override
     public SwarmService publish(@Nullable String network, String service, List<PublishedPort> published)
             throws IOException {
-        return services.publish(network, service, published);
+        var _ = member.requireManager();
+        String id = services.findReadable(network, service).id();
+        changes.publish(id, published);
+        return services.find(null, id);
     }
 
     @Override
@@ -210,5 +248,30 @@ public final class ManagedSwarm implements Swarm {
     @Override
     public SwarmSecret removeSecret(String secret) throws IOException {
         return secrets.remove(secret);
+    }
+
+    @Override
+    public List<StoredConfig> configs() throws IOException {
+        return configs.all();
+    }
+
+    @Override
+    public StoredConfig config(String config) throws IOException {
+        return configs.find(config);
+    }
+
+    @Override
+    public byte[] configContent(String config) throws IOException {
+        return configs.content(config);
+    }
+
+    @Override
+    public StoredConfig createConfig(String name, byte[] content, Map<String, String> labels) throws IOException {
+        return configs.create(name, content, labels);
+    }
+
+    @Override
+    public StoredConfig removeConfig(String config) throws IOException {
+        return configs.remove(config);
     }
 }

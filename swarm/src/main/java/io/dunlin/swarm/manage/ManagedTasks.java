@@ -5,134 +5,168 @@ import io.dunlin.cluster.manager.ClusterStore;
 import io.dunlin.cluster.manager.Host;
 import io.dunlin.cluster.scheduler.Observed;
 import io.dunlin.cluster.scheduler.ServiceTasks;
+import io.dunlin.cluster.scheduler.TaskCounts;
 import io.dunlin.cluster.scheduler.TaskPlanner;
 import io.dunlin.cluster.state.ClusterState;
-import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.NodeEntry;
 import io.dunlin.cluster.state.ServiceEntry;
 import io.dunlin.cluster.state.TaskEntry;
-import io.dunlin.swarm.Replicas;
+import io.dunlin.cluster.state.TaskPhase;
+import io.dunlin.node.OverlayNode;
+import io.dunlin.node.PeerStatus;
 import io.dunlin.swarm.SwarmTask;
-import io.dunlin.swarm.TaskOutput;
 import io.dunlin.swarm.TaskSpec;
-import io.dunlin.swarm.overlay.TaskSettings;
-import io.dunlin.swarm.tasks.OutputRequest;
 import java.io.IOException;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.SortedMap;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-/** Lists, updates and rolls back the tasks of a swarm's services. */
+/** Lists and counts the tasks of a swarm's services. */
 record ManagedTasks(ClusterMember member, Host host) {
-    private static final Duration OUTPUT_TIMEOUT = Duration.ofSeconds(5);
-
     /** An immutable snapshot of a task. */
     private record TaskSnapshot(
-            String id, String name, String service, String node, TaskSpec spec, State state, Instant since, String why)
+            String id,
+            String name,
+            String service,
+            String node,
+            TaskSpec spec,
+            State state,
+            Instant since,
+            String why,
+            int slot,
+            Health health,
+            int failures,
+            OptionalInt exitCode,
+            boolean isUpToDate,
+            Optional<Result> result)
             implements SwarmTask {}
 
-    /** A service's task summary: the number of running tasks, and the reason why the others are pending. */
-    record Summary(int running, String waitsFor) {
+    /** A service's task counts, and the reason why tasks are pending. */
+    record Summary(int running, String waitsFor, TaskCounts counts) {
         /** The empty summary, used for services without tasks and for all services on a worker. */
-        static final Summary NONE = new Summary(0, "");
-    }
-
-    /** Updates a service's task specification or scheduling settings. */
-    void update(String id, TaskSpec spec, Replicas replicas) throws IOException {
-        ClusterStore manager = member.requireManager();
-        ServiceEntry before = manager.find(state -> state.service(id));
-        ServiceTasks tasks = TaskSettings.of(spec, replicas);
-        TaskRules.check(ServiceTasks.of(before), tasks);
-        set(manager, before, tasks.applyTo(before.settings(), host.clock().millis()));
-    }
-
-    void rollBack(String id) throws IOException {
-        ClusterStore manager = member.requireManager();
-        ServiceEntry before = manager.find(state -> state.service(id));
-        SortedMap<String, String> settings =
-                ServiceTasks.rollBack(before.settings(), host.clock().millis());
-        if (settings.isEmpty()) {
-            throw new IllegalStateException(
-                    "service " + before.name()
-                            + " cannot be rolled back: it has no previous specification, or that specification used a secret that has been removed");
-        }
-        set(manager, before, settings);
-    }
-
-    private static void set(ClusterStore manager, ServiceEntry before, SortedMap<String, String> settings)
-            throws IOException {
-        Commits.commit(manager, new Command.UpdateService(before.id(), before.ports(), settings));
-        var _ = manager.find(state ->
-                state.service(before.id()).filter(after -> after.settings().equals(settings)));
+        static final Summary NONE = new Summary(0, "", new TaskCounts(0, 0));
     }
 
     /**
      * Returns the task summary for each service, keyed by service ID. The scheduler is run for all services together,
      * because they compete for the same node capacity.
      */
-    Map<String, Summary> summaries() throws IOException {
+    Map<String, Summary> summaries(OverlayNode node) throws IOException {
         Optional<? extends ClusterStore> manager = member.manager();
-        return manager.isEmpty() ? Map.of() : manager.get().read(this::summaries);
+        Set<String> failed = node.peers().all().stream()
+                .filter(peer -> peer.state() == PeerStatus.State.FAILED)
+                .map(PeerStatus::name)
+                .collect(Collectors.toSet());
+        return manager.isEmpty() ? Map.of() : manager.get().read(state -> summaries(state, failed));
     }
 
-    private Map<String, Summary> summaries(ClusterState state) {
+    private Map<String, Summary> summaries(ClusterState state, Set<String> failedPeers) {
         Map<String, String> waiting = TaskPlanner.plan(
                         state, Observed.NOTHING, () -> "", host.clock().millis())
                 .waiting();
-        Map<String, Long> running = state.tasks().stream()
-                .filter(task -> task.isWanted() && task.isRunning())
-                .collect(Collectors.groupingBy(TaskEntry::service, Collectors.counting()));
-        return state.services().stream()
-                .filter(ServiceEntry::hasTasks)
-                .map(ServiceEntry::id)
-                .collect(Collectors.toMap(
-                        id -> id,
-                        id -> new Summary(running.getOrDefault(id, 0L).intValue(), waiting.getOrDefault(id, ""))));
+        Set<String> down = state.nodes().stream()
+                .filter(node -> failedPeers.contains(node.name()))
+                .map(NodeEntry::id)
+                .collect(Collectors.toSet());
+        Map<String, List<TaskEntry>> byService =
+                state.tasks().stream().collect(Collectors.groupingBy(TaskEntry::service));
+        var summaries = new HashMap<String, Summary>();
+        for (ServiceEntry service : state.services()) {
+            if (service.hasTasks()) {
+                List<TaskEntry> tasks = byService.getOrDefault(service.id(), List.of());
+                long running = tasks.stream()
+                        .filter(task -> isRunning(service, task) && !down.contains(task.node()))
+                        .count();
+                summaries.put(
+                        service.id(),
+                        new Summary(
+                                (int) running,
+                                waiting.getOrDefault(service.id(), ""),
+                                TaskCounts.of(state, service, tasks, down)));
+            }
+        }
+        return summaries;
     }
 
-    List<SwarmTask> all(String id) throws IOException {
-        ClusterStore manager = member.requireManager();
-        return manager.read(state -> {
-            String service = state.service(id).map(ServiceEntry::name).orElse(id);
-            return state.tasks().stream()
-                    .filter(task -> task.service().equals(id))
-                    .sorted(Comparator.comparingInt(TaskEntry::slot)
-                            .thenComparing(TaskEntry::sinceMillis, Comparator.reverseOrder()))
-                    .map(task -> describe(state, service, task))
+    /** Outside a job, a task that has exited with code 0 and is not restarted counts as running, as it did in 0.2.0. */
+    private static boolean isRunning(ServiceEntry service, TaskEntry task) {
+        boolean hasSucceeded =
+                task.phase() == TaskPhase.COMPLETE && result(task).equals(Optional.of(SwarmTask.Result.COMPLETE));
+        return task.isWanted()
+                && (task.phase() == TaskPhase.RUNNING || hasSucceeded && !ServiceTasks.isJob(service.settings()));
+    }
+
+    List<SwarmTask> all(String service) throws IOException {
+        return list(
+                service,
+                state -> state.tasks().stream().filter(task -> task.service().equals(service)));
+    }
+
+    List<SwarmTask> history(String service) throws IOException {
+        return list(service, state -> state.history(service).stream());
+    }
+
+    private List<SwarmTask> list(String id, Function<ClusterState, Stream<TaskEntry>> tasks) throws IOException {
+        return member.requireManager().read(state -> {
+            var specs = new HashMap<String, TaskSpec>(); // Most tasks of a service have the same specification.
+            return state.service(id).stream()
+                    .flatMap(service -> tasks.apply(state)
+                            .sorted(Comparator.comparingInt(TaskEntry::slot)
+                                    .thenComparing(TaskEntry::sinceMillis, Comparator.reverseOrder()))
+                            .map(task -> describe(
+                                    state, service, task, specs.computeIfAbsent(task.run(), StoredService::task))))
                     .toList();
         });
     }
 
-    TaskOutput output(String id, String position, int lines, int mostBytes) throws IOException {
-        ClusterStore manager = member.requireManager();
-        String node = manager.read(state -> state.tasks().stream()
-                        .filter(task -> task.id().equals(id))
-                        .findFirst())
-                .orElseThrow(() -> new IllegalStateException("task " + id + " no longer exists"))
-                .node();
-        return OutputRequest.response(
-                manager.queryNode(node, new OutputRequest(id, position, lines, mostBytes).toBytes(), OUTPUT_TIMEOUT));
-    }
-
-    private static SwarmTask describe(ClusterState state, String service, TaskEntry task) {
-        String node = state.node(task.node()).map(NodeEntry::name).orElse(task.node());
+    private static SwarmTask describe(ClusterState state, ServiceEntry service, TaskEntry task, TaskSpec spec) {
+        String node =
+                state.node(task.node()).map(state.nodeNames()::displayName).orElse(task.node());
         return new TaskSnapshot(
                 task.id(),
-                service + "." + (task.slot() == 0 ? node : task.slot()),
-                service,
+                service.name() + "." + (task.slot() == 0 ? node : task.slot()),
+                service.name(),
                 node,
-                StoredService.task(task.run()),
+                spec,
                 state(task),
                 Instant.ofEpochMilli(task.sinceMillis()),
-                task.text());
+                task.text(),
+                task.slot(),
+                SwarmTask.Health.valueOf(task.details().health().name()),
+                task.details().failures(),
+                task.details().exitCode(),
+                task.run().equals(service.settings().get(ServiceEntry.RUN)),
+                result(task));
+    }
+
+    private static Optional<SwarmTask.Result> result(TaskEntry task) {
+        if (task.phase() == TaskPhase.COMPLETE && task.isWanted()) {
+            return Optional.of(
+                    task.details().exitCode().orElse(0) == 0 ? SwarmTask.Result.COMPLETE : SwarmTask.Result.FAILED);
+        }
+        if (task.phase() != TaskPhase.ENDED) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                switch (task.result()) {
+                    case COMPLETE -> SwarmTask.Result.COMPLETE;
+                    case FAILED, LOST -> SwarmTask.Result.FAILED;
+                    case SHUTDOWN, NONE -> SwarmTask.Result.SHUTDOWN;
+                });
     }
 
     private static SwarmTask.State state(TaskEntry task) {
+        if (task.phase() == TaskPhase.ENDED) {
+            return SwarmTask.State.COMPLETE;
+        }
         if (!task.isWanted()) {
             return SwarmTask.State.ENDING;
         }

@@ -5,6 +5,7 @@ import io.dunlin.cluster.state.ServiceEntry;
 import io.dunlin.node.PublishedPort;
 import io.dunlin.node.ServiceSpec;
 import io.dunlin.swarm.Replicas;
+import io.dunlin.swarm.ServiceDefinition;
 import io.dunlin.swarm.TaskSpec;
 import io.dunlin.swarm.overlay.FailureLog;
 import io.dunlin.swarm.overlay.PublishedPorts;
@@ -12,6 +13,7 @@ import io.dunlin.swarm.overlay.ServiceSettings;
 import io.dunlin.swarm.overlay.TaskSettings;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -39,6 +41,13 @@ record StoredService(
                 ? Replicas.of(0)
                 : read(() -> TaskSettings.replicas(ServiceTasks.of(service)), () -> Replicas.of(count), errors);
         return new StoredService(spec, published, tasks, replicas, errors.isEmpty() ? "" : errors.getFirst());
+    }
+
+    /** Returns the service's definition, without its network. */
+    ServiceDefinition definition(Map<String, String> labels) {
+        ServiceDefinition plain =
+                ServiceDefinition.of(spec).published(published).labels(labels);
+        return tasks.map(each -> plain.tasks(each).replicas(replicas)).orElse(plain);
     }
 
     /**

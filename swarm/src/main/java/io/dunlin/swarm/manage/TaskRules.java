@@ -2,14 +2,19 @@ package io.dunlin.swarm.manage;
 
 import io.dunlin.cluster.scheduler.Constraint;
 import io.dunlin.cluster.scheduler.ServiceTasks;
+import io.dunlin.swarm.TaskConfig;
+import io.dunlin.swarm.TaskMount;
+import io.dunlin.swarm.TaskOption;
 import io.dunlin.swarm.TaskSpec;
 import io.dunlin.swarm.overlay.TaskSettings;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Rejects task settings that would later cause the scheduler, the kernel or a container engine to fail. The rules are
@@ -51,6 +56,7 @@ public final class TaskRules {
         command(spec);
         environment(spec);
         paths(spec);
+        options(spec);
         placement(tasks);
         cpus("CPU limit", spec.cpus().orElse(0.0));
         cpus("CPU reservation", (double) tasks.reserved().milliCpus() / MILLI);
@@ -157,6 +163,56 @@ public final class TaskRules {
                     (parts.length < 2 ? "" : parts[1]).replaceAll("/+", "/").replaceFirst("/$", "");
             require(!target.isEmpty(), "mount \"" + mount + "\" would hide the whole image: choose a target below /");
             require(targets.add(target), "two mounts have the target " + target + ": remove one");
+        }
+        for (TaskMount mount : spec.all(TaskOption.MOUNT)) {
+            require(targets.add(mount.target()), "two mounts have the target " + mount.target() + ": remove one");
+        }
+        if (!spec.kind().equals(TaskSpec.PROGRAM)) {
+            spec.secrets().forEach(secret -> targets.add(secret.path()));
+            for (TaskConfig config : spec.all(TaskOption.CONFIG)) {
+                require(
+                        targets.add(config.containerPath()),
+                        "config " + config.source() + " has the same target as a mount or a secret: change "
+                                + config.containerPath());
+            }
+        }
+    }
+
+    private void options(TaskSpec spec) {
+        for (TaskOption<?> option : TaskOption.all()) {
+            require(
+                    option.appliesTo(spec.kind()) || spec.get(option).isEmpty(),
+                    option + " applies only to images, not to programs: remove it");
+        }
+        require(
+                !spec.isSet(TaskOption.NO_HEALTHCHECK)
+                        || spec.get(TaskOption.HEALTH_CMD).isEmpty(),
+                "health-cmd conflicts with no-healthcheck: remove one");
+        spec.get(TaskOption.HEALTH_CMD)
+                .ifPresent(command -> command.forEach(word -> argument(spec, "the health command", word)));
+        require(
+                spec.isSet(TaskOption.TEMPLATES)
+                        || Stream.concat(
+                                        spec.get(TaskOption.HOSTNAME).stream(),
+                                        spec.all(TaskOption.MOUNT).stream()
+                                                .filter(mount -> mount.type() == TaskMount.Type.VOLUME)
+                                                .map(TaskMount::source))
+                                .noneMatch(text -> text.contains("{{")),
+                "the host name or a volume name contains a placeholder, but templates are off: add --templates");
+        if (spec.kind().equals(TaskSpec.PROGRAM)) {
+            for (Map.Entry<String, String> sysctl : spec.all(TaskOption.SYSCTL)) {
+                require(
+                        sysctl.getKey().startsWith("net."),
+                        "sysctl " + sysctl.getKey()
+                                + " would affect the whole host: a program can set only net.* parameters");
+            }
+            for (TaskConfig config : spec.all(TaskOption.CONFIG)) {
+                require(
+                        !config.target().startsWith("/"),
+                        "config " + config.source() + ", target " + config.target()
+                                + ": a program's configs are always in " + TaskConfig.PROGRAM_DIRECTORY
+                                + ", so specify only a file name");
+            }
         }
     }
 

@@ -9,7 +9,7 @@ import java.util.function.IntPredicate;
  * offending character and its position, but never echo the string.
  */
 final class TextRules {
-    /** The maximum total length of the labels of one node or network, in characters. */
+    /** The maximum total length of the labels of one object, in characters. */
     private static final int MAX_LABELS = 64 << 10;
 
     private TextRules() {}

@@ -7,11 +7,17 @@ import io.dunlin.cluster.scheduler.Constraint;
 import io.dunlin.cluster.scheduler.ServiceTasks;
 import io.dunlin.cluster.state.EncodedTaskSpec;
 import io.dunlin.cluster.state.Resources;
+import io.dunlin.cluster.state.SecretEntry;
 import io.dunlin.swarm.Replicas;
+import io.dunlin.swarm.TaskOption;
 import io.dunlin.swarm.TaskSecret;
 import io.dunlin.swarm.TaskSpec;
+import io.dunlin.swarm.UpdatePolicy;
+import io.dunlin.swarm.spec.OptionKeys;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Converts a service's task settings to and from the cluster state. The managers interpret the replica count, placement
@@ -30,7 +36,6 @@ public final class TaskSettings {
      * @throws IllegalArgumentException if a placement constraint is invalid, or the replica count is too high
      */
     public static ServiceTasks of(TaskSpec spec, Replicas replicas) {
-        Replicas.Exchange exchange = replicas.exchange();
         return new ServiceTasks(
                 write(spec),
                 spec.kind(),
@@ -39,36 +44,76 @@ public final class TaskSettings {
                 replicas.spread(),
                 new Resources(Math.round(replicas.reservedCpus() * MILLI), replicas.reservedMemory()),
                 replicas.mostOnNode(),
-                new ServiceTasks.UpdateConfig(
-                        exchange.atATime(), exchange.pause(), exchange.isStartFirst(), exchange.isTakenBack()));
+                config(replicas.update()),
+                replicas.hasRollbackPolicy() ? Optional.of(config(replicas.rollback())) : Optional.empty(),
+                replicas.isJob(),
+                replicas.maxConcurrent());
+    }
+
+    private static ServiceTasks.UpdateConfig config(UpdatePolicy policy) {
+        return new ServiceTasks.UpdateConfig(
+                policy.parallelism(),
+                policy.delay(),
+                policy.monitor(),
+                policy.maxFailureRatio(),
+                policy.isStartFirst(),
+                ServiceTasks.FailureAction.valueOf(policy.failureAction().name()));
+    }
+
+    private static UpdatePolicy policy(ServiceTasks.UpdateConfig config) {
+        return UpdatePolicy.DEFAULT
+                .parallelism(config.parallelism())
+                .delay(config.delay())
+                .monitor(config.monitor())
+                .maxFailureRatio(config.maxFailureRatio())
+                .startFirst(config.isStartFirst())
+                .failureAction(
+                        UpdatePolicy.FailureAction.valueOf(config.onFailure().name()));
+    }
+
+    private static Replicas mode(ServiceTasks tasks) {
+        if (tasks.isGlobal()) {
+            return tasks.isJob() ? Replicas.globalJob() : Replicas.onEveryNode();
+        }
+        return tasks.isJob()
+                ? Replicas.job(tasks.replicas()).maxConcurrent(tasks.maxConcurrent())
+                : Replicas.of(tasks.replicas());
     }
 
     /** Returns the stored scheduling settings. */
     public static Replicas replicas(ServiceTasks tasks) {
-        Replicas replicas = tasks.isGlobal() ? Replicas.onEveryNode() : Replicas.of(tasks.replicas());
+        Replicas replicas = mode(tasks);
         for (Constraint constraint : tasks.constraints()) {
             replicas = replicas.constraint(constraint.toString());
         }
         for (String key : tasks.spread()) {
             replicas = replicas.spread(key);
         }
-        ServiceTasks.UpdateConfig updateConfig = tasks.updateConfig();
+        replicas = tasks.rollbackConfig()
+                .map(TaskSettings::policy)
+                .map(replicas::rollback)
+                .orElse(replicas);
         return replicas.reserve(
                         (double) tasks.reserved().milliCpus() / MILLI,
                         tasks.reserved().memoryBytes())
                 .mostOnNode(tasks.maxPerNode())
-                .exchange(new Replicas.Exchange(
-                        updateConfig.parallelism(),
-                        updateConfig.delay(),
-                        updateConfig.isStartFirst(),
-                        updateConfig.isRollbackOnFailure()));
+                .update(policy(tasks.updateConfig()));
     }
 
     private static String write(TaskSpec spec) {
+        List<String> secrets = Stream.of(
+                        spec.secrets().stream().map(TaskSecret::source),
+                        spec.all(TaskOption.CONFIG).stream().map(config -> SecretEntry.CONFIG_PREFIX + config.source()),
+                        StoredCredentials.secretOf(spec).stream())
+                .flatMap(names -> names)
+                .distinct()
+                .toList();
+        List<EncodedTaskSpec.Network> networks = spec.all(TaskOption.NETWORK).stream()
+                .map(network -> new EncodedTaskSpec.Network(network.name(), network.aliases()))
+                .toList();
+        boolean hasOptions = spec.toMap().keySet().stream().anyMatch(key -> key.startsWith(OptionKeys.PREFIX));
         try {
-            List<String> secrets =
-                    spec.secrets().stream().map(TaskSecret::source).distinct().toList();
-            return new EncodedTaskSpec(secrets, JSON.writeValueAsString(spec.toMap())).text();
+            return new EncodedTaskSpec(secrets, networks, hasOptions, JSON.writeValueAsString(spec.toMap())).text();
         } catch (JacksonException e) {
             throw new IllegalStateException("cannot serialize a map of strings as JSON", e);
         }
@@ -86,6 +131,7 @@ public final class TaskSettings {
             // These accessors parse lazily. Call them now, so that an invalid value fails here rather than later, when
             // tasks are listed or run.
             var _ = List.of(spec.secrets(), spec.cpus(), spec.memory(), spec.round(), spec.stopGrace(), spec.restart());
+            TaskOption.all().forEach(spec::all);
             return spec;
         } catch (JacksonException | RuntimeException e) {
             throw new IllegalArgumentException(

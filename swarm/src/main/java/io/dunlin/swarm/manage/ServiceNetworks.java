@@ -1,0 +1,93 @@
+package io.dunlin.swarm.manage;
+
+import io.dunlin.cluster.state.NetworkEntry;
+import io.dunlin.swarm.NetworkAttachment;
+import io.dunlin.swarm.ServiceDefinition;
+import io.dunlin.swarm.TaskOption;
+import io.dunlin.swarm.TaskSpec;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Resolves the networks that a service definition names.
+ *
+ * <p>A task specification lists its networks only if it must: a service with a single network and no aliases is stored
+ * as in version 0.2.0, so that nodes of that version can run it.
+ *
+ * @param all the networks of the swarm
+ */
+record ServiceNetworks(List<NetworkEntry> all) {
+    private static final int MAX_NETWORKS = 16;
+
+    /** Returns a new service's own network. */
+    NetworkEntry own(ServiceDefinition service) {
+        Optional<String> name = service.tasks()
+                .flatMap(tasks -> tasks.get(TaskOption.NETWORK))
+                .map(NetworkAttachment::name)
+                .or(service::network);
+        if (name.isPresent()) {
+            return named(name.get());
+        }
+        List<NetworkEntry> created =
+                all.stream().filter(network -> !network.isIngress()).toList();
+        if (created.size() > 1) {
+            throw new IllegalStateException("the swarm has several networks, choose one with --network: "
+                    + String.join(", ", created.stream().map(NetworkEntry::name).toList()));
+        }
+        return (created.isEmpty() && service.tasks().isPresent() ? all : created)
+                .stream().findFirst().orElseThrow(() -> notFound("network"));
+    }
+
+    /** Returns the name of the network with the given ID. */
+    String nameOf(String id) {
+        return all.stream()
+                .filter(network -> network.id().equals(id))
+                .map(NetworkEntry::name)
+                .findFirst()
+                .orElse(id);
+    }
+
+    private NetworkEntry named(String name) {
+        return all.stream()
+                .filter(network ->
+                        network.name().equalsIgnoreCase(name) || network.id().equals(name))
+                .findFirst()
+                .orElseThrow(() -> notFound("network " + name));
+    }
+
+    private static IllegalStateException notFound(String network) {
+        return new IllegalStateException(network + " not found: create one with \"overlay-node network create\"");
+    }
+
+    /** Returns the specification with its networks listed, even if it has only the service's own. */
+    TaskSpec listed(TaskSpec spec, String own) {
+        return spec.get(TaskOption.NETWORK).isPresent()
+                ? spec
+                : spec.set(TaskOption.NETWORK, NetworkAttachment.of(nameOf(own)));
+    }
+
+    /**
+     * Returns the specification in its stored form.
+     *
+     * @param own the ID of the service's own network before this change
+     * @param before the networks that the stored specification lists. If they are unchanged, they stay listed, because
+     *     any difference in the specification would start a rolling update
+     */
+    TaskSpec stored(TaskSpec spec, String own, List<NetworkAttachment> before) {
+        TaskSpec after = spec.unset(TaskOption.NETWORK);
+        for (NetworkAttachment network : spec.all(TaskOption.NETWORK)) {
+            after = after.set(
+                    TaskOption.NETWORK,
+                    new NetworkAttachment(named(network.name()).name(), network.aliases()));
+        }
+        List<NetworkAttachment> networks = after.all(TaskOption.NETWORK);
+        if (networks.size() > MAX_NETWORKS) {
+            throw new IllegalArgumentException(
+                    "the service has " + networks.size() + " networks: the maximum is " + MAX_NETWORKS);
+        }
+        boolean isImplied = networks.size() == 1
+                && networks.getFirst().aliases().isEmpty()
+                && named(networks.getFirst().name()).id().equals(own);
+        return isImplied && !networks.equals(before) ? after.unset(TaskOption.NETWORK) : after;
+    }
+}
