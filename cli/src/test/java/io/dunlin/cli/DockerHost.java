@@ -12,6 +12,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -176,8 +177,11 @@ final class DockerHost implements AutoCloseable {
      * Starts a node without a configuration file, and waits until its log contains the given text. The node rejoins its
      * swarm, or waits for one.
      */
-    void startSwarmNode(String readyText) throws IOException {
-        startNode(readyText, "--docker", "--name", "h" + number);
+    void startSwarmNode(String readyText, String... options) throws IOException {
+        startNode(
+                readyText,
+                Stream.concat(Stream.of("--docker", "--name", "h" + number), Stream.of(options))
+                        .toArray(String[]::new));
     }
 
     /**
@@ -193,7 +197,9 @@ final class DockerHost implements AutoCloseable {
 
     private void startNode(String readyText, String... arguments) throws IOException {
         Files.deleteIfExists(log("node"));
-        var command = new ArrayList<>(
+        // A build that runs in the background ignores SIGINT, and its child processes would inherit that.
+        var command = new ArrayList<>(List.of("env", "--default-signal=INT"));
+        command.addAll(
                 OwnProgram.command("run", "--state", disk.resolve("state").toString()));
         command.addAll(List.of(arguments));
         node = start("node", command);
@@ -205,6 +211,14 @@ final class DockerHost implements AutoCloseable {
         return run(OwnProgram.command(arguments).toArray(String[]::new))
                 .orFail()
                 .output();
+    }
+
+    /** Sends a signal to the node, and waits until it has exited. */
+    void stopNode(String signal) {
+        Process running = Objects.requireNonNull(node);
+        long pid = running.children().findFirst().orElseThrow().pid();
+        Program.run(TIMEOUT, List.of("kill", "-" + signal, String.valueOf(pid))).orFail();
+        Await.await(this::logTail, () -> !running.isAlive());
     }
 
     /** Kills the node with SIGKILL, as in a power failure. */

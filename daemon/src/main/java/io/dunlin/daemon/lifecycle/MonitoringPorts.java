@@ -2,6 +2,7 @@ package io.dunlin.daemon.lifecycle;
 
 import io.dunlin.daemon.api.ControlSocket;
 import io.dunlin.daemon.config.NodePlan;
+import io.dunlin.daemon.swarm.SwarmControl;
 import io.dunlin.daemon.web.MetricsSite;
 import io.dunlin.daemon.web.PageSite;
 import io.dunlin.daemon.web.WebServer;
@@ -15,6 +16,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /** The read-only HTTP listeners of {@code overlay-node run}: the metrics endpoint and the web UI. */
 public final class MonitoringPorts implements AutoCloseable {
@@ -34,19 +36,26 @@ public final class MonitoringPorts implements AutoCloseable {
         this.ui = ui;
     }
 
+    /** Opens the configured ports for a node whose web UI shows no swarm. */
+    public void open(ControlSocket controlSocket, Consumer<String> log) throws IOException {
+        open(controlSocket, Optional::empty, log);
+    }
+
     /**
      * Opens the configured ports.
      *
+     * @param swarm supplies the swarm of the running node, if it is in one
      * @throws io.dunlin.daemon.errors.BadInput if a listen address is not local, or a port is in use
      */
-    public synchronized void open(ControlSocket controlSocket, Consumer<String> log) throws IOException {
+    synchronized void open(ControlSocket controlSocket, Supplier<Optional<SwarmControl>> swarm, Consumer<String> log)
+            throws IOException {
         if (metrics.isPresent()) {
             open.push(MetricsSite.serve(metrics.get(), controlSocket));
             addresses.add(open.element().address());
             log.accept("metrics at http://" + HostPort.text(open.element().address()) + MetricsSite.PATH);
         }
         if (ui.isPresent()) {
-            open.push(PageSite.serve(ui.get(), controlSocket));
+            open.push(PageSite.serve(ui.get(), controlSocket, swarm));
             InetSocketAddress boundAddress = open.element().address();
             addresses.add(boundAddress);
             log.accept("web UI at http://" + HostPort.text(boundAddress) + "/"

@@ -75,7 +75,7 @@ public final class NodeHost implements SwarmHost.Node, AutoCloseable {
         // Assign the field before opening the ports, so that close() releases the first port if binding the second
         // fails.
         monitoringPorts = ports;
-        ports.open(controlSocket, log);
+        ports.open(controlSocket, swarm::control, log);
     }
 
     /**

@@ -242,6 +242,11 @@ public final class SwarmHost implements AutoCloseable {
         return requireNode().membership();
     }
 
+    /** Returns the swarm as the host's node sees it, or empty if no node has started in a swarm. */
+    public Optional<SwarmControl> control() {
+        return Optional.ofNullable(swarm).flatMap(SwarmMode::control);
+    }
+
     /** Returns the host's membership status. */
     public MemberStatus status() {
         return requireMember().status();

@@ -48,6 +48,14 @@ final class SwarmMode implements ClusterMode {
         return addresses;
     }
 
+    Optional<SwarmControl> control() {
+        return Optional.ofNullable(agent).map(SwarmMode::controlOf);
+    }
+
+    private static SwarmControl controlOf(SwarmAgent agent) {
+        return new SwarmControl(agent.swarm(), agent::isManager);
+    }
+
     /** Stores the host's new addresses, which take effect when the node restarts. */
     void moveTo(SwarmAddresses next) throws IOException {
         next.write(directory);
@@ -135,7 +143,7 @@ final class SwarmMode implements ClusterMode {
 
         @Override
         public Optional<SwarmControl> swarm() {
-            return Optional.of(new SwarmControl(agent.swarm(), agent::isManager));
+            return Optional.of(controlOf(agent));
         }
 
         @Override

@@ -7,17 +7,22 @@ import io.dunlin.daemon.api.HttpStatus;
 import io.dunlin.daemon.api.request.NodeRequests.GetStats;
 import io.dunlin.daemon.api.request.NodeRequests.GetStatus;
 import io.dunlin.daemon.api.request.Request;
+import io.dunlin.daemon.swarm.SwarmControl;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.node.local.HttpRequest;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Serves the read-only web UI for {@code run --ui}: a node status page, and the {@code status} and {@code stats} data
+ * Serves the read-only web UI for {@code run --ui}: a node status page, and the {@code status}, {@code stats} and swarm data
  * that the page displays. Security headers restrict the page to its own scripts and origin, and prevent other sites
  * from reading it.
  */
@@ -29,6 +34,7 @@ public final class PageSite implements WebServer.Site {
             "icon.svg",
             "main.js",
             "model.js",
+            "swarm.js",
             "map.js",
             "layout.js",
             "lists.js",
@@ -59,13 +65,23 @@ public final class PageSite implements WebServer.Site {
             "Cache-Control",
             "no-store");
 
+    /** How long an overview of the swarm is reused, so that the managers' load does not grow with the number of viewers. */
+    private static final Duration OVERVIEW_LIFETIME = Duration.ofSeconds(1);
+
     private static final JsonMapper JSON = JsonMapper.builder().build();
 
     private final HostCheck host;
     private final ControlSocket controlSocket;
+    private final Supplier<Optional<SwarmControl>> swarm;
     private final Map<String, HttpResponse> files = new HashMap<>();
 
-    private PageSite(HostCheck host, ControlSocket controlSocket) throws IOException {
+    // Guarded by this.
+    private @Nullable HttpResponse overview;
+    private long overviewNanos;
+
+    private PageSite(HostCheck host, ControlSocket controlSocket, Supplier<Optional<SwarmControl>> swarm)
+            throws IOException {
+        this.swarm = swarm;
         this.host = host;
         this.controlSocket = controlSocket;
         for (String name : FILES) {
@@ -85,10 +101,12 @@ public final class PageSite implements WebServer.Site {
      *
      * @param listen the listen address; if it has a host name, browsers may use that name
      * @param controlSocket answers queries once the node has started
+     * @param swarm supplies the swarm of the running node, if it is in one
      * @throws io.dunlin.daemon.errors.BadInput if the listen address is not local or the port is in use
      */
-    public static WebServer serve(HostPort listen, ControlSocket controlSocket) throws IOException {
-        return WebServer.start(listen, new PageSite(new HostCheck(listen.host()), controlSocket));
+    public static WebServer serve(HostPort listen, ControlSocket controlSocket, Supplier<Optional<SwarmControl>> swarm)
+            throws IOException {
+        return WebServer.start(listen, new PageSite(new HostCheck(listen.host()), controlSocket, swarm));
     }
 
     @Override
@@ -103,7 +121,20 @@ public final class PageSite implements WebServer.Site {
             return HttpResponse.ok(HttpResponse.JSON, JSON.writeValueAsString(controlSocket.query(query)))
                     .with(SECURITY_HEADERS);
         }
+        if (request.path().equals("/v1/overview")) {
+            return overview();
+        }
         HttpResponse file = files.get(request.path());
         return file == null ? HttpResponse.error(HttpStatus.NOT_FOUND, "page not found") : file.with(SECURITY_HEADERS);
+    }
+
+    private synchronized HttpResponse overview() throws IOException {
+        if (overview == null || System.nanoTime() - overviewNanos > OVERVIEW_LIFETIME.toNanos()) {
+            SwarmOverview current = swarm.get().map(SwarmOverview::of).orElse(SwarmOverview.NONE);
+            overview = HttpResponse.ok(HttpResponse.JSON, JSON.writeValueAsString(current))
+                    .with(SECURITY_HEADERS);
+            overviewNanos = System.nanoTime();
+        }
+        return overview;
     }
 }

@@ -8,6 +8,7 @@ const GOLDEN = Math.PI * (3 - Math.sqrt(5));
 const HUB = 13;
 const SPACE = 8.4;
 const LABEL = 36;
+const GAP = 10;
 
 /** Returns the position of the i-th endpoint relative to the center of its host. */
 export function dotPosition(i) {
@@ -30,6 +31,25 @@ function hostRadius(endpoints) {
 export function layOut(hosts, width, height) {
   const size = each => Math.min(width / each.box.width, height / each.box.height);
   return [1, 0.7, 1.4, 1.9, 2.5].map(wide => spiral(hosts, wide)).reduce((best, each) => size(each) > size(best) * 1.25 ? each : best);
+}
+
+/** Places the hosts in rows, in the order of their names. A large cluster fills the drawing better this way than on a spiral. */
+export function layOutGrid(hosts, width, height) {
+  const radii = hosts.map(host => hostRadius(host.endpoints.length));
+  const area = radii.reduce((sum, radius) => sum + (2 * radius + GAP) ** 2, 0);
+  const rowWidth = Math.sqrt(area * width / height);
+  const placed = [];
+  let [x, y, rowHeight] = [0, 0, 0];
+  for (const host of [...hosts].sort((one, other) => compare(one.name, other.name))) {
+    const radius = hostRadius(host.endpoints.length);
+    if (x >= rowWidth) {
+      [x, y, rowHeight] = [0, y + rowHeight, 0];
+    }
+    placed.push({x: x + radius, y: y + radius, radius, name: host.name});
+    x += 2 * radius + GAP;
+    rowHeight = Math.max(rowHeight, 2 * radius + GAP);
+  }
+  return {byName: new Map(placed.map(place => [place.name, place])), box: box(placed)};
 }
 
 function spiral(hosts, wide) {

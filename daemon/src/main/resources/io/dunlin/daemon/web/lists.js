@@ -1,66 +1,115 @@
 // Shows the data of the map as sortable tables, which are also accessible by keyboard and screen reader.
 
 import {html, reconcile, set, write} from './dom.js';
-import {matches} from './model.js';
-import {ago, bits, compare, integer} from './text.js';
+import {matches, NO_SWARM} from './model.js';
+import {ago, bits, compare, counted, integer} from './text.js';
 
-/** Defines a column by its title and cell text. "by" is the sort key, by default the text; "state" selects the status color. */
-const column = (title, text, {by = text, state = null, isNumber = false, color = null} = {}) => ({title, text, by, state, isNumber, color});
+/** The maximum number of rows in a table. More make a page that is redrawn every second slow to use. */
+const MAX_ROWS = 500;
 
-const NETWORK = column('Network', row => row.network, {color: row => row.color});
+/**
+ * Defines a column by its title, CSS width and cell text. "by" is the sort key, by default the text; "state" selects the
+ * status color; "when" tells from the node's swarm whether the column is shown.
+ */
+const column = (title, width, text, {by = text, state = null, isNumber = false, color = null, when = () => true} = {}) => ({title, width, text, by, state, isNumber, color, when});
+
+const inSwarm = swarm => swarm.role !== 'none';
+const onManager = swarm => swarm.role === 'manager';
+
+const NETWORK = column('Network', '1fr', row => row.network, {color: row => row.color});
 
 const LISTS = [
   {
-    id: 'endpoints', title: 'Endpoints', items: now => now.endpoints, key: row => row.key,
+    id: 'services', title: 'Services', items: now => now.services, key: row => row.key,
+    keywords: row => row.backends?.map(backend => backend.name) ?? [],
     columns: [
-      column('Name', row => row.name),
+      column('Name', '1.1fr', row => row.name),
+      column('Image or program', '1.7fr', row => row.image, {when: inSwarm}),
+      column('Replicas', '1.1fr', row => replicasText(row.replicas), {by: row => row.replicas ? reached(row.replicas) - row.replicas.desired : 0, state: row => replicasState(row.replicas), when: onManager}),
+      column('Update', '1.1fr', row => row.updateText, {state: row => row.update?.state ?? '', when: onManager}),
+      column('Published', '1.4fr', row => row.published, {when: inSwarm}),
       NETWORK,
-      column('Node', row => row.host),
-      column('Addresses', row => row.addresses.join(', ')),
-      column('Service', row => row.service ? row.service + ' · ' + row.state : '', {state: row => row.state}),
-      column('Sent', row => row.isHere ? bits(row.sent) : '', {by: row => row.sent, isNumber: true}),
-      column('Received', row => row.isHere ? bits(row.received) : '', {by: row => row.received, isNumber: true}),
-      column('Device', row => row.isHere ? row.where : ''),
+      column('Address', '1fr', row => row.vips.join(', ') || row.mode),
+      column('Ports', '1fr', row => row.ports.join(', ') || 'all', {when: swarm => !onManager(swarm)}),
+      column('Backends', '1.4fr', row => row.backends ? `${row.healthy} of ${row.backends.length} healthy` : '', {by: row => row.healthy, state: row => serviceState(row)}),
+      column('Connections', '90px', row => row.backends ? integer(row.connections) : '', {by: row => row.connections, isNumber: true}),
+    ],
+  },
+  {
+    id: 'errors', title: 'Task errors', items: now => now.swarm.errors, key: row => row.id, when: onManager,
+    note: ({swarm}) => swarm.unexamined ? `The tasks of ${counted(swarm.unexamined, 'more service')} are not shown: use overlay-node service ps.` : '',
+    columns: [
+      column('Task', '1fr', row => row.name),
+      column('Node', '1fr', row => row.node),
+      column('State', '1fr', row => row.state, {state: row => row.state}),
+      column('Since', '1fr', row => ago(row.since), {by: row => -Date.parse(row.since)}),
+      column('Failures', '70px', row => integer(row.failures), {by: row => row.failures, isNumber: true}),
+      column('Error', '5fr', row => row.why),
     ],
   },
   {
     id: 'nodes', title: 'Nodes', items: now => now.hosts, key: row => row.name,
     columns: [
-      column('Name', row => row.name),
-      column('State', row => row.isSelf ? 'this node' : row.state, {state: row => row.state}),
-      column('Packets', row => row.isSelf || row.state === 'failed' ? '' : row.packets, {state: row => row.packets}),
-      column('Data path', row => row.address),
-      column('Last contact', row => row.lastContact ? ago(row.lastContact) : ''),
-      column('Endpoints', row => integer(row.endpoints.length), {by: row => row.endpoints.length, isNumber: true}),
+      column('Name', '1.3fr', row => row.name),
+      column('State', '1fr', row => row.isSelf ? 'this node' : row.state, {state: row => row.state}),
+      column('Role', '1.5fr', row => roleText(row.member), {when: onManager}),
+      column('Availability', '1fr', row => row.member?.availability ?? '', {when: onManager}),
+      column('Platform', '1.2fr', row => row.member?.platform ?? '', {when: onManager}),
+      column('Packets', '1fr', row => row.isSelf || row.state === 'failed' ? '' : row.packets, {state: row => row.packets}),
+      column('Data path', '1.8fr', row => row.address),
+      column('Last contact', '1fr', row => row.lastContact ? ago(row.lastContact) : ''),
+      column('Endpoints', '90px', row => integer(row.endpoints.length), {by: row => row.endpoints.length, isNumber: true}),
+    ],
+  },
+  {
+    id: 'endpoints', title: 'Endpoints', items: now => now.endpoints, key: row => row.key,
+    columns: [
+      column('Name', '1.3fr', row => row.name),
+      NETWORK,
+      column('Node', '1fr', row => row.host),
+      column('Addresses', '1.5fr', row => row.addresses.join(', ')),
+      column('Service', '1.3fr', row => row.service ? row.service + ' · ' + row.state : '', {state: row => row.state}),
+      column('Sent', '88px', row => row.isHere ? bits(row.sent) : '', {by: row => row.sent, isNumber: true}),
+      column('Received', '88px', row => row.isHere ? bits(row.received) : '', {by: row => row.received, isNumber: true}),
+      column('Device', '1.5fr', row => row.isHere ? row.where : ''),
     ],
   },
   {
     id: 'networks', title: 'Networks', items: now => now.networks, key: row => row.name,
     columns: [
-      column('Name', row => row.name, {color: row => row.color}),
-      column('VNI', row => String(row.vni), {by: row => row.vni, isNumber: true}),
-      column('Subnets', row => row.subnets.join(', ')),
-      column('Kind', row => [row.encrypted ? 'encrypted' : 'unencrypted', row.internal ? 'internal' : ''].filter(Boolean).join(', ')),
-      column('Endpoints', row => integer(row.endpoints.length), {by: row => row.endpoints.length, isNumber: true}),
-      column('Sent', row => bits(row.sent), {by: row => row.sent, isNumber: true}),
-      column('Received', row => bits(row.received), {by: row => row.received, isNumber: true}),
-    ],
-  },
-  {
-    id: 'services', title: 'Services', items: now => now.services, key: row => row.key,
-    columns: [
-      column('Name', row => row.name),
-      NETWORK,
-      column('Address', row => row.vips.join(', ') || row.mode),
-      column('Ports', row => row.ports.join(', ') || 'all'),
-      column('Backends', row => `${row.healthy} of ${row.backends.length} healthy`, {by: row => row.healthy, state: row => serviceState(row)}),
-      column('Connections', row => integer(row.connections), {by: row => row.connections, isNumber: true}),
+      column('Name', '1.3fr', row => row.name, {color: row => row.color}),
+      column('VNI', '80px', row => String(row.vni), {by: row => row.vni, isNumber: true}),
+      column('Subnets', '1.6fr', row => row.subnets.join(', ')),
+      column('Kind', '1.2fr', row => [row.encrypted ? 'encrypted' : 'unencrypted', row.internal ? 'internal' : ''].filter(Boolean).join(', ')),
+      column('Endpoints', '90px', row => integer(row.endpoints.length), {by: row => row.endpoints.length, isNumber: true}),
+      column('Sent', '100px', row => bits(row.sent), {by: row => row.sent, isNumber: true}),
+      column('Received', '100px', row => bits(row.received), {by: row => row.received, isNumber: true}),
     ],
   },
 ];
 
 function serviceState(service) {
-  return service.backends.length === 0 ? 'unknown' : service.healthy === 0 ? 'unhealthy' : service.healthy < service.backends.length ? 'draining' : 'healthy';
+  return !service.backends?.length ? 'unknown' : service.healthy === 0 ? 'unhealthy' : service.healthy < service.backends.length ? 'draining' : 'healthy';
+}
+
+function reached(replicas) {
+  return replicas.completed ?? replicas.running;
+}
+
+function replicasText(replicas) {
+  if (!replicas) {
+    return '';
+  }
+  const suffix = replicas.completed !== null ? ' done' : replicas.mode === 'global' ? ' global' : '';
+  return `${integer(reached(replicas))}/${integer(replicas.desired)}${suffix}`;
+}
+
+function replicasState(replicas) {
+  return !replicas ? '' : reached(replicas) >= replicas.desired ? 'healthy' : replicas.running ? 'draining' : 'unhealthy';
+}
+
+function roleText(member) {
+  return !member ? '' : member.managerStatus ? 'manager, ' + member.managerStatus : 'worker';
 }
 
 const tabs = document.getElementById('tabs');
@@ -71,7 +120,11 @@ const table = html('div', {role: 'table'}, html('div', {role: 'rowgroup'}, head)
 const nothing = html('p', {class: 'quiet nothing'});
 panel.append(table, nothing);
 
-let shown = LISTS[0];
+const listed = id => LISTS.find(list => list.id === id);
+let shown = listed('endpoints');
+let isChosen = false;
+let swarm = NO_SWARM;
+let columns = [];
 let sortedBy = 0;
 let isDescending = false;
 let redraw = () => {};
@@ -85,7 +138,8 @@ for (const list of LISTS) {
 tabs.addEventListener('keydown', event => {
   const step = {ArrowRight: 1, ArrowLeft: -1}[event.key];
   if (step) {
-    const next = LISTS[(LISTS.indexOf(shown) + step + LISTS.length) % LISTS.length];
+    const visible = LISTS.filter(list => !list.tab.hidden);
+    const next = visible[(visible.indexOf(shown) + step + visible.length) % visible.length];
     show(next);
     next.tab.focus();
   }
@@ -94,14 +148,18 @@ showHead();
 
 function show(list) {
   shown = list;
-  sortedBy = 0;
-  isDescending = false;
+  isChosen = true;
   showHead();
   redraw();
 }
 
 function showHead() {
+  columns = columnsOf(shown);
+  sortedBy = 0;
+  isDescending = false;
+  table.style.setProperty('--columns', columns.map(each => each.width).join(' '));
   for (const list of LISTS) {
+    list.tab.hidden = !(list.when?.(swarm) ?? true);
     set(list.tab, 'aria-selected', String(list === shown));
     set(list.tab, 'tabindex', list === shown ? 0 : -1);
   }
@@ -110,7 +168,7 @@ function showHead() {
   set(table, 'aria-label', shown.title);
   rows.known = undefined;
   rows.replaceChildren();
-  head.replaceChildren(...shown.columns.map((each, i) => {
+  head.replaceChildren(...columns.map((each, i) => {
     const button = html('button', {type: 'button'}, each.title);
     button.addEventListener('click', () => sort(i));
     return html('div', {role: 'columnheader', class: each.isNumber ? 'number' : null}, button);
@@ -118,8 +176,12 @@ function showHead() {
   markSorted();
 }
 
+function columnsOf(list) {
+  return list.columns.filter(each => each.when(swarm));
+}
+
 function sort(i) {
-  isDescending = i === sortedBy ? !isDescending : shown.columns[i].isNumber;
+  isDescending = i === sortedBy ? !isDescending : columns[i].isNumber;
   sortedBy = i;
   markSorted();
   redraw();
@@ -132,25 +194,38 @@ function markSorted() {
 /** Redraws the tables with the rows that match the search. */
 export function drawLists(now, search) {
   redraw = () => drawLists(now, search);
+  const hasNewRole = now.swarm.role !== swarm.role;
+  swarm = now.swarm;
+  if (hasNewRole) {
+    if (!isChosen || shown.when) {
+      shown = listed(inSwarm(swarm) ? 'services' : 'endpoints');
+    }
+    showHead();
+  }
   for (const list of LISTS) {
-    list.found = list.items(now).filter(row => matches(search, list.columns.map(each => each.text(row)), list.id === 'services' ? row.backends.map(backend => backend.name) : ''));
+    const searched = columnsOf(list);
+    list.found = list.items(now).filter(row => !search || matches(search, searched.map(each => each.text(row)), list.keywords?.(row) ?? []));
     write(list.count, integer(list.found.length));
   }
-  const {by} = shown.columns[sortedBy];
+  const {by} = columns[sortedBy];
   const order = (one, other) => typeof by(one) === 'number' ? by(one) - by(other) : compare(by(one), by(other));
-  reconcile(rows, shown.found.sort((one, other) => isDescending ? order(other, one) : order(one, other)), shown.key, makeRow, drawRow);
-  nothing.hidden = shown.found.length > 0;
-  write(nothing, search ? `Nothing here matches “${search}”.` : 'No entries.');
+  const sorted = shown.found.sort((one, other) => isDescending ? order(other, one) : order(one, other));
+  reconcile(rows, sorted.slice(0, MAX_ROWS), shown.key, makeRow, drawRow);
+  const note = sorted.length > MAX_ROWS ? `${counted(sorted.length - MAX_ROWS, 'more row')}: search or sort to see them.` : shown.note?.(now) ?? '';
+  write(nothing, sorted.length || note ? note : search ? `Nothing here matches “${search}”.` : 'No entries.');
+  nothing.hidden = !nothing.textContent;
 }
 
 function makeRow() {
-  return html('div', {role: 'row'}, ...shown.columns.map(each => html('div', {role: 'cell', 'data-title': each.title, class: each.isNumber ? 'number' : null}, html('span'))));
+  return html('div', {role: 'row'}, ...columns.map(each => html('div', {role: 'cell', 'data-title': each.title, class: each.isNumber ? 'number' : null}, html('span'))));
 }
 
 function drawRow(element, row) {
-  shown.columns.forEach((each, i) => {
+  columns.forEach((each, i) => {
     const text = element.children[i].firstChild;
-    write(text, each.text(row));
+    const value = each.text(row);
+    write(text, value);
+    set(text, 'title', value.length > 16 ? value : null); // the cell may be too narrow for it
     if (each.state) {
       set(text, 'class', 'state ' + each.state(row).replace(' ', '-'));
     }

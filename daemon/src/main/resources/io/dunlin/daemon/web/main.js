@@ -4,7 +4,8 @@ import {drawTraffic} from './chart.js';
 import {html, reconcile, set, write} from './dom.js';
 import {drawLists} from './lists.js';
 import {drawMap} from './map.js';
-import {model} from './model.js';
+import {model, NO_SWARM} from './model.js';
+import {drawSwarm} from './swarm.js';
 import {counted, perSecond, kebabCase, integer} from './text.js';
 
 const POLL_INTERVAL = 1000;
@@ -16,6 +17,7 @@ const MAX_DROP_REASONS = 8;
 const at = id => document.getElementById(id);
 const search = at('search');
 let now = null;
+let overview = NO_SWARM;
 
 async function get(resource) {
   const response = await fetch('v1/' + resource, {signal: AbortSignal.timeout(REQUEST_TIMEOUT)});
@@ -28,13 +30,22 @@ async function get(resource) {
 async function refresh() {
   try {
     const [status, stats] = await Promise.all([get('status'), get('stats')]);
-    now = model(status, stats, now, performance.now());
+    now = model(status, stats, overview, now, performance.now());
     drawTraffic(now.rates);
     draw();
   } catch (error) {
     const isUnreachable = error instanceof TypeError || error.name === 'TimeoutError'; // otherwise the daemon is up but its node has not started
     set(at('health'), 'class', 'health ' + (isUnreachable ? 'bad' : 'waits'));
     write(at('health'), isUnreachable ? 'The node is not responding' : error.message);
+  }
+}
+
+/** Polled on its own, because a manager without a quorum is slow to answer, and the rest of the page must stay current. */
+async function refreshOverview() {
+  try {
+    overview = await get('overview');
+  } catch (error) {
+    overview = {...NO_SWARM, role: overview.role, error: error.name === 'TimeoutError' ? 'the managers are not responding' : error.message};
   }
 }
 
@@ -45,6 +56,7 @@ function draw() {
   document.title = `${now.node} · Dunlin`;
   write(at('node'), now.node);
   drawHealth();
+  drawSwarm(now);
   drawLegend();
   drawDrops();
   drawMap(now, search.value, choose);
@@ -136,10 +148,11 @@ at('theme').addEventListener('click', () => {
   applyTheme(theme);
 });
 
-async function watch() {
+async function poll(action) {
   if (!document.hidden) {
-    await refresh();
+    await action();
   }
-  setTimeout(watch, POLL_INTERVAL);
+  setTimeout(poll, POLL_INTERVAL, action);
 }
-watch();
+poll(refreshOverview);
+poll(refresh);

@@ -1,12 +1,15 @@
 // Draws the map: each node with its endpoints as dots around it, and the paths from this node to its peers.
 
 import {reconcile, set, svg, write} from './dom.js';
-import {dotPosition, layOut} from './layout.js';
+import {dotPosition, layOut, layOutGrid} from './layout.js';
 import {matches} from './model.js';
 import {bits, counted} from './text.js';
 
 /** The maximum number of endpoints drawn per host. More would overlap on most screens. */
 const MAX_DOTS = 1200;
+
+/** The number of hosts above which they form a grid, in which only notable hosts are labeled and only blocked paths are drawn. */
+const CROWD = 40;
 
 const drawing = document.getElementById('map');
 const paths = svg('g', {class: 'paths'});
@@ -28,16 +31,17 @@ let shape = '';
  */
 export function drawMap(now, search, choose) {
   const {clientWidth: width, clientHeight: height} = drawing;
+  const isCrowded = now.hosts.length > CROWD;
   const next = width + ':' + height + now.hosts.map(host => host.name + ':' + Math.ceil(Math.sqrt(host.endpoints.length + 1))).join();
   if (next !== shape) {
     shape = next;
-    layout = layOut(now.hosts, width, height);
+    layout = isCrowded ? layOutGrid(now.hosts, width, height) : layOut(now.hosts, width, height);
     const box = view(layout.box, width);
-    zoom = Math.min(1.6, Math.max(1, box[2] / width, box[3] / height));
+    zoom = Math.min(isCrowded ? Infinity : 1.6, Math.max(1, box[2] / width, box[3] / height));
     set(drawing, 'viewBox', box.join(' '));
     drawing.style.setProperty('--zoom', zoom.toFixed(2));
   }
-  set(drawing, 'class', search ? 'searched' : null);
+  set(drawing, 'class', [search ? 'searched' : '', isCrowded ? 'crowded' : ''].join(' '));
   const self = layout.byName.get(now.node);
   reconcile(paths, now.hosts.filter(host => !host.isSelf), host => host.name, () => svg('line'), (line, host) => {
     const place = layout.byName.get(host.name);
@@ -75,13 +79,16 @@ function drawHost(element, host, search) {
   const isFound = matches(search, host.name, host.address, host.state) || host.endpoints.some(endpoint => isFoundIn(endpoint, search));
   const [ground, dots, , name, count] = element.children;
   set(element, 'transform', `translate(${Math.round(place.x)} ${Math.round(place.y)})`);
-  set(element, 'class', ['host', host.isSelf ? 'self' : '', host.state.replace(' ', '-'), host.packets, isFound ? '' : 'dim'].join(' '));
+  const role = {leader: 'leader', reachable: 'manager', unreachable: 'manager'}[host.member?.managerStatus];
+  const isWell = host.state === 'alive' && host.packets !== 'blocked';
+  set(element, 'class', ['host', host.isSelf && 'self', role && 'manager', host.state.replace(' ', '-'), host.packets, isWell && !host.isSelf && 'plain', !isFound && 'dim'].filter(Boolean).join(' '));
   set(element, 'aria-label', `${host.name}, ${host.isSelf ? 'this node' : host.state}, ${counted(host.endpoints.length, 'endpoint')}: show it in the lists`);
   set(ground, 'r', Math.round(place.radius));
   set(name, 'y', Math.round(place.radius + 3 + 12 * zoom));
   set(count, 'y', Math.round(place.radius + 3 + 24 * zoom));
   write(name, host.name);
-  write(count, host.isSelf ? 'this node' : host.state === 'alive' && host.packets !== 'blocked' ? counted(host.endpoints.length, 'endpoint') : host.state === 'alive' ? 'packets blocked' : host.state);
+  const state = host.isSelf ? 'this node' : isWell ? counted(host.endpoints.length, 'endpoint') : host.state === 'alive' ? 'packets blocked' : host.state;
+  write(count, role ? role + ' · ' + state : state);
   reconcile(dots, host.endpoints.slice(0, MAX_DOTS), endpoint => endpoint.key, () => svg('circle'), (dot, endpoint) => {
     const at = dotPosition(endpoint.index);
     const busy = Math.log10(1 + (endpoint.sent + endpoint.received) / 1000);

@@ -1,16 +1,25 @@
-// Builds the view model from the "status" and "stats" responses. This module does not touch the DOM.
+// Builds the view model from the "status", "stats" and "overview" responses. This module does not touch the DOM.
 
 const COLORS = 8;
+
+/** The "overview" response of a node that is not in a swarm. */
+export const NO_SWARM = {role: 'none', error: '', nodes: [], services: [], errors: [], unexamined: 0};
+
+const UPDATE_TEXT = {
+  updating: 'updating', paused: 'paused', completed: '',
+  rollback_started: 'rolling back', rollback_paused: 'rollback paused', rollback_completed: 'rolled back',
+};
 
 /**
  * Returns the view model: hosts, endpoints, networks, services, traffic rates and problems.
  *
  * @param status the "status" response
  * @param stats the "stats" response
+ * @param overview the "overview" response, which describes the swarm
  * @param before the previous result of this function, or null on the first call
  * @param now the monotonic time, in milliseconds
  */
-export function model(status, stats, before, now) {
+export function model(status, stats, overview, before, now) {
   const backends = backendStates(status.services);
   const traffic = workloads(stats);
   const networks = status.networks.map((network, i) => ({
@@ -38,21 +47,34 @@ export function model(status, stats, before, now) {
     node: status.node,
     networks,
     endpoints,
-    hosts: hosts(status, endpoints),
-    services: status.services.map(service => ({
-      ...service,
-      key: service.network + '/' + service.name,
-      color: networks.find(network => network.name === service.network)?.color ?? 0,
-      healthy: service.backends.filter(backend => backend.state === 'healthy').length,
-      connections: service.backends.reduce((sum, backend) => sum + backend.flows, 0),
-    })),
+    swarm: {...overview, isComplete: overview.nodes.length > 0},
+    hosts: hosts(status, endpoints, overview.nodes),
+    services: services(status, overview, networks),
     drops: stats.drops,
     totals: totals(networks, stats),
     socket: stats.socket,
   };
   result.rates = rates(result, before);
-  result.problems = problems(status);
+  result.problems = problems(status, result.services);
   return result;
+}
+
+/** Merges the services in this node's networks with those that the swarm reports. Either side may lack a service. */
+function services(status, overview, networks) {
+  const all = new Map();
+  for (const service of [...status.services, ...overview.services]) {
+    const key = service.network + '/' + service.name;
+    all.set(key, {...all.get(key), ...service, key});
+  }
+  return [...all.values()].map(service => ({
+    backends: null, ports: [], mode: '', image: '', published: '', replicas: null, update: null,
+    ...service,
+    color: networks.find(network => network.name === service.network)?.color ?? 'none',
+    healthy: service.backends?.filter(backend => backend.state === 'healthy').length ?? 0,
+    connections: service.backends?.reduce((sum, backend) => sum + backend.flows, 0) ?? 0,
+    updateText: UPDATE_TEXT[service.update?.state] ?? '',
+    isUpdating: Boolean(service.replicas && service.update && !service.update.state.endsWith('completed')),
+  }));
 }
 
 function backendStates(services) {
@@ -70,10 +92,18 @@ function workloads(stats) {
     (network.workloads ?? []).map(each => [network.name + '/' + each.endpoint, each.traffic])));
 }
 
-function hosts(status, endpoints) {
+function hosts(status, endpoints, members) {
   const all = new Map([[status.node, {name: status.node, state: 'alive', packets: 'open', address: status.dataPath, isSelf: true, endpoints: []}]]);
   for (const peer of status.peers) {
     all.set(peer.name, {name: peer.name, state: peer.state, packets: peer.packets, address: peer.dataPath, lastContact: peer.lastContact, endpoints: []});
+  }
+  for (const member of members) {
+    // A reinstalled host gossips under its name plus the start of its ID.
+    const name = [`${member.name}-${member.id.slice(0, 6)}`].find(each => all.has(each)) ?? member.name;
+    if (!all.has(name)) { // gossip forgets a node that has stopped, but the swarm does not
+      all.set(name, {name, state: member.status === 'ready' ? 'alive' : 'failed', packets: 'unknown', address: '', endpoints: []});
+    }
+    all.get(name).member = member;
   }
   for (const endpoint of endpoints) {
     if (!all.has(endpoint.host)) { // a VTEP that does not gossip
@@ -117,11 +147,23 @@ function rates(now, before) {
   };
 }
 
-/** Returns the problems that the node reports, most severe first. */
-function problems(status) {
-  return status.problems
-    .map(problem => ({level: problem.kind === 'waiting' ? 'poor' : 'bad', what: problem.subject, why: problem.detail}))
+/** Returns the problems that the node reports, and those of the swarm's services, most severe first. */
+function problems(status, services) {
+  const reported = status.problems.map(problem => ({level: problem.kind === 'waiting' ? 'poor' : 'bad', what: problem.subject, why: problem.detail}));
+  const subjects = new Set(reported.map(problem => problem.what));
+  return [...reported, ...services.flatMap(serviceProblems).filter(problem => !subjects.has(problem.what))]
     .sort((one, other) => (one.level === 'bad' ? 0 : 1) - (other.level === 'bad' ? 0 : 1));
+}
+
+function serviceProblems({name, replicas, update, updateText, isUpdating}) {
+  const what = 'service ' + name;
+  if (update?.state.endsWith('paused')) {
+    return [{level: 'bad', what, why: update.message || updateText}];
+  }
+  if (replicas && replicas.completed === null && replicas.running < replicas.desired && (!isUpdating || replicas.waitsFor)) {
+    return [{level: replicas.running ? 'poor' : 'bad', what, why: replicas.waitsFor || `${replicas.running} of ${replicas.desired} tasks are running`}];
+  }
+  return [];
 }
 
 /** Returns whether every word of the search occurs in one of the texts. */

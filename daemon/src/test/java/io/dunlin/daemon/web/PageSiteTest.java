@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -23,7 +24,7 @@ class PageSiteTest extends NodeUnderControl {
     void serve() throws IOException {
         desk = new ControlSocket(directory.resolve("desk").resolve("n.sock"), RouteTable.of());
         desk.serve(requests(node, true));
-        page = PageSite.serve(new HostPort("127.0.0.1", 0), desk);
+        page = PageSite.serve(new HostPort("127.0.0.1", 0), desk, Optional::empty);
     }
 
     @AfterEach
@@ -43,7 +44,7 @@ class PageSiteTest extends NodeUnderControl {
 
     @Test
     void allowsOnlyItsOwnScriptsAndNoCrossOriginReads() throws IOException {
-        for (String path : List.of("/", "/main.js", "/v1/status")) {
+        for (String path : List.of("/", "/main.js", "/v1/status", "/v1/overview")) {
             assertThat(get(path, "localhost:8642"))
                     .as(path)
                     .startsWith("HTTP/1.1 200 OK")

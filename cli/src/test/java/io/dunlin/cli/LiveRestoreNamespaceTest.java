@@ -1,0 +1,81 @@
+package io.dunlin.cli;
+
+import static io.dunlin.testkit.Await.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dunlin.testkit.NamespaceLab;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests what each way of stopping a node with live restore does to a program task and a container task. */
+@Tag("slow")
+class LiveRestoreNamespaceTest {
+    @Test
+    void sigtermKeepsTasksRunningWhileSigintAndStopTasksEndThem(@TempDir Path directory) throws IOException {
+        Optional<String> obstacle = DockerHost.obstacle("curl", "pgrep");
+        Assumptions.assumeTrue(obstacle.isEmpty(), () -> "namespaces suite skipped: " + obstacle.orElse(""));
+        Path file = Files.writeString(
+                directory.resolve("node.yaml"), "node: h1\ndataPath: {address: 192.168.39.1}\nliveRestore: true\n");
+        try (var lab = new NamespaceLab(1500);
+                var host = new DockerHost(lab, directory, 1)) {
+            host.startSwarmNode("waits: no node runs here yet", "--live-restore");
+            host.startDaemon();
+            host.importBusybox();
+            host.overlay("swarm", "init");
+            host.overlay(
+                    "service create --name box --publish 8080:80 --stop-grace-period 1s busybox -- httpd -f -h /bin"
+                            .split(" "));
+            host.overlay(
+                    "service create --name program --publish 8081:80 --stop-grace-period 1s -- busybox httpd -f -h /bin"
+                            .split(" "));
+            awaitAnswers(host);
+            List<String> servers = servers(host);
+            assertThat(servers).hasSize(2);
+
+            host.stopNode("TERM");
+            host.startSwarmNode("is ready", "--config", file.toString());
+            awaitAnswers(host);
+            assertThat(servers(host)).isEqualTo(servers);
+
+            host.stopNode("TERM");
+            assertThat(servers(host)).isEqualTo(servers);
+            host.startSwarmNode("is ready", "--live-restore");
+            awaitAnswers(host);
+            host.stopNode("INT");
+            assertThat(servers(host)).isEmpty();
+
+            host.startSwarmNode("is ready", "--live-restore");
+            awaitAnswers(host);
+            assertThat(host.overlay("swarm", "stop-tasks")).contains("runs no tasks");
+            assertThat(servers(host)).isEmpty();
+            assertThat(host.overlay("info")).contains("active", "nodes: 1 of 1 ready");
+            host.stopNode("INT");
+            assertThat(host.nodeLog()).contains("node h1 stopped");
+        }
+    }
+
+    private static void awaitAnswers(DockerHost host) {
+        for (int port : List.of(8080, 8081)) {
+            String url = "http://" + host.address() + ":" + port + "/busybox";
+            await(
+                    host::logTail,
+                    () -> host.run("curl", "--fail", "--silent", "--head", "--max-time", "3", url)
+                                    .status()
+                            == 0);
+        }
+    }
+
+    /** Returns the IDs of the servers' processes, once those that they fork for each request have exited. */
+    private static List<String> servers(DockerHost host) {
+        String[] command = {"pgrep", "--full", "^(busybox )?httpd -f"};
+        await(() -> host.run(command).output().lines().count() <= 2);
+        return host.run(command).output().lines().toList();
+    }
+}
