@@ -18,16 +18,9 @@ import org.jspecify.annotations.Nullable;
  * @param state the state, which determines whether the backend receives new flows and keeps existing ones
  * @param drainUntilNanos the time at which the remaining flows of a draining backend are reset, on the data path's
  *     monotonic clock; ignored in other states
- * @param readiness what the backend's workload reports. A backend that is not ready is never {@link State#HEALTHY}
  */
 public record Backend(
-        String name,
-        List<IpAddress> addresses,
-        String node,
-        int weight,
-        State state,
-        long drainUntilNanos,
-        Readiness readiness) {
+        String name, List<IpAddress> addresses, String node, int weight, State state, long drainUntilNanos) {
     public static final int MAX_WEIGHT = 100;
 
     /** The health state of a backend. */
@@ -52,12 +45,6 @@ public record Backend(
             throw new IllegalArgumentException(
                     "invalid weight " + weight + " for backend \"" + name + "\": expected 1 to " + MAX_WEIGHT);
         }
-        state = state == State.HEALTHY && !readiness.isReady() ? State.UNHEALTHY : state;
-    }
-
-    /** Creates a backend that is ready on all ports. */
-    public Backend(String name, List<IpAddress> addresses, String node, int weight, State state, long drainUntilNanos) {
-        this(name, addresses, node, weight, state, drainUntilNanos, Readiness.READY);
     }
 
     /**
@@ -80,12 +67,7 @@ public record Backend(
     }
 
     public Backend weight(int weight) {
-        return new Backend(name, addresses, node, weight, state, drainUntilNanos, readiness);
-    }
-
-    /** Returns a copy with the given readiness, which is healthy if it is ready, and unhealthy otherwise. */
-    public Backend readiness(Readiness readiness) {
-        return new Backend(name, addresses, node, weight, State.HEALTHY, 0, readiness);
+        return new Backend(name, addresses, node, weight, state, drainUntilNanos);
     }
 
     public Backend healthy() {

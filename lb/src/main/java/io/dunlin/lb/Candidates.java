@@ -59,7 +59,7 @@ final class Candidates {
 
     private static boolean hasClosedPorts(List<Member> members) {
         return members.stream()
-                .anyMatch(member -> !member.backend().readiness().closedPorts().isEmpty());
+                .anyMatch(member -> !member.readiness().closedPorts().isEmpty());
     }
 
     /** Returns the candidates for a backend port: these, unless they are the local ones and all have it closed. */

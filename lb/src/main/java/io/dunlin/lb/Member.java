@@ -10,20 +10,23 @@ import java.util.concurrent.atomic.AtomicInteger;
  * @param id the backend's ID, which is never reused
  * @param serviceId the ID of the service
  * @param backend the backend's definition
+ * @param readiness what the backend's workload reports
  * @param isRemoved whether the backend was removed, and is retained only because it still has flows
  * @param flows the number of flows, updated while holding the lock of the flow's shard
  */
-record Member(int id, int serviceId, Backend backend, boolean isRemoved, AtomicInteger flows) {
+record Member(int id, int serviceId, Backend backend, Readiness readiness, boolean isRemoved, AtomicInteger flows) {
     static Member create(int id, int serviceId, Backend backend) {
-        return new Member(id, serviceId, backend, false, new AtomicInteger());
+        return new Member(id, serviceId, backend, Readiness.READY, false, new AtomicInteger());
     }
 
-    Member withBackend(Backend changed) {
-        return backend.equals(changed) ? this : new Member(id, serviceId, changed, false, flows);
+    Member with(Backend changed, Readiness reported) {
+        return backend.equals(changed) && readiness.equals(reported)
+                ? this
+                : new Member(id, serviceId, changed, reported, false, flows);
     }
 
     Member asRemoved() {
-        return new Member(id, serviceId, backend, true, flows);
+        return new Member(id, serviceId, backend, readiness, true, flows);
     }
 
     /**
@@ -40,12 +43,12 @@ record Member(int id, int serviceId, Backend backend, boolean isRemoved, AtomicI
 
     /** Returns whether the backend accepts new flows to a TCP port, or to {@link Candidates#ANY_PORT}. */
     boolean isOpen(int port) {
-        return port == Candidates.ANY_PORT || !backend.readiness().isClosed(port);
+        return port == Candidates.ANY_PORT || !readiness.isClosed(port);
     }
 
     /** Returns whether the backend is healthy and has not been removed, so that its flows may continue indefinitely. */
     boolean isHealthy() {
-        return !isRemoved && backend.state() == Backend.State.HEALTHY;
+        return !isRemoved && backend.state() == Backend.State.HEALTHY && readiness.isReady();
     }
 
     /**
@@ -55,7 +58,7 @@ record Member(int id, int serviceId, Backend backend, boolean isRemoved, AtomicI
     boolean isLost(long nowNanos) {
         return isRemoved
                 || switch (backend.state()) {
-                    case HEALTHY -> false;
+                    case HEALTHY -> !readiness.isReady();
                     case DRAINING -> nowNanos - backend.drainUntilNanos() >= 0;
                     case UNHEALTHY -> true;
                 };

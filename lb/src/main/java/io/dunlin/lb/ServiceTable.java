@@ -174,6 +174,12 @@ public final class ServiceTable {
                         .sum();
     }
 
+    /** Returns the readiness of a service's backends, omitting those that are {@link Readiness#READY}. */
+    public Map<Backend, Readiness> readiness(int vni, String service) {
+        VirtualService found = services.get(Name.of(vni, service));
+        return found == null ? Map.of() : found.readiness();
+    }
+
     /** Like {@link #serviceAt}, but returns the data path's view of the service. */
     @Nullable
     VirtualService virtualServiceAt(int vni, long high, long low) {
@@ -222,12 +228,26 @@ public final class ServiceTable {
             return found == null ? null : found.service();
         }
 
+        /** Like {@link ServiceTable#readiness}, but reflects the changes made so far. */
+        public Map<Backend, Readiness> readiness(Vni network, String service) {
+            VirtualService found = newServices.get(Name.of(network.value(), service));
+            return found == null ? Map.of() : found.readiness();
+        }
+
         /**
          * Adds a service, or replaces the service with the same name.
          *
          * @throws IllegalArgumentException if another service has one of its VIPs; the edit must then be abandoned
          */
         public void putService(Service service) {
+            putService(service, Map.of());
+        }
+
+        /**
+         * Like {@link #putService(Service)}, with the readiness of the backends. A healthy backend that is not ready is
+         * treated as unhealthy, and a backend that the map omits is {@link Readiness#READY}.
+         */
+        public void putService(Service service, Map<Backend, Readiness> readiness) {
             int vni = service.network().value();
             Name name = Name.of(vni, service.name());
             VirtualService before = newServices.get(name);
@@ -247,7 +267,8 @@ public final class ServiceTable {
             var all = new ArrayList<Member>();
             for (Backend backend : service.backends()) {
                 Member member = memberOf(old, backend);
-                Member updated = member == null ? Member.create(newNextId++, id, backend) : member.withBackend(backend);
+                Member updated = (member == null ? Member.create(newNextId++, id, backend) : member)
+                        .with(backend, readiness.getOrDefault(backend, Readiness.READY));
                 memberEdit.put(0, 0, updated.id(), updated);
                 all.add(updated);
             }

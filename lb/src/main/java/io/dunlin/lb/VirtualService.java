@@ -3,6 +3,8 @@ package io.dunlin.lb;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Memory;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -78,6 +80,13 @@ final class VirtualService {
 
     List<Member> members() {
         return members;
+    }
+
+    /** Returns the readiness of the backends that are not ready on all ports. */
+    Map<Backend, Readiness> readiness() {
+        return members.stream()
+                .filter(member -> !member.readiness().equals(Readiness.READY))
+                .collect(Collectors.toUnmodifiableMap(Member::backend, Member::readiness));
     }
 
     /** Returns whether the service has a VIP of the given IP version. */

@@ -9,10 +9,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dunlin.lb.TestPackets.AddressPort;
 import io.dunlin.vxlan.wire.IpAddress;
+import java.lang.management.ManagementFactory;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.IntStream;
@@ -24,6 +26,7 @@ class ReadinessTest {
     private static final Readiness WITHOUT_TARGET = Readiness.except(Set.of(TARGET));
 
     private final BalancerFixture bench = new BalancerFixture();
+    private final Map<Backend, Readiness> reported = new HashMap<>();
     private int clients;
 
     private AddressPort nextClient() {
@@ -31,7 +34,11 @@ class ReadinessTest {
     }
 
     private void set(int backend, Readiness readiness) {
-        bench.change(web -> web.backend(backend(backend).readiness(readiness)));
+        reported.put(backend(backend), readiness);
+        bench.services.setRelease(bench.services
+                .getPlain()
+                .with(edit -> edit.putService(
+                        Objects.requireNonNull(edit.service(BalancerFixture.NETWORK, "web")), reported)));
     }
 
     /** Opens connections from different clients, and returns how many each backend got. */
@@ -137,5 +144,25 @@ class ReadinessTest {
         set(1, Readiness.STARTING);
         set(2, Readiness.UNHEALTHY);
         assertThat(connect(6)).containsOnlyKeys(backendEnd(3, TARGET));
+    }
+
+    @ParameterizedTest
+    @EnumSource(Strategy.class)
+    void skippingAClosedPortAllocatesNothing(Strategy strategy) {
+        bench.change(web -> web.strategy(strategy).preferLocal());
+        set(1, Readiness.except(List.of(TARGET - 1, TARGET)));
+        VirtualService web = Objects.requireNonNull(bench.services
+                .getPlain()
+                .virtualServiceAt(
+                        BalancerFixture.VNI, VIP.address().high(), VIP.address().low()));
+        var threads = (com.sun.management.ThreadMXBean) ManagementFactory.getThreadMXBean();
+        int selections = 100_000;
+        int sum = web.candidates(true, TARGET).select(0, 0, TARGET);
+        long before = threads.getCurrentThreadAllocatedBytes();
+        for (int client = 1; client < selections; client++) {
+            sum += web.candidates(true, TARGET).select(0, client, TARGET);
+        }
+        assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(selections);
+        assertThat(sum).isBetween(selections, 2 * selections);
     }
 }

@@ -68,10 +68,12 @@ public final class NetworkPorts {
                     () -> {
                         opened.setWatch(network.services().watch((name, status) -> {
                             if (name.equals(lowerCaseName)) {
-                                opened.update(status);
+                                opened.update(status, network.services().readiness(service));
                             }
                         }));
-                        opened.update(network.services().status(service));
+                        opened.update(
+                                network.services().status(service),
+                                network.services().readiness(service));
                     });
             return opened;
         } catch (IOException | RuntimeException e) {

@@ -19,12 +19,14 @@ import io.dunlin.node.services.ServiceDefinitions;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -233,6 +235,22 @@ public final class NetworkServices {
         synchronized (lock()) {
             return node.services().status(NameInNetwork.of(network.vni(), name));
         }
+    }
+
+    /**
+     * Returns a snapshot of the {@linkplain #setReadiness readiness} of a service's backends, on all nodes. It gives the
+     * closed ports of a healthy backend, and {@link Readiness#STARTING} for a backend that is unhealthy because it is
+     * starting. For any other backend it gives {@link Readiness#READY}, and the backend's state alone decides. Watchers
+     * are notified of changes. Lock-free.
+     */
+    public Function<ServiceStatus.BackendStatus, Readiness> readiness(String service) {
+        var byNodeAndName = new HashMap<List<String>, Readiness>();
+        node.services()
+                .table()
+                .getAcquire()
+                .readiness(network.vni().value(), service)
+                .forEach((backend, readiness) -> byNodeAndName.put(List.of(backend.node(), backend.name()), readiness));
+        return backend -> byNodeAndName.getOrDefault(List.of(backend.node(), backend.name()), Readiness.READY);
     }
 
     /**

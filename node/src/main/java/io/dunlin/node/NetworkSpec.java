@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  * @param name the network's name
  * @param vni the VXLAN network identifier, which must be the same on all nodes. If null, it is inherited from the
  *     cluster's existing network with this name. If there is no such network, it is allocated from the VNI pool
- * @param subnets the subnets, at most one per IP version. The first host address of each is the gateway address, which
- *     the node handles itself. If empty, the subnets are inherited from the cluster's existing network with this name.
+ * @param subnets the subnets, at most one per IP version. The first host address of each is the gateway address, unless a
+ *     swarm defines another; see {@link OverlayNetwork#gateways}. If empty, the subnets are inherited from the cluster's existing network with this name.
  *     If there is no such network, they are allocated from the address pools ({@link PoolsConfig})
  * @param isEncrypted whether packets are encrypted on the underlay and unencrypted ones are dropped; must be the same
  *     on all nodes. A specification without a VNI or subnet inherits this setting from an existing network

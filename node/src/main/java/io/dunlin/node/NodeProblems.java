@@ -96,13 +96,14 @@ record NodeProblems(
     }
 
     private static Optional<Problem> ofService(OverlayNetwork network, ServiceStatus service) {
+        var readiness = network.services().readiness(service.spec().name());
         long unhealthy = service.backends().stream()
                 .filter(backend -> backend.state() == Backend.State.UNHEALTHY)
-                .filter(backend -> !backend.readiness().isStarting())
+                .filter(backend -> !readiness.apply(backend).isStarting())
                 .count();
         boolean isServing = service.backends().stream().anyMatch(backend -> backend.state() == Backend.State.HEALTHY);
         boolean isStarting = service.backends().stream()
-                .anyMatch(backend -> backend.readiness().isStarting());
+                .anyMatch(backend -> readiness.apply(backend).isStarting());
         if (unhealthy == 0 && (isServing || isStarting || service.backends().isEmpty())) {
             return Optional.empty();
         }

@@ -1,6 +1,7 @@
 package io.dunlin.node;
 
 import io.dunlin.lb.Backend;
+import io.dunlin.lb.Readiness;
 import io.dunlin.lb.ServicePort;
 import io.dunlin.node.host.HostSockets;
 import io.dunlin.node.mesh.HostPort;
@@ -16,6 +17,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -101,7 +103,8 @@ final class ServedPort implements OpenPort {
     }
 
     /** Updates the addresses that the port forwards to, after the service or its backends have changed. */
-    synchronized void update(Optional<ServiceStatus> service) {
+    synchronized void update(
+            Optional<ServiceStatus> service, Function<ServiceStatus.BackendStatus, Readiness> readiness) {
         if (isClosed) {
             return;
         }
@@ -109,7 +112,8 @@ final class ServedPort implements OpenPort {
                 .flatMap(each -> each.backends().stream())
                 .filter(backend -> backend.state() == Backend.State.HEALTHY)
                 .filter(backend -> port.protocol() != IpProtocol.TCP
-                        || !backend.readiness()
+                        || !readiness
+                                .apply(backend)
                                 .isClosed(backendPort(service.orElseThrow().spec())))
                 .toList();
         if (port.protocol() == IpProtocol.SCTP) {

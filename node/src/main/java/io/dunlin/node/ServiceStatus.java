@@ -1,7 +1,6 @@
 package io.dunlin.node;
 
 import io.dunlin.lb.Backend;
-import io.dunlin.lb.Readiness;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.util.List;
 
@@ -29,26 +28,12 @@ public record ServiceStatus(ServiceSpec spec, String maker, List<String> nodes, 
      * @param weight the backend's relative share of new flows
      * @param state whether the backend receives new flows and keeps existing ones
      * @param flows the number of flows to this backend from clients on the queried node
-     * @param readiness the closed ports of a healthy backend, or {@link Readiness#STARTING} for a backend that is
-     *     unhealthy because it is starting; otherwise {@link Readiness#READY}
      */
     public record BackendStatus(
-            String name,
-            String node,
-            List<IpAddress> addresses,
-            int weight,
-            Backend.State state,
-            int flows,
-            Readiness readiness) {
+            String name, String node, List<IpAddress> addresses, int weight, Backend.State state, int flows) {
         /** Creates a snapshot with a copy of the address list. */
         public BackendStatus {
             addresses = List.copyOf(addresses);
-        }
-
-        /** Creates a snapshot of a backend that is ready on all ports. */
-        public BackendStatus(
-                String name, String node, List<IpAddress> addresses, int weight, Backend.State state, int flows) {
-            this(name, node, addresses, weight, state, flows, Readiness.READY);
         }
     }
 }

@@ -113,7 +113,7 @@ class BackendReadinessTest {
 
     private static void awaitReadiness(OverlayNetwork network, Readiness... expected) {
         await(() -> network.services().status("web").orElseThrow().backends().stream()
-                .map(ServiceStatus.BackendStatus::readiness)
+                .map(network.services().readiness("web"))
                 .toList()
                 .equals(List.of(expected)));
     }

@@ -1,7 +1,9 @@
 package io.dunlin.lb.dns;
 
+import io.dunlin.lb.Backend;
 import io.dunlin.lb.LegalName;
 import io.dunlin.lb.NamedEndpoint;
+import io.dunlin.lb.Readiness;
 import io.dunlin.lb.Service;
 import io.dunlin.lb.ServiceTable;
 import io.dunlin.vxlan.wire.Vni;
@@ -80,7 +82,7 @@ public final class ServiceDirectory {
         return Zone.of(spec).with(edit -> {
             table.forEachService(service -> {
                 if (service.network().equals(network)) {
-                    edit.putService(service);
+                    edit.putService(service, table.readiness(network.value(), service.name()));
                 }
             });
             for (String alias : aliases.byAlias().keySet()) {
@@ -89,7 +91,8 @@ public final class ServiceDirectory {
                         aliases.servicesCalled(alias).stream()
                                 .map(name -> table.service(network.value(), name))
                                 .filter(Objects::nonNull)
-                                .toList());
+                                .toList(),
+                        service -> table.readiness(network.value(), service.name()));
             }
             table.forEachEndpoint(endpoint -> {
                 if (endpoint.network().equals(network)) {
@@ -150,8 +153,13 @@ public final class ServiceDirectory {
 
         /** Adds or replaces a service and its DNS names; see {@link ServiceTable.Edit#putService}. */
         public void putService(Service service) {
-            services.putService(service);
-            editZoneIfPresent(service.network(), zone -> zone.putService(service));
+            putService(service, Map.of());
+        }
+
+        /** Like {@link #putService(Service)}, with the readiness of the backends that are not ready on all ports. */
+        public void putService(Service service, Map<Backend, Readiness> readiness) {
+            services.putService(service, readiness);
+            editZoneIfPresent(service.network(), zone -> zone.putService(service, readiness));
             markStale(service.network(), service.name());
         }
 
@@ -189,7 +197,10 @@ public final class ServiceDirectory {
                         .map(name -> services.service(alias.network(), name))
                         .filter(Objects::nonNull)
                         .toList();
-                editZoneIfPresent(alias.network(), zone -> zone.putAlias(alias.name(), called));
+                editZoneIfPresent(
+                        alias.network(),
+                        zone -> zone.putAlias(
+                                alias.name(), called, service -> services.readiness(alias.network(), service.name())));
             }
         }
 

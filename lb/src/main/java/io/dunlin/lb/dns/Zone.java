@@ -1,5 +1,7 @@
 package io.dunlin.lb.dns;
 
+import io.dunlin.lb.Backend;
+import io.dunlin.lb.Readiness;
 import io.dunlin.lb.Service;
 import io.dunlin.lb.dns.NameEntry.Kind;
 import io.dunlin.vxlan.AddressMap;
@@ -10,9 +12,11 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -195,11 +199,14 @@ public final class Zone {
             return new Zone(spec, names.commit(), owners.commit());
         }
 
-        /**
-         * Adds or replaces a service. The name {@code tasks.SERVICE} resolves to its healthy and its starting backends.
-         */
+        /** Adds or replaces a service. The name {@code tasks.SERVICE} resolves to the service's healthy backends. */
         public void putService(Service service) {
-            ServiceAddresses addresses = ServiceAddresses.of(List.of(service));
+            putService(service, Map.of());
+        }
+
+        /** Adds or replaces a service whose backends may be starting. */
+        void putService(Service service, Map<Backend, Readiness> readiness) {
+            ServiceAddresses addresses = ServiceAddresses.of(List.of(service), _ -> readiness);
             putService(service.name(), service.vips(), addresses.ofTasks());
             if (service.mode() == Service.Mode.DNS_ROUND_ROBIN) {
                 put(Kind.SERVICE, service.name(), addresses.ofName());
@@ -231,8 +238,8 @@ public final class Zone {
         }
 
         /** Makes a name resolve to all of the given services, or removes it if there are none. It gets no PTR record. */
-        void putAlias(String name, List<Service> services) {
-            ServiceAddresses addresses = ServiceAddresses.of(services);
+        void putAlias(String name, List<Service> services, Function<Service, Map<Backend, Readiness>> readiness) {
+            ServiceAddresses addresses = ServiceAddresses.of(services, readiness);
             put(Kind.SERVICE, name, services.isEmpty() ? null : addresses.ofName());
             put(Kind.TASKS, TASKS + name, services.isEmpty() ? null : addresses.ofTasks());
         }

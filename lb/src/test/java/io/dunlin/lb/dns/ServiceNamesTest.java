@@ -9,6 +9,7 @@ import io.dunlin.lb.ServiceTable;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Vni;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
@@ -49,14 +50,13 @@ class ServiceNamesTest {
 
     @Test
     void aStartingBackendIsATaskButAnswersForTheServiceOnlyIfNoneIsReady() {
-        Service peers = BLUE.dnsRoundRobin()
-                .backend(backend(12).readiness(Readiness.STARTING))
-                .backend(backend(13).readiness(Readiness.UNHEALTHY));
-        change(edit -> edit.putService(peers));
+        Service peers = BLUE.dnsRoundRobin().backend(backend(12)).backend(backend(13));
+        var readiness = Map.of(backend(12), Readiness.STARTING, backend(13), Readiness.UNHEALTHY);
+        change(edit -> edit.putService(peers, readiness));
         assertThat(hosts("tasks.blue")).isEqualTo("[11, 12]");
         assertThat(hosts("blue")).isEqualTo("[11]");
 
-        change(edit -> edit.putService(peers.withoutBackend("task.11")));
+        change(edit -> edit.putService(peers.withoutBackend("task.11"), readiness));
         assertThat(hosts("blue")).isEqualTo("[12]");
     }
 

@@ -158,8 +158,10 @@ final class EndpointClaims {
      * Returns the backends of a service.
      *
      * @param network reports which addresses are assignable in the service's network
+     * @param readiness receives the readiness of the backends that are not ready on all ports
      */
-    List<Backend> backendsOf(NameInNetwork service, GossipedPeers.Addresses network) {
+    List<Backend> backendsOf(
+            NameInNetwork service, GossipedPeers.Addresses network, Map<Backend, Readiness> readiness) {
         Predicate<Backend> isDistinct = Backend.distinct();
         var all = new ArrayList<Backend>();
         for (Claim claim : byService.getOrDefault(service, new TreeSet<>(BY_NAME))) {
@@ -168,6 +170,10 @@ final class EndpointClaims {
             // moves, because its previous announcement remains briefly (or for an hour if the previous node failed).
             if (backend != null && all.size() < Service.MAX_BACKENDS && isDistinct.test(backend)) {
                 all.add(backend);
+                ServiceRole role = claim.endpoint().role();
+                if (role != null && !claim.isRetained() && !role.readiness().equals(Readiness.READY)) {
+                    readiness.put(backend, role.readiness());
+                }
             }
         }
         return all;
@@ -186,8 +192,7 @@ final class EndpointClaims {
         Drain drain = drains.get(new Drained(claim.owner(), claim.key()));
         long until = drain == null || claim.isRetained() ? 0 : drain.untilNanos();
         Backend.State state = claim.isRetained() ? Backend.State.UNHEALTHY : role.state();
-        Readiness readiness = claim.isRetained() ? Readiness.READY : role.readiness();
-        return new Backend(text(claim), addresses, claim.owner(), role.weight(), state, until, readiness);
+        return new Backend(text(claim), addresses, claim.owner(), role.weight(), state, until);
     }
 
     /**

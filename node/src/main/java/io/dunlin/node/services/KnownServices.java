@@ -5,6 +5,7 @@ import static io.dunlin.node.background.NodeLog.LOG;
 import io.dunlin.gossip.Row;
 import io.dunlin.lb.Backend;
 import io.dunlin.lb.NamedEndpoint;
+import io.dunlin.lb.Readiness;
 import io.dunlin.lb.Service;
 import io.dunlin.lb.ServiceTable;
 import io.dunlin.lb.dns.ServiceDirectory;
@@ -31,6 +32,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
@@ -180,8 +182,7 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
                         backend.addresses(),
                         backend.weight(),
                         backend.state(),
-                        flows.getOrDefault(backend, 0),
-                        backend.readiness()))
+                        flows.getOrDefault(backend, 0)))
                 .toList();
         return Optional.of(
                 new ServiceStatus(record.spec(), record.creator(), definitions.announcersOf(name), backends));
@@ -326,12 +327,16 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
     private void publishChanges() {
         var services = new LinkedHashMap<NameInNetwork, @Nullable Service>();
         var named = new LinkedHashMap<NameInNetwork, @Nullable NamedEndpoint>();
+        var readiness = new HashMap<NameInNetwork, Map<Backend, Readiness>>();
         ServiceTable current = table.getPlain();
         for (NameInNetwork name : changedServices) {
             GossipedPeers.Addresses network = networks.get(name.vni());
-            Service service = network == null ? null : service(name, network);
+            var reported = new HashMap<Backend, Readiness>();
+            Service service = network == null ? null : service(name, network, reported);
             Service before = current.service(name.vni().value(), name.lowerCase());
-            if (service == null ? before != null : !service.equals(before)) {
+            if (!Objects.equals(service, before)
+                    || !reported.equals(current.readiness(name.vni().value(), name.lowerCase()))) {
+                readiness.put(name, reported);
                 services.put(name, service);
             }
         }
@@ -352,7 +357,7 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
         if (!services.isEmpty() || !named.isEmpty()) {
             services.keySet().forEach(name -> served.add(name.vni().value()));
             publish(directory.getPlain().with(edit -> {
-                putServices(services, edit);
+                putServices(services, readiness, edit);
                 putEndpoints(named, current, edit);
             }));
             if (!services.isEmpty()) {
@@ -375,7 +380,10 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
      * Updates the service directory in two passes. The first pass releases the old virtual IPs, because a virtual IP
      * may move from one service to another. The second pass writes the new service definitions.
      */
-    private static void putServices(Map<NameInNetwork, @Nullable Service> services, ServiceDirectory.Edit edit) {
+    private static void putServices(
+            Map<NameInNetwork, @Nullable Service> services,
+            Map<NameInNetwork, Map<Backend, Readiness>> readiness,
+            ServiceDirectory.Edit edit) {
         services.forEach((name, service) -> {
             Service before = edit.service(name.vni(), name.lowerCase());
             if (before == null) {
@@ -387,9 +395,9 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
                 edit.putService(withoutVips(before));
             }
         });
-        services.values().forEach(service -> {
+        services.forEach((name, service) -> {
             if (service != null) {
-                edit.putService(service);
+                edit.putService(service, readiness.getOrDefault(name, Map.of()));
             }
         });
     }
@@ -436,7 +444,8 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
         });
     }
 
-    private @Nullable Service service(NameInNetwork name, GossipedPeers.Addresses network) {
+    private @Nullable Service service(
+            NameInNetwork name, GossipedPeers.Addresses network, Map<Backend, Readiness> readiness) {
         ServiceRecord record = definitions.service(name);
         if (record == null || !record.vips().stream().allMatch(network::admits)) {
             return null;
@@ -451,6 +460,6 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
                 spec.strategy(),
                 spec.prefersLocal(),
                 spec.timeouts(),
-                endpoints.backendsOf(name, network));
+                endpoints.backendsOf(name, network, readiness));
     }
 }
