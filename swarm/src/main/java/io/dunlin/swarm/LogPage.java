@@ -7,7 +7,8 @@ import java.util.List;
  * Consecutive lines of a task's log.
  *
  * @param cursor an opaque position after the last line, for {@link LogQuery#after}
- * @param hasMore whether more lines were already available
+ * @param hasMore whether the next page has more lines. Once the lines that existed at the first page have been read, it
+ *     may be false although the task has written others since
  */
 public record LogPage(List<Line> lines, String cursor, boolean hasMore) {
     /**

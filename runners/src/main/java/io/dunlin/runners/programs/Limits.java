@@ -77,6 +77,18 @@ record Limits(Path root) {
         }
     }
 
+    /** Returns the {@code cgroup.procs} files of the cgroups that have been created for a task. */
+    List<Path> existing(String task) {
+        return parents().stream()
+                .map(parent -> parent.resolve(GROUP).resolve(task).resolve("cgroup.procs"))
+                .filter(Files::exists)
+                .toList();
+    }
+
+    private List<Path> parents() {
+        return List.of(root, root.resolve("cpu"), root.resolve("memory"));
+    }
+
     private static long quota(double cpus) {
         return Math.max(1000, Math.round(cpus * PERIOD_MICROS)); // the minimum that Linux accepts
     }
@@ -87,7 +99,7 @@ record Limits(Path root) {
 
     /** Removes a task's cgroups after its processes have exited. Also removes the parent cgroup if it is then empty. */
     void remove(String task) throws IOException {
-        for (Path parent : List.of(root, root.resolve("cpu"), root.resolve("memory"))) {
+        for (Path parent : parents()) {
             if (Files.deleteIfExists(
                     parent.resolve(GROUP).resolve(task))) { // a cgroup's control files do not prevent its removal
                 removeIfEmpty(parent.resolve(GROUP));

@@ -7,10 +7,11 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Inspects the TCP sockets in the network namespace of a process (proc(5), {@code net/tcp}). */
+/** Inspects the sockets in the network namespace of a process (proc(5), {@code net/tcp}). */
 public final class NamespaceSockets {
     private static final Path PROC = Path.of("/proc");
-    private static final List<String> SOCKETS = List.of("tcp", "tcp6");
+    private static final List<String> TCP = List.of("tcp", "tcp6");
+    private static final List<String> UDP = List.of("udp", "udp6");
     private static final String ESTABLISHED = "01";
     private static final String LISTEN = "0A";
     private static final String NAMESPACE = "ns/net";
@@ -19,7 +20,7 @@ public final class NamespaceSockets {
     private NamespaceSockets() {}
 
     /**
-     * A TCP socket.
+     * A socket.
      *
      * @param port the local port
      * @param state the kernel's TCP state, in hexadecimal
@@ -28,12 +29,17 @@ public final class NamespaceSockets {
 
     /** Returns whether a socket in the process's namespace listens on the given TCP port. */
     public static boolean listens(long pid, int port) {
-        return sockets(pid).stream().anyMatch(socket -> socket.state().equals(LISTEN) && socket.port() == port);
+        return sockets(pid, TCP).stream().anyMatch(socket -> socket.state().equals(LISTEN) && socket.port() == port);
+    }
+
+    /** Returns whether a socket in the process's namespace is bound to the given UDP port. */
+    public static boolean listensUdp(long pid, int port) {
+        return sockets(pid, UDP).stream().anyMatch(socket -> socket.port() == port);
     }
 
     /** Returns whether a remote peer has an established TCP connection to a listening port in the namespace. */
     public static boolean hasInboundConnections(long pid) {
-        List<Socket> all = sockets(pid);
+        List<Socket> all = sockets(pid, TCP);
         Set<Integer> listening = all.stream()
                 .filter(socket -> socket.state().equals(LISTEN))
                 .map(Socket::port)
@@ -67,10 +73,10 @@ public final class NamespaceSockets {
         }
     }
 
-    private static List<Socket> sockets(long pid) {
+    private static List<Socket> sockets(long pid, List<String> tables) {
         return !hasOwnNamespace(pid)
                 ? List.of()
-                : SOCKETS.stream()
+                : tables.stream()
                         .map(name ->
                                 PROC.resolve(Long.toString(pid)).resolve("net").resolve(name))
                         .flatMap(file -> lines(file).stream().skip(1))

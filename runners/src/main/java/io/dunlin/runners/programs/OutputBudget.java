@@ -1,5 +1,6 @@
 package io.dunlin.runners.programs;
 
+import io.dunlin.runners.output.OutputFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package io.dunlin.runners.programs;
 
+import io.dunlin.runners.output.OutputFile;
 import io.dunlin.runners.programs.TaskFiles.Started;
-import io.dunlin.swarm.TaskSecret;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -17,9 +17,10 @@ import java.util.Optional;
  * <ol>
  *   <li>{@code setsid} starts a session, and {@link #JOIN_CGROUPS} joins the task's cgroups.
  *   <li>{@code ip netns exec} enters the network namespace and creates a mount namespace.
- *   <li>{@link #RESTORE_CGROUP_MOUNTS} and {@link #MOUNT_SECRETS} add mounts to the mount namespace.
+ *   <li>{@link #RESTORE_CGROUP_MOUNTS} and {@link #BIND} add mounts to the mount namespace, and {@link #SET_HOSTNAME} names
+ *       a new UTS namespace.
  *   <li>{@link #SUPERVISE} keeps running as the parent process and records the exit code.
- *   <li>{@code setpriv} switches to the task's user.
+ *   <li>{@code prlimit} sets the resource limits, and {@code setpriv} switches to the task's user.
  *   <li>A shell reads the {@link ProgramScript} from standard input. The script sets the task's environment variables
  *       and executes the program.
  * </ol>
@@ -27,17 +28,18 @@ import java.util.Optional;
  * <p>Steps 1 to 5 run as root, with the fixed environment of {@link HostCommand}. The task's environment variables are
  * not passed to these steps and never appear on a command line. All output is piped to the {@link OutputLogger}.
  *
+ * <p>A health command takes the same steps, except that {@code nsenter} joins the existing namespaces in steps 2 to 4.
+ *
  * @param task the task ID
  * @param namespace the name of the task's network namespace
  * @param groups the {@code cgroup.procs} files of the task's cgroups
- * @param secrets the directory that contains the task's secrets
  */
 record ProgramLauncher(
         String task,
         TaskFiles files,
         String namespace,
         List<Path> groups,
-        Optional<Path> secrets,
+        ProgramSandbox sandbox,
         Optional<HostUser> user) {
     private static final String JOIN_CGROUPS = """
             while [ "$1" != -- ]; do echo $$ > "$1" || exit 125; shift; done; shift
@@ -59,25 +61,38 @@ record ProgramLauncher(
             shift; exec "$@"
             """;
 
-    /** Bind-mounts the secrets read-only. The mount is visible only in the task's mount namespace. */
-    private static final String MOUNT_SECRETS = """
-            mkdir -p -m 755 "$2" && mount --bind -o ro "$1" "$2" || exit 125
+    /** Bind-mounts a file or directory read-only. The mount is visible only in the task's mount namespace. */
+    private static final String BIND = """
+            [ ! -d "$1" ] || mkdir -p -m 755 "$2"
+            mount --bind -o ro "$1" "$2" || exit 125
             shift 2; exec "$@"
+            """;
+
+    /** Sets the host name. The tool rejects underscores, so it is used only if {@code /proc/sys} is read-only. */
+    private static final String SET_HOSTNAME = """
+            { printf %s "$1" > /proc/sys/kernel/hostname; } 2>/dev/null || hostname -- "$1" || exit 125
+            shift; exec "$@"
+            """;
+
+    /**
+     * Enters the working directory. This runs as root, so it does so only if the path contains no symbolic links, which
+     * the task's user might control. Otherwise the {@link ProgramScript} enters the directory later, with the user's
+     * permissions.
+     */
+    private static final String ENTER_DIRECTORY = """
+            cd -P "$1" 2>/dev/null && [ "$PWD" = "$1" ] || cd /
+            shift; exec "$@"
             """;
 
     /**
      * The shell script that runs the program and writes its exit code to a file. The file is needed because a restarted
      * node is not the program's parent and cannot wait for it. The trap keeps the shell alive when the whole session is
      * signaled; the program does not inherit the trap.
-     *
-     * <p>This script runs as root, so it enters the working directory only if the path contains no symbolic links,
-     * which the task's user might control. Otherwise the {@link ProgramScript} enters the directory later, with the
-     * user's permissions.
      */
     private static final String SUPERVISE = """
-            status=$1; directory=$2; shift 2
+            status=$1; shift
             trap : HUP INT QUIT TERM USR1 USR2
-            (cd -P "$directory" 2>/dev/null && [ "$PWD" = "$directory" ] || cd /; exec "$@")
+            ("$@")
             echo $? > "$status.new" && mv "$status.new" "$status"
             """;
 
@@ -91,6 +106,7 @@ record ProgramLauncher(
         byte[] script = ProgramScript.of(command, environment, directory).getBytes(StandardCharsets.UTF_8);
         ProcessBuilder program = HostCommand.builder(chain(command, directory)).redirectErrorStream(true);
         program.environment().put(TaskProcesses.variable(), task);
+        new OutputFile(files.output()).endLine();
         List<String> logging = inSession();
         logging.addAll(OutputLogger.command(files));
         ProcessBuilder logger = HostCommand.builder(logging)
@@ -105,10 +121,38 @@ record ProgramLauncher(
             both.forEach(Process::destroyForcibly);
             throw e;
         }
-        // Write the script on a separate thread: if it is larger than the pipe buffer, the write blocks until the final
-        // shell reads it.
-        Thread.ofVirtual().name("dunlin-task-environment").start(() -> send(script, leader));
+        sendLater(script, leader);
         return leader;
+    }
+
+    /**
+     * Starts another command in a running task, with the same cgroups, namespaces, limits and user as its program.
+     *
+     * @param leader the PID of the task's session leader
+     * @return the leader of the command's own session, whose output includes the standard error
+     */
+    Process exec(long leader, List<String> command, Map<String, String> environment, Path directory)
+            throws IOException {
+        byte[] script = ProgramScript.of(command, environment, directory).getBytes(StandardCharsets.UTF_8);
+        List<String> commandLine = inSession();
+        commandLine.addAll(
+                List.of(HostCommand.require("nsenter"), "--target", Long.toString(leader), "--net", "--mount"));
+        sandbox.hostname().ifPresent(_ -> commandLine.add("--uts"));
+        commandLine.add("--");
+        commandLine.addAll(asUser(command, directory));
+        ProcessBuilder builder = HostCommand.builder(commandLine).redirectErrorStream(true);
+        builder.environment().put(TaskProcesses.variable(), task);
+        Process process = builder.start();
+        sendLater(script, process);
+        return process;
+    }
+
+    /**
+     * Writes the script on a separate thread: if it is larger than the pipe buffer, the write blocks until the final
+     * shell reads it.
+     */
+    private static void sendLater(byte[] script, Process leader) {
+        Thread.ofVirtual().name("dunlin-task-environment").start(() -> send(script, leader));
     }
 
     private static void send(byte[] script, Process leader) {
@@ -147,10 +191,22 @@ record ProgramLauncher(
         if (mountsGroups) {
             commandLine.addAll(shell(RESTORE_CGROUP_MOUNTS, files.mountPoint().toString()));
         }
-        if (secrets.isPresent()) {
-            commandLine.addAll(shell(MOUNT_SECRETS, secrets.get().toString(), TaskSecret.DIRECTORY));
+        for (ProgramSandbox.Mount mount : sandbox.mounts()) {
+            commandLine.addAll(shell(BIND, mount.source().toString(), mount.target()));
         }
-        commandLine.addAll(shell(SUPERVISE, files.status().toString(), directory.toString()));
+        if (sandbox.hostname().isPresent()) {
+            commandLine.addAll(List.of(HostCommand.require("unshare"), "--uts"));
+            commandLine.addAll(shell(SET_HOSTNAME, sandbox.hostname().get()));
+        }
+        commandLine.addAll(shell(SUPERVISE, files.status().toString()));
+        commandLine.addAll(asUser(command, directory));
+        return commandLine;
+    }
+
+    /** Returns the end of the chain, which leaves root's privileges behind and runs the launch script. */
+    private List<String> asUser(List<String> command, Path directory) throws IOException {
+        List<String> commandLine = shell(ENTER_DIRECTORY, directory.toString());
+        commandLine.addAll(sandbox.ulimitPrefix());
         if (user.isPresent()) {
             commandLine.addAll(user.get().prefix());
         }

@@ -1,10 +1,13 @@
 package io.dunlin.runners.programs;
 
-import io.dunlin.node.Endpoint;
 import io.dunlin.node.OverlayNetwork;
+import io.dunlin.node.WorkloadEndpoints;
+import io.dunlin.runners.output.OutputFile;
+import io.dunlin.swarm.ProbeResult;
 import io.dunlin.swarm.RunningTask;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -17,16 +20,16 @@ final class ProgramTask implements RunningTask {
 
     private static final Duration TRIM_INTERVAL = Duration.ofSeconds(1);
 
-    private final ProcessHandle process;
-    private final Attacher attacher;
-    private volatile Endpoint endpoint;
+    private final SessionLeader leader;
+    private final WorkloadEndpoints endpoints;
+    private final String endpoint;
+    private final Executor executor;
     private final String signal;
-    private final CompletableFuture<Integer> ended;
     private final Cleanup cleanup;
 
-    /** Attaches a running program to a network. */
-    interface Attacher {
-        Endpoint attach(OverlayNetwork network, long pid) throws IOException;
+    /** Starts a command inside the task. */
+    interface Executor {
+        Process exec(List<String> command) throws IOException;
     }
 
     /**
@@ -40,23 +43,21 @@ final class ProgramTask implements RunningTask {
     /**
      * Starts supervising a program.
      *
-     * @param process the leader of the task's session
-     * @param ended completes with the program's exit code
+     * @param signal the name of the stop signal
      */
     ProgramTask(
-            ProcessHandle process,
-            CompletableFuture<Integer> ended,
-            Endpoint endpoint,
-            Attacher attacher,
+            SessionLeader leader,
+            WorkloadEndpoints endpoints,
+            Executor executor,
             String signal,
             TaskFiles files,
             Cleanup cleanup) {
-        this.process = process;
-        this.endpoint = endpoint;
-        this.attacher = attacher;
+        this.leader = leader;
+        this.endpoints = endpoints;
+        this.endpoint = endpoints.endpoints().getFirst().spec().name();
+        this.executor = executor;
         this.signal = signal;
         this.cleanup = cleanup;
-        this.ended = ended;
         if (files.logger().isEmpty()) {
             Thread.ofVirtual().name("dunlin-output").start(() -> trimPeriodically(new OutputFile(files.output())));
         }
@@ -67,9 +68,9 @@ final class ProgramTask implements RunningTask {
      * program is restarted, it has no logger process and writes directly to its output file.
      */
     private void trimPeriodically(OutputFile output) {
-        while (!ended.isDone()) {
+        while (!leader.ended().isDone()) {
             try {
-                var _ = ended.get(TRIM_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+                var _ = leader.ended().get(TRIM_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
             } catch (TimeoutException e) {
                 trim(output);
             } catch (ExecutionException | InterruptedException e) {
@@ -88,60 +89,54 @@ final class ProgramTask implements RunningTask {
 
     @Override
     public String endpoint() {
-        return endpoint.spec().name();
+        return endpoint;
     }
 
     @Override
     public CompletableFuture<Integer> ended() {
-        return ended.copy();
+        return leader.ended().copy();
     }
 
     @Override
     public boolean listens(Set<Integer> ports) {
-        return ports.stream().allMatch(port -> NamespaceSockets.listens(process.pid(), port));
+        return ports.stream().allMatch(port -> NamespaceSockets.listens(leader.pid(), port));
     }
 
     @Override
     public boolean isIdle() {
-        return !NamespaceSockets.hasInboundConnections(process.pid());
+        return !NamespaceSockets.hasInboundConnections(leader.pid());
     }
 
     @Override
     public void returnTo(OverlayNetwork network) throws IOException {
-        endpoint = attacher.attach(network, process.pid());
+        endpoints.returnTo(network);
+    }
+
+    @Override
+    public ProbeResult probe(List<String> command, Duration timeout) throws IOException, InterruptedException {
+        leader.awaitNamespaces(timeout);
+        return HealthProbe.await(executor.exec(command), timeout);
     }
 
     @Override
     public void end(Duration grace) throws IOException {
         try {
-            if (process.isAlive()) {
-                signal(signal);
+            if (!leader.ended().isDone() && leader.process().isAlive()) {
+                TaskProcesses.signalGroup(leader.pid(), signal);
                 if (!awaitExit(grace)) {
-                    signal("KILL");
+                    TaskProcesses.signalGroup(leader.pid(), "KILL");
                     awaitExit(KILL_TIMEOUT);
                 }
             }
-            endpoint.close();
+            endpoints.close();
         } finally {
             cleanup.run();
         }
     }
 
-    /**
-     * Sends a signal to the program's process group. If sending fails, the caller proceeds as if the program had
-     * ignored the signal.
-     */
-    private void signal(String name) {
-        try {
-            var _ = HostCommand.run("sh", "-c", "kill -s \"$1\" -- \"-$2\"", "sh", name, Long.toString(process.pid()));
-        } catch (IOException e) {
-            // Ignored: either the process has already exited, or the caller will send SIGKILL next.
-        }
-    }
-
     private boolean awaitExit(Duration limit) throws IOException {
         try {
-            var _ = process.onExit().get(limit.toMillis(), TimeUnit.MILLISECONDS);
+            var _ = leader.ended().get(limit.toMillis(), TimeUnit.MILLISECONDS);
             return true;
         } catch (TimeoutException e) {
             return false;

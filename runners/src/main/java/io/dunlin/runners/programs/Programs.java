@@ -4,7 +4,12 @@ import io.dunlin.node.Endpoint;
 import io.dunlin.node.EndpointOptions;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.OverlayNetwork;
+import io.dunlin.node.WorkloadEndpoints;
+import io.dunlin.runners.output.OutputFile;
+import io.dunlin.runners.output.OutputLog;
 import io.dunlin.runners.programs.TaskFiles.Started;
+import io.dunlin.swarm.LogPage;
+import io.dunlin.swarm.LogQuery;
 import io.dunlin.swarm.RunningTask;
 import io.dunlin.swarm.TaskOrder;
 import io.dunlin.swarm.TaskOutput;
@@ -19,13 +24,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
  * Runs tasks as host programs, each in its own network namespace and session, with a clean environment. Programs keep
- * running if the node is killed, and the restarted node adopts them. Requires Linux, root, {@code ip} (iproute2) and
+ * running while the node is down, and the restarted node adopts them. Requires Linux, root, {@code ip} (iproute2) and
  * {@code setsid} (util-linux).
  *
  * @param directory the directory for each task's state and output
@@ -33,8 +37,8 @@ import java.util.stream.Stream;
 public record Programs(Path directory) implements TaskRunner {
     private static final String NAMESPACE = "dunlin-";
     private static final Path NAMESPACES = Path.of("/run/netns"); // ip-netns(8)
-    private static final Path CGROUP_ROOT = Path.of("/sys/fs/cgroup");
-    private static final int KILLED_EXIT_CODE = 137; // 128 + SIGKILL, as shells report it
+    private static final Path NAMESPACE_FILES = Path.of("/etc/netns");
+    private static final Limits LIMITS = new Limits(Path.of("/sys/fs/cgroup"));
 
     /** The maximum time to wait for a task's logger process to drain its pipe. */
     private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(2);
@@ -77,74 +81,72 @@ public record Programs(Path directory) implements TaskRunner {
 
     @Override
     public RunningTask start(TaskOrder task) throws IOException, InterruptedException {
-        TaskFiles files = files(task.id());
-        Optional<Started> before = files.started();
-        if (before.flatMap(Started::process).isPresent()) {
-            return adopt(task, files, before.get());
-        }
-        if (before.isPresent() && Files.exists(files.status())) { // the program exited while the node was not running
-            return new ExitedProgram(files.exitCode(KILLED_EXIT_CODE), () -> clean(task.id()));
+        Optional<RunningTask> adopted = adopt(task);
+        if (adopted.isPresent()) {
+            return adopted.get();
         }
         clean(task.id());
-        Path workingDirectory = Path.of(task.spec().directory().orElse("/")).toAbsolutePath();
-        if (!Files.isDirectory(workingDirectory)) {
-            throw new IOException("this host has no directory " + workingDirectory);
+        ProgramSandbox.check(task.spec());
+        if (!Files.isDirectory(workingDirectory(task))) {
+            throw new IOException("this host has no directory " + workingDirectory(task));
         }
         String namespace = NAMESPACE + task.id();
-        files.create();
-        Endpoint endpoint = null;
+        files(task.id()).create();
+        WorkloadEndpoints endpoints = null;
         try {
             HostCommand.run("ip", "netns", "add", namespace);
             HostCommand.run("ip", "-n", namespace, "link", "set", "lo", "up");
-            endpoint = attach(
-                    task.network(),
+            endpoints = WorkloadEndpoints.attach(
+                    task.networks(),
                     EndpointSpec.named(task.name())
                             .namespace(NAMESPACES.resolve(namespace).toString()));
-            Process process = launch(task, namespace, workingDirectory, files);
-            return running(task, process.toHandle(), process.onExit().thenApply(Process::exitValue), endpoint, files);
+            return running(task, launch(task, endpoints), endpoints);
         } catch (IOException | RuntimeException e) {
-            if (endpoint != null) {
-                endpoint.close();
+            try {
+                if (endpoints != null) {
+                    endpoints.close();
+                }
+            } finally {
+                clean(task.id());
             }
-            clean(task.id());
             throw e;
         }
     }
 
     /**
-     * Returns the handle for a running program.
-     *
-     * @param exit completes with the supervising shell's exit code. That code is the fallback if the shell did not
-     *     record the program's own exit code
-     */
-    private RunningTask running(
-            TaskOrder task,
-            ProcessHandle process,
-            CompletableFuture<Integer> exit,
-            Endpoint endpoint,
-            TaskFiles files) {
-        return new ProgramTask(
-                process,
-                exit.thenApply(files::exitCode),
-                endpoint,
-                (network, pid) ->
-                        attach(network, EndpointSpec.named(task.name()).pid(pid)),
-                task.spec().stopSignal().orElse("TERM"),
-                files,
-                () -> clean(task.id()));
-    }
-
-    /**
      * Reattaches a program that kept running while the node was down. The program's network namespace is looked up by
      * PID rather than by name. The name may not be visible, because the node may have restarted in a different mount
-     * namespace.
+     * namespace. A program that has left no exit code, as after a power failure, counts as killed.
      */
-    private RunningTask adopt(TaskOrder task, TaskFiles files, Started started) throws IOException {
-        ProcessHandle process = started.process()
-                .orElseThrow(() -> new IOException("the program exited before it could be reattached"));
-        Endpoint endpoint =
-                attach(task.network(), EndpointSpec.named(task.name()).pid(started.pid()));
-        return running(task, process, process.onExit().thenApply(_ -> KILLED_EXIT_CODE), endpoint, files);
+    @Override
+    public Optional<RunningTask> adopt(TaskOrder task) throws IOException {
+        TaskFiles files = files(task.id());
+        Optional<Started> started = files.started();
+        if (started.isEmpty()) {
+            return Optional.empty();
+        }
+        Optional<ProcessHandle> process = SessionLeader.find(started.get(), files);
+        if (process.isEmpty()) {
+            int code = files.exitCode(SessionLeader.KILLED_EXIT_CODE);
+            return Optional.of(new ExitedProgram(code, () -> clean(task.id())));
+        }
+        var endpoints = WorkloadEndpoints.attach(
+                task.networks(),
+                EndpointSpec.named(task.name()).pid(process.get().pid()));
+        return Optional.of(running(task, SessionLeader.adopted(process.get(), files), endpoints));
+    }
+
+    private RunningTask running(TaskOrder task, SessionLeader leader, WorkloadEndpoints endpoints) {
+        return new ProgramTask(
+                leader,
+                endpoints,
+                command -> {
+                    ProgramLauncher launcher = launcher(task, LIMITS.existing(task.id()));
+                    return launcher.exec(leader.pid(), command, environment(task, launcher), workingDirectory(task));
+                },
+                task.spec().stopSignal().orElse("TERM"),
+                files(task.id()),
+                () -> clean(task.id()));
     }
 
     /** Attaches a task's endpoint, with a gateway for external traffic unless the network is internal. */
@@ -153,29 +155,40 @@ public record Programs(Path directory) implements TaskRunner {
                 endpoint, network.spec().isInternal() ? EndpointOptions.DEFAULT : EndpointOptions.DEFAULT.gateway());
     }
 
-    private Process launch(TaskOrder task, String namespace, Path workingDirectory, TaskFiles files)
-            throws IOException {
+    private SessionLeader launch(TaskOrder task, WorkloadEndpoints endpoints) throws IOException {
         TaskSpec spec = task.spec();
-        List<Path> groups = new Limits(CGROUP_ROOT).create(task.id(), spec);
-        var secrets = new SecretFiles(task.id());
-        secrets.write(task);
-        Optional<HostUser> user =
-                spec.user().isPresent() ? Optional.of(HostUser.find(spec.user().get())) : Optional.empty();
+        ProgramLauncher launcher = launcher(task, LIMITS.create(task.id(), spec));
+        launcher.sandbox().checkUlimits();
+        ProgramSandbox.setSysctls(spec, launcher.namespace());
+        new SecretFiles(task.id()).write(task);
+        new NameFiles(spec, launcher.files())
+                .write(
+                        endpoints.endpoints().getFirst().spec(),
+                        WorkloadEndpoints.nameservers(task.networks()),
+                        NAMESPACE_FILES.resolve(launcher.namespace()).resolve("resolv.conf"));
         OutputBudget.DEFAULT.enforce(directory);
-        var launcher = new ProgramLauncher(
-                task.id(),
-                files,
-                namespace,
-                groups,
-                spec.secrets().isEmpty() ? Optional.empty() : Optional.of(secrets.directory()),
-                user);
-        String home = user.map(HostUser::home).orElse("/root");
-        return launcher.start(spec.command(), environment(task, home, workingDirectory), workingDirectory);
+        Process process = launcher.start(spec.command(), environment(task, launcher), workingDirectory(task));
+        return SessionLeader.of(process, launcher.files());
     }
 
-    private static Map<String, String> environment(TaskOrder task, String home, Path workingDirectory) {
+    private ProgramLauncher launcher(TaskOrder task, List<Path> groups) throws IOException {
+        TaskSpec spec = task.spec();
+        TaskFiles files = files(task.id());
+        Optional<HostUser> user =
+                spec.user().isPresent() ? Optional.of(HostUser.find(spec.user().get())) : Optional.empty();
+        return new ProgramLauncher(
+                task.id(), files, NAMESPACE + task.id(), groups, ProgramSandbox.of(task.id(), spec, files), user);
+    }
+
+    private static Path workingDirectory(TaskOrder task) {
+        return Path.of(task.spec().directory().orElse("/")).toAbsolutePath();
+    }
+
+    private static Map<String, String> environment(TaskOrder task, ProgramLauncher launcher) {
+        String home = launcher.user().map(HostUser::home).orElse("/root");
         var environment = new TreeMap<>(Map.of("PATH", HostCommand.PATH, "LANG", "C.UTF-8", "HOME", home));
-        environment.put("PWD", workingDirectory.toString());
+        environment.put("PWD", workingDirectory(task).toString());
+        launcher.sandbox().hostname().ifPresent(name -> environment.put("HOSTNAME", name));
         environment.put("DUNLIN_TASK", task.name());
         for (String variable : task.spec().environment()) {
             int equals = variable.indexOf('=');
@@ -188,7 +201,7 @@ public record Programs(Path directory) implements TaskRunner {
     // ------------------------------------------------------------------ stopping
 
     /**
-     * Kills a task's processes, then removes its network namespace, cgroups, secrets and process state. Its output is
+     * Kills a task's processes, then removes its network namespace, cgroups, secrets, configs and process state. Its output is
      * kept.
      */
     private void clean(String task) throws IOException {
@@ -198,7 +211,7 @@ public record Programs(Path directory) implements TaskRunner {
         if (Files.exists(NAMESPACES.resolve(namespace))) {
             HostCommand.run("ip", "netns", "del", namespace);
         }
-        new Limits(CGROUP_ROOT).remove(task);
+        LIMITS.remove(task);
         new SecretFiles(task).remove();
         files(task).deleteProcessState();
     }
@@ -237,12 +250,23 @@ public record Programs(Path directory) implements TaskRunner {
 
     @Override
     public TaskOutput output(String task, String position, int lines, int mostBytes) throws IOException {
-        return new OutputFile(files(task).output()).read(position, lines, mostBytes);
+        return log(task).text(position, lines, mostBytes);
+    }
+
+    @Override
+    public Optional<LogPage> logs(String task, LogQuery query) throws IOException {
+        return log(task).page(query);
+    }
+
+    private OutputLog log(String task) {
+        return new OutputLog(new OutputFile(files(task).output()));
     }
 
     @Override
     public void forget(String task) throws IOException {
-        clean(task);
-        files(task).remove();
+        if (Files.isDirectory(files(task).directory())) {
+            clean(task);
+            files(task).remove();
+        }
     }
 }

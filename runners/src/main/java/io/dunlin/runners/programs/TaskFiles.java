@@ -24,6 +24,14 @@ record TaskFiles(Path directory) {
         return directory.resolve("output");
     }
 
+    Path hosts() {
+        return directory.resolve("hosts");
+    }
+
+    Path resolver() {
+        return directory.resolve("resolv.conf");
+    }
+
     /**
      * Identifies a process by its PID and start time.
      *
@@ -104,8 +112,8 @@ record TaskFiles(Path directory) {
     }
 
     void deleteProcessState() throws IOException {
-        Files.deleteIfExists(status());
         Files.deleteIfExists(directory.resolve("started"));
+        Files.deleteIfExists(status());
         Files.deleteIfExists(directory.resolve("logger"));
     }
 

@@ -29,6 +29,15 @@ record TaskProcesses(String task, String namespace) {
         return VARIABLE;
     }
 
+    /** Sends a signal to a process group, and does nothing if that fails, usually because the group is gone. */
+    static void signalGroup(long leader, String signal) {
+        try {
+            var _ = HostCommand.run("sh", "-c", "kill -s \"$1\" -- \"-$2\"", "sh", signal, Long.toString(leader));
+        } catch (IOException e) {
+            // Ignored: any process that remains is killed when the task is cleaned up.
+        }
+    }
+
     void kill() {
         ProcessHandle.allProcesses().filter(this::belongsToTask).forEach(ProcessHandle::destroyForcibly);
         for (int i = 0; i < MAX_PASSES; i++) {

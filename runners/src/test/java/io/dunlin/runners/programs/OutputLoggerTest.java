@@ -5,6 +5,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.dunlin.runners.output.OutputFile;
+import io.dunlin.runners.output.OutputLog;
 import io.dunlin.swarm.TaskOutput;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -28,6 +30,7 @@ class OutputLoggerTest {
     private static final OutputBudget BUDGET = new OutputBudget(512 * KIB, 32 * KIB, 256 * KIB);
 
     private final List<Process> loggers = new ArrayList<>();
+    private boolean addsTimestamps;
 
     @TempDir
     Path tasks;
@@ -44,7 +47,7 @@ class OutputLoggerTest {
     }
 
     private Process logger(TaskFiles files) throws IOException {
-        loggers.add(HostCommand.builder(OutputLogger.command(files, BUDGET))
+        loggers.add(HostCommand.builder(OutputLogger.command(files, BUDGET, addsTimestamps))
                 .redirectError(ProcessBuilder.Redirect.DISCARD)
                 .start());
         return loggers.getLast();
@@ -80,7 +83,7 @@ class OutputLoggerTest {
 
     private static TaskOutput read(TaskFiles files, String position, int lines) {
         try {
-            return new OutputFile(files.output()).read(position, lines, 16 * KIB);
+            return new OutputLog(new OutputFile(files.output())).text(position, lines, 16 * KIB);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.abort;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.dunlin.runners.output.OutputFile;
+import io.dunlin.runners.output.OutputLog;
 import io.dunlin.runners.programs.TaskFiles.Started;
 import io.dunlin.swarm.TaskSpec;
 import io.dunlin.testkit.Await;
@@ -68,7 +70,7 @@ class ProgramLauncherNamespaceTest {
     }
 
     private Process start(Map<String, String> environment, Path workplace, String... command) throws IOException {
-        return new ProgramLauncher(id, files, id, groups, Optional.empty(), Optional.of(HostUser.find("nobody")))
+        return new ProgramLauncher(id, files, id, groups, ProgramSandbox.NONE, Optional.of(HostUser.find("nobody")))
                 .start(List.of(command), environment, workplace);
     }
 
@@ -77,7 +79,9 @@ class ProgramLauncherNamespaceTest {
         assertThat(start(environment, workplace, command).waitFor(30, TimeUnit.SECONDS))
                 .isTrue();
         awaitLogger();
-        return Files.readString(files.output());
+        return new OutputLog(new OutputFile(files.output()))
+                .text("", 1000, 256 << 10)
+                .text();
     }
 
     @Test
@@ -102,7 +106,11 @@ class ProgramLauncherNamespaceTest {
         assumeTrue(ProgramScript.expandingEnv().isPresent(), "env of this host has no option -S");
         Map<String, String> environment =
                 Map.of("A", AWKWARD, "log.level", "débug", "UID", "7", "EMPTY", "", "LARGE", "x".repeat(100_000));
-        assertThat(run(environment, ROOT, "/usr/bin/env", "-0").split("\0"))
+        Path copy = Files.createFile(directory.resolve("environ"));
+        Files.setPosixFilePermissions(copy, PosixFilePermissions.fromString("rw-rw-rw-"));
+        assertThat(run(environment, ROOT, "/bin/dd", "status=none", "if=/proc/self/environ", "of=" + copy))
+                .isEmpty();
+        assertThat(Files.readString(copy).split("\0"))
                 .containsExactlyInAnyOrderElementsOf(environment.entrySet().stream()
                         .map(each -> each.getKey() + "=" + each.getValue())
                         .toList());
@@ -112,7 +120,7 @@ class ProgramLauncherNamespaceTest {
     void theShellSetsTheVariablesWhereEnvCannot() throws Exception {
         Path program = Files.writeString(directory.resolve("a=b"), "#!/bin/sh\nprintf %s \"$A\"\n");
         Files.setPosixFilePermissions(program, PosixFilePermissions.fromString("rwxr-xr-x"));
-        assertThat(run(Map.of("A", AWKWARD), ROOT, program.toString())).isEqualTo(AWKWARD);
+        assertThat(run(Map.of("A", AWKWARD), ROOT, program.toString())).isEqualTo(AWKWARD + "\n");
     }
 
     @Test
@@ -141,7 +149,7 @@ class ProgramLauncherNamespaceTest {
         assertThat(files.exitCode(-1)).isEqualTo(125);
         assertThat(run(Map.of(), inner, "/bin/cat", "file"))
                 .as("the directory that the operator named")
-                .isEqualTo("content");
+                .isEqualTo("content\n");
     }
 
     @Test

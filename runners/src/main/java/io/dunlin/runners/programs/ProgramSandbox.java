@@ -1,0 +1,108 @@
+package io.dunlin.runners.programs;
+
+import io.dunlin.swarm.TaskConfig;
+import io.dunlin.swarm.TaskOption;
+import io.dunlin.swarm.TaskSecret;
+import io.dunlin.swarm.TaskSpec;
+import io.dunlin.swarm.Ulimit;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The ways in which a program's view of the host differs from the node's, apart from its network.
+ *
+ * @param mounts the read-only bind mounts in the task's mount namespace
+ * @param hostname the host name of the task's UTS namespace, or empty if the task shares the host's
+ */
+record ProgramSandbox(List<Mount> mounts, Optional<String> hostname, List<Ulimit> ulimits) {
+    static final ProgramSandbox NONE = new ProgramSandbox(List.of(), Optional.empty(), List.of());
+
+    /** HOST_NAME_MAX of Linux. */
+    private static final int MAX_HOSTNAME_LENGTH = 64;
+
+    /** A bind mount of a file or directory. */
+    record Mount(Path source, String target) {}
+
+    /** Describes a task's sandbox. The sources of its mounts are written by {@link SecretFiles} and {@link NameFiles}. */
+    static ProgramSandbox of(String task, TaskSpec spec, TaskFiles files) {
+        var mounts = new ArrayList<>(new NameFiles(spec, files).mounts());
+        if (!spec.secrets().isEmpty()) {
+            mounts.add(new Mount(new SecretFiles(task).secrets(), TaskSecret.DIRECTORY));
+        }
+        if (!spec.all(TaskOption.CONFIG).isEmpty()) {
+            mounts.add(new Mount(new SecretFiles(task).configs(), TaskConfig.PROGRAM_DIRECTORY));
+        }
+        return new ProgramSandbox(mounts, spec.get(TaskOption.HOSTNAME), spec.all(TaskOption.ULIMIT));
+    }
+
+    /** Throws if the specification has an option that a program cannot have, so that none is silently ignored. */
+    static void check(TaskSpec spec) throws IOException {
+        for (TaskConfig config : spec.all(TaskOption.CONFIG)) {
+            if (config.target().contains("/")) {
+                throw new IOException("config " + config.source() + " has the target " + config.target()
+                        + ": expected a file name, because a program's configs are in " + TaskConfig.PROGRAM_DIRECTORY);
+            }
+        }
+        for (Map.Entry<String, String> sysctl : spec.all(TaskOption.SYSCTL)) {
+            if (!sysctl.getKey().startsWith("net.")) {
+                throw new IOException("sysctl " + sysctl.getKey()
+                        + " would change the whole host: a program can set only parameters that start with \"net.\"");
+            }
+        }
+        String hostname = spec.get(TaskOption.HOSTNAME).orElse("");
+        if (!hostname.matches("[\\w.-]{0," + MAX_HOSTNAME_LENGTH + "}")) {
+            throw new IOException("invalid host name \"" + hostname + "\": expected at most " + MAX_HOSTNAME_LENGTH
+                    + " letters, digits, dots and hyphens");
+        }
+    }
+
+    /** Sets the task's kernel parameters in its network namespace. */
+    static void setSysctls(TaskSpec spec, String namespace) throws IOException {
+        for (Map.Entry<String, String> sysctl : spec.all(TaskOption.SYSCTL)) {
+            String file = "/proc/sys/" + sysctl.getKey().replace('.', '/');
+            try {
+                String script = "printf '%s\\n' \"$2\" > \"$1\"";
+                HostCommand.run("ip", "netns", "exec", namespace, "sh", "-c", script, "sh", file, sysctl.getValue());
+            } catch (IOException e) {
+                throw new IOException(
+                        "cannot set sysctl " + sysctl.getKey() + " to " + sysctl.getValue()
+                                + ": expected a parameter that this kernel has for each network namespace, and a valid value",
+                        e);
+            }
+        }
+    }
+
+    /** Returns the prlimit(1) command prefix that sets the resource limits, or an empty list if there are none. */
+    List<String> ulimitPrefix() throws IOException {
+        if (ulimits.isEmpty()) {
+            return List.of();
+        }
+        var prefix = new ArrayList<>(List.of(HostCommand.require("prlimit")));
+        for (Ulimit limit : ulimits) {
+            prefix.add("--" + limit.name() + "=" + format(limit.soft()) + ":" + format(limit.hard()));
+        }
+        prefix.add("--");
+        return prefix;
+    }
+
+    /** Throws if the host refuses the resource limits. The launch would report that only as an exit code. */
+    void checkUlimits() throws IOException {
+        if (!ulimits.isEmpty()) {
+            var command = new ArrayList<>(ulimitPrefix());
+            command.add(HostCommand.require("true"));
+            try {
+                HostCommand.run(command.toArray(String[]::new));
+            } catch (IOException e) {
+                throw new IOException("cannot set the ulimits on this host: " + e.getMessage(), e);
+            }
+        }
+    }
+
+    private static String format(long limit) {
+        return limit == Ulimit.UNLIMITED ? "unlimited" : Long.toString(limit);
+    }
+}

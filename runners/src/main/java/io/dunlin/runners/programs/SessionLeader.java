@@ -1,0 +1,106 @@
+package io.dunlin.runners.programs;
+
+import io.dunlin.runners.programs.TaskFiles.Started;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * The shell that leads a task's session, waits for the program and records its exit code. It runs as root, in all of the
+ * task's namespaces. Version 0.2.0 started its programs under an equivalent shell.
+ *
+ * @param ended completes with the program's exit code
+ */
+record SessionLeader(ProcessHandle process, CompletableFuture<Integer> ended) {
+    /** 128 + SIGKILL, as shells report it. */
+    static final int KILLED_EXIT_CODE = 137;
+
+    private static final Duration EXIT_POLL_INTERVAL = Duration.ofMillis(200);
+    private static final Duration LAUNCH_POLL_INTERVAL = Duration.ofMillis(10);
+
+    /** The beginning of the shell's script, in this version and in 0.2.0. */
+    private static final String SCRIPT_START = "status=$1;";
+
+    /** Returns the leader of a session that this JVM has started. */
+    static SessionLeader of(Process process, TaskFiles files) {
+        return new SessionLeader(
+                process.toHandle(), process.onExit().thenApply(_ -> files.exitCode(process.exitValue())));
+    }
+
+    /** Returns the leader that an earlier run of the node has started, or empty if the program has exited. */
+    static Optional<ProcessHandle> find(Started started, TaskFiles files) {
+        // The start time that the system reports shifts when the clock is set, so the arguments are checked as well.
+        return started.process()
+                .or(() -> ProcessHandle.of(started.pid())
+                        .filter(process ->
+                                arguments(process).contains(files.status().toString())))
+                .filter(process -> isRunning(process, files));
+    }
+
+    /** The status file also reveals the exit if the orphaned shell is never reaped. */
+    private static boolean isRunning(ProcessHandle process, TaskFiles files) {
+        return !Files.exists(files.status()) && process.isAlive();
+    }
+
+    /**
+     * Returns a leader that is not a child of this JVM. Its exit is polled for, because {@link ProcessHandle#onExit}
+     * would take up to five seconds to notice it.
+     */
+    static SessionLeader adopted(ProcessHandle process, TaskFiles files) {
+        var ended = new CompletableFuture<Integer>();
+        Thread.ofVirtual().name("dunlin-adopted-program").start(() -> {
+            try {
+                while (isRunning(process, files)) {
+                    Thread.sleep(EXIT_POLL_INTERVAL);
+                }
+                ended.complete(files.exitCode(KILLED_EXIT_CODE));
+            } catch (InterruptedException e) {
+                ended.completeExceptionally(e);
+            }
+        });
+        return new SessionLeader(process, ended);
+    }
+
+    long pid() {
+        return process.pid();
+    }
+
+    /**
+     * Waits until the launch has passed the steps that enter the task's namespaces. Until then, the process has those of
+     * the host.
+     *
+     * @throws IOException if the program has exited, or the launch does not get that far in time
+     */
+    void awaitNamespaces(Duration timeout) throws IOException, InterruptedException {
+        long begin = System.nanoTime();
+        while (true) {
+            List<String> arguments = arguments(process);
+            if (ended.isDone() || !process.isAlive()) {
+                throw new IOException("the program has exited");
+            }
+            if (arguments.size() > 2 && arguments.get(2).startsWith(SCRIPT_START)) {
+                return;
+            }
+            if (System.nanoTime() - begin > timeout.toNanos()) {
+                throw new IOException("the program has not started yet");
+            }
+            Thread.sleep(LAUNCH_POLL_INTERVAL);
+        }
+    }
+
+    /** Returns a process's command line (proc(5), cmdline). {@link ProcessHandle#info} omits one that is long. */
+    private static List<String> arguments(ProcessHandle process) {
+        try {
+            Path file = Path.of("/proc", Long.toString(process.pid()), "cmdline");
+            String text = new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
+            return text.isEmpty() ? List.of() : List.of(text.split("\0", -1));
+        } catch (IOException e) {
+            return List.of(); // The process has exited.
+        }
+    }
+}
