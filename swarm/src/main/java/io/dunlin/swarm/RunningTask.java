@@ -26,13 +26,21 @@ public interface RunningTask {
         return true;
     }
 
+    /**
+     * Returns whether the task has bound a UDP port. The node asks only while none of the service's TCP ports is open,
+     * so that those do not block the task's UDP traffic.
+     */
+    default boolean listensUdp(int port) {
+        return false;
+    }
+
     /** Returns whether the task has no open connections, so that it can be stopped without interrupting a client. */
     default boolean isIdle() {
         return true;
     }
 
     /**
-     * Reattaches the task to its network after the node has left and rejoined that network. Tasks that are reattached
+     * Reattaches the task to one of its networks after the node has left and rejoined that network. Tasks that are reattached
      * automatically do not need to override this method.
      */
     default void returnTo(OverlayNetwork network) throws IOException {}

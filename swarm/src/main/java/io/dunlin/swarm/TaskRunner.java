@@ -32,11 +32,21 @@ public interface TaskRunner {
     RunningTask start(TaskOrder task) throws IOException, InterruptedException;
 
     /**
-     * Removes tasks left over from earlier runs of the node. Called before the first task is started.
+     * Removes tasks left over from earlier runs of the node. Called when the runner has become ready, and when the node
+     * cannot stop a task in any other way.
      *
      * @param wanted the IDs of the tasks that must keep running
      */
     default void sweep(Set<String> wanted) throws IOException {}
+
+    /**
+     * Like {@link #sweep(Set)}, but keeps the logs of some of the tasks that it stops. The node calls only this method.
+     *
+     * @param finished the IDs of the tasks that must not run, but whose logs are kept until {@link #forget} is called
+     */
+    default void sweep(Set<String> wanted, Set<String> finished) throws IOException {
+        sweep(wanted);
+    }
 
     /**
      * Returns a chunk of a task's log output.
@@ -54,8 +64,11 @@ public interface TaskRunner {
 
     /**
      * Returns the task if an earlier run of the node started it, whether it is still running or has exited since. Never
-     * starts anything. The node calls this method instead of {@link #start} for a task that must not start twice, and
-     * reports the task as lost if the result is empty.
+     * starts anything. The result is empty once {@link RunningTask#end} has completed. The node calls this method before
+     * {@link #start} whenever the task may exist. If the result is empty, a task that must not start twice is reported
+     * as lost.
+     *
+     * @throws IOException if it is unknown whether the task exists; the node retries later
      */
     default Optional<RunningTask> adopt(TaskOrder task) throws IOException, InterruptedException {
         return Optional.empty();
