@@ -121,12 +121,14 @@ paths:
                 service: {$ref: '#/components/schemas/NewService'}
                 publish: {type: array, items: {type: string}}
                 tasks: {$ref: '#/components/schemas/TaskChange'}
+                labels: {$ref: '#/components/schemas/Labels'}
+                registryAuth: {$ref: '#/components/schemas/RegistryLogin'}
       responses:
         '200': {description: The current state, content: {application/json: {schema: {$ref: '#/components/schemas/Services'}}}}
         default: {$ref: '#/components/responses/Refused'}
   /update-service:
     post:
-      summary: "Changes the tasks or the published ports of a service"
+      summary: "Changes the tasks, labels or published ports of a service in one step"
       requestBody:
         content:
           application/json:
@@ -139,13 +141,16 @@ paths:
                 publishAdd: {type: array, items: {type: string}}
                 publishRemove: {type: array, items: {type: string}}
                 tasks: {$ref: '#/components/schemas/TaskChange'}
-                rollback: {type: boolean}
+                rollback: {type: boolean, description: "Rolls the tasks back before any other change is applied"}
+                labels: {$ref: '#/components/schemas/Labels'}
+                withoutLabels: {type: array, items: {type: string}}
+                registryAuth: {$ref: '#/components/schemas/RegistryLogin'}
       responses:
         '200': {description: The current state, content: {application/json: {schema: {$ref: '#/components/schemas/Services'}}}}
         default: {$ref: '#/components/responses/Refused'}
   /tasks:
     get:
-      summary: "Lists the tasks that the swarm runs for a service"
+      summary: "Lists the current and finished tasks of a service"
       parameters:
         - {name: service, in: query, required: true, schema: {type: string}}
         - {name: network, in: query, schema: {type: string}}
@@ -205,6 +210,44 @@ paths:
                 secret: {type: string}
       responses:
         '200': {description: The secrets without their content, content: {application/json: {schema: {$ref: '#/components/schemas/Secrets'}}}}
+        default: {$ref: '#/components/responses/Refused'}
+  /configs:
+    get:
+      summary: "Lists the swarm's configs, or returns the given one with its content"
+      parameters:
+        - {name: config, in: query, schema: {type: string}}
+      responses:
+        '200': {description: The configs, content: {application/json: {schema: {$ref: '#/components/schemas/Configs'}}}}
+        default: {$ref: '#/components/responses/Refused'}
+  /create-config:
+    post:
+      summary: "Creates a config"
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [config, data]
+              properties:
+                config: {type: string}
+                data: {type: string, format: byte}
+                labels: {$ref: '#/components/schemas/Labels'}
+      responses:
+        '200': {description: The configs, content: {application/json: {schema: {$ref: '#/components/schemas/Configs'}}}}
+        default: {$ref: '#/components/responses/Refused'}
+  /remove-config:
+    post:
+      summary: "Removes a config that no service uses"
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [config]
+              properties:
+                config: {type: string}
+      responses:
+        '200': {description: The configs, content: {application/json: {schema: {$ref: '#/components/schemas/Configs'}}}}
         default: {$ref: '#/components/responses/Refused'}
   /remove-service:
     post:
@@ -600,6 +643,15 @@ components:
         backends: {$ref: '#/components/schemas/Backends'}
         Endpoint: {type: object, properties: {Ports: {type: array, items: {$ref: '#/components/schemas/PublishedPort'}}}}
         tasks: {$ref: '#/components/schemas/Running'}
+        id: {type: string}
+        labels: {$ref: '#/components/schemas/Labels'}
+        networks: {type: array, items: {$ref: '#/components/schemas/ServiceNetwork'}}
+    ServiceNetwork:
+      type: object
+      properties:
+        name: {type: string}
+        aliases: {type: array, items: {type: string}}
+        vips: {type: array, items: {type: string}}
     Running:
       type: object
       properties:
@@ -610,6 +662,43 @@ components:
         constraints: {type: array, items: {type: string}}
         waitsFor: {type: string}
         secrets: {type: array, items: {type: string}}
+        mode: {type: string, enum: [replicated, global, replicated-job, global-job]}
+        desired: {type: integer, description: "The number of tasks that should run, or that a job should complete"}
+        completed: {type: integer, description: "The number of a job's tasks that have exited with code 0"}
+        variables: {type: array, items: {type: string}, description: "The names of the environment variables"}
+        settings: {type: object, additionalProperties: {type: array, items: {type: string}}, description: "The other settings that differ from their defaults, by the name of their flag in service create"}
+        updatePolicy: {$ref: '#/components/schemas/UpdatePolicy'}
+        rollbackPolicy: {$ref: '#/components/schemas/UpdatePolicy'}
+        update: {$ref: '#/components/schemas/UpdateStatus'}
+    UpdatePolicy:
+      type: object
+      properties:
+        parallelism: {type: integer}
+        delayMillis: {type: integer}
+        monitorMillis: {type: integer}
+        maxFailureRatio: {type: number}
+        order: {type: string, enum: [stop-first, start-first]}
+        failureAction: {type: string, enum: [pause, continue, rollback]}
+    UpdateStatus:
+      type: object
+      description: "The latest rolling update, or null if there has been none"
+      properties:
+        state: {type: string, enum: [updating, paused, completed, rollback_started, rollback_paused, rollback_completed]}
+        message: {type: string}
+        started: {type: string, format: date-time}
+        completed: {type: string, format: date-time}
+    Configs:
+      type: object
+      properties:
+        configs: {type: array, items: {$ref: '#/components/schemas/Config'}}
+    Config:
+      type: object
+      properties:
+        id: {type: string}
+        name: {type: string}
+        created: {type: string, format: date-time}
+        labels: {$ref: '#/components/schemas/Labels'}
+        data: {type: string, format: byte, description: "Only if this config was requested by name or ID"}
     Secrets:
       type: object
       properties:
@@ -625,6 +714,7 @@ components:
       properties:
         tasks: {type: array, items: {$ref: '#/components/schemas/Task'}}
         waitsFor: {type: string}
+        history: {type: array, items: {$ref: '#/components/schemas/Task'}, description: "The finished tasks"}
     Task:
       type: object
       properties:
@@ -633,9 +723,14 @@ components:
         service: {type: string}
         node: {type: string}
         runs: {type: string}
-        state: {type: string, enum: [assigned, starting, running, failed, complete, ending]}
+        state: {type: string, enum: [assigned, starting, running, failed, complete, ending, shutdown]}
         sinceMillis: {type: integer}
         why: {type: string}
+        slot: {type: integer, description: "0 for a global service"}
+        health: {type: string, enum: ["", starting, healthy, unhealthy]}
+        failures: {type: integer}
+        exitCode: {type: integer, description: "Null if the task has not exited"}
+        upToDate: {type: boolean}
     Output:
       type: object
       properties:
@@ -676,7 +771,32 @@ components:
         atATime: {type: integer}
         pause: {type: string}
         order: {type: string, enum: [stop-first, start-first]}
-        onFailure: {type: string, enum: [pause, rollback]}
+        onFailure: {type: string, enum: [pause, continue, rollback]}
+        monitor: {type: string}
+        maxFailureRatio: {type: string}
+        rollbackPolicy: {$ref: '#/components/schemas/PolicyChange'}
+        job: {type: boolean, description: "Whether the tasks of a new service run to completion"}
+        maxConcurrent: {type: integer}
+        options: {type: object, additionalProperties: {type: array, items: {type: string}}, description: "Task options to set or add, by the name and in the syntax of their flag in service create, such as health-cmd or network"}
+        withoutOptions: {type: object, additionalProperties: {type: array, items: {type: string}}, description: "The keys of the option values to remove. An empty array removes the whole option"}
+    PolicyChange:
+      type: object
+      properties:
+        atATime: {type: integer}
+        pause: {type: string}
+        order: {type: string, enum: [stop-first, start-first]}
+        onFailure: {type: string, enum: [pause, continue]}
+        monitor: {type: string}
+        maxFailureRatio: {type: string}
+    RegistryLogin:
+      type: object
+      description: "Stored like a secret, and never returned"
+      required: [server]
+      properties:
+        server: {type: string}
+        username: {type: string}
+        password: {type: string}
+        identityToken: {type: string}
     PublishedPort:
       type: object
       properties:

@@ -1,5 +1,6 @@
 package io.dunlin.cli;
 
+import io.dunlin.cli.output.Terminal;
 import io.dunlin.daemon.api.client.ControlClient;
 import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.daemon.errors.ExitCode;
@@ -10,6 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -64,6 +66,15 @@ abstract class ClientCommand implements Callable<Integer> {
     /** Prints a progress message or a warning on standard error. */
     final void printNotice(String line) {
         spec.commandLine().getErr().println(PrintableText.of(line));
+    }
+
+    final CommandLine commandLine() {
+        return spec.commandLine();
+    }
+
+    /** Returns the terminal that the output is meant for. JSON is meant for programs, wherever it is printed. */
+    final Terminal terminal() {
+        return !json && spec.root().userObject() instanceof RootCommand root ? root.terminal() : Terminal.NONE;
     }
 
     /** Returns whether to repeat the request, as in watch mode. May block until the next request is due. */

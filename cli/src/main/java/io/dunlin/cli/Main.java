@@ -1,5 +1,7 @@
 package io.dunlin.cli;
 
+import io.dunlin.cli.output.Terminal;
+import io.dunlin.cli.service.ImageArguments;
 import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.daemon.errors.ExitCode;
 import io.dunlin.daemon.errors.OneLine;
@@ -7,6 +9,7 @@ import java.io.PrintWriter;
 import java.nio.charset.Charset;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.function.Supplier;
 import picocli.CommandLine;
 import picocli.CommandLine.Help;
 import picocli.CommandLine.Model.UsageMessageSpec;
@@ -18,14 +21,24 @@ public final class Main {
     public static void main(String[] arguments) {
         // Use the terminal's charset, as System.out does. PrintWriter would default to UTF-8.
         Charset out = System.out.charset();
-        int code = run(new PrintWriter(System.out, true, out), new PrintWriter(System.err, true, out), arguments);
+        int code = run(
+                new PrintWriter(System.out, true, out),
+                new PrintWriter(System.err, true, out),
+                Terminal::detect,
+                arguments);
         System.exit(code);
     }
 
     /** Runs a command line and returns its exit code without exiting the JVM. */
     static int run(PrintWriter out, PrintWriter err, String... arguments) {
+        return run(out, err, () -> Terminal.NONE, arguments);
+    }
+
+    private static int run(PrintWriter out, PrintWriter err, Supplier<Terminal> terminal, String... arguments) {
         CommandLine program = OverlayNodeCommand.neededBy(arguments);
         RootCommand root = program.getCommand();
+        root.terminal(terminal);
+        List<String> separated = ImageArguments.separate(program.getCommandSpec(), List.of(arguments), err::println);
         var sections = new LinkedHashMap<>(program.getHelpSectionMap());
         sections.put(UsageMessageSpec.SECTION_KEY_FOOTER, Main::unwrappedFooter);
         return program.setOut(out)
@@ -44,7 +57,7 @@ public final class Main {
                     err.println(OneLine.of(failure));
                     return failure instanceof BadInput ? ExitCode.BAD_INPUT : ExitCode.FAILED;
                 })
-                .execute(escapeAtFiles(arguments));
+                .execute(escapeAtFiles(separated));
     }
 
     /** Renders the examples without picocli's line wrapping, which would break commands and YAML that users paste. */
@@ -61,9 +74,9 @@ public final class Main {
      * them with the file's contents, although they are meant for another program, as in {@code curl -d @FILE}. picocli
      * removes the extra {@code @} during parsing.
      */
-    private static String[] escapeAtFiles(String... arguments) {
-        int end = List.of(arguments).indexOf("--");
-        String[] words = arguments.clone();
+    private static String[] escapeAtFiles(List<String> arguments) {
+        int end = arguments.indexOf("--");
+        String[] words = arguments.toArray(String[]::new);
         for (int i = end + 1; end >= 0 && i < words.length; i++) {
             words[i] = words[i].matches("(?s)@.+") ? "@" + words[i] : words[i];
         }

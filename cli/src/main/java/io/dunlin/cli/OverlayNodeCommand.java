@@ -26,6 +26,7 @@ import picocli.CommandLine.Command;
             IpamCommand.class,
             ServiceCommand.class,
             SecretCommand.class,
+            ConfigCommand.class,
             SwarmCommand.class,
             NodeCommand.class,
             VersionCommand.class,

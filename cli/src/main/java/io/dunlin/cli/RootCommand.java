@@ -1,5 +1,7 @@
 package io.dunlin.cli;
 
+import io.dunlin.cli.output.Terminal;
+import java.util.function.Supplier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ScopeType;
@@ -38,6 +40,17 @@ class RootCommand extends CommandGroup {
     // Setting "order" makes picocli list this inherited option last in every subcommand's help.
     @Option(names = "--debug", order = 1, scope = ScopeType.INHERIT, description = "Print a stack trace on failure.")
     private boolean debug;
+
+    private Supplier<Terminal> terminal = () -> Terminal.NONE;
+
+    /** Sets how the terminal is detected. Detection is deferred, because most commands do not need it. */
+    void terminal(Supplier<Terminal> detector) {
+        terminal = detector;
+    }
+
+    Terminal terminal() {
+        return terminal.get();
+    }
 
     boolean debug() {
         return debug;

@@ -41,6 +41,28 @@ import picocli.CommandLine.Parameters;
             "  overlay-node service create --name db --secret db-password postgres"
         })
 final class SecretCommand extends CommandGroup {
+    /**
+     * Reads the content of a secret or a config.
+     *
+     * @param file a path, or {@code -} for standard input
+     * @throws BadInput if the file is unreadable, empty or too long
+     */
+    static byte[] readContent(String file, String kind, int maxBytes) {
+        boolean isPiped = file.equals("-");
+        String source = isPiped ? "standard input" : file;
+        byte[] content;
+        try (InputStream in = isPiped ? System.in : Files.newInputStream(Path.of(file))) {
+            content = in.readNBytes(maxBytes + 1);
+        } catch (IOException e) {
+            throw new BadInput("cannot read " + source + ": " + OneLine.reason(e), e);
+        }
+        if (content.length == 0 || content.length > maxBytes) {
+            throw new BadInput(source + (content.length == 0 ? " is empty" : " is too long") + ": the " + kind
+                    + " size must be 1 to " + maxBytes + " bytes");
+        }
+        return content;
+    }
+
     @Command(
             name = "create",
             description = {
@@ -68,17 +90,7 @@ final class SecretCommand extends CommandGroup {
 
         @Override
         void validate() {
-            boolean isPiped = file.equals("-");
-            String source = isPiped ? "standard input" : file;
-            try (InputStream in = isPiped ? System.in : Files.newInputStream(Path.of(file))) {
-                content = in.readNBytes(SwarmSecret.MOST_BYTES + 1);
-            } catch (IOException e) {
-                throw new BadInput("cannot read " + source + ": " + OneLine.reason(e), e);
-            }
-            if (content.length == 0 || content.length > SwarmSecret.MOST_BYTES) {
-                throw new BadInput(source + (content.length == 0 ? " is empty" : " is too long")
-                        + ": the secret size must be 1 to " + SwarmSecret.MOST_BYTES + " bytes");
-            }
+            content = readContent(file, "secret", SwarmSecret.MOST_BYTES);
         }
 
         @Override

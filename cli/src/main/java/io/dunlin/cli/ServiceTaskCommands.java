@@ -1,6 +1,8 @@
 package io.dunlin.cli;
 
 import io.dunlin.cli.output.ServiceText;
+import io.dunlin.cli.output.TaskText;
+import io.dunlin.cli.service.Convergence;
 import io.dunlin.daemon.api.client.ControlClient;
 import io.dunlin.daemon.api.reply.ServicesReply;
 import io.dunlin.daemon.api.reply.TasksReply;
@@ -9,6 +11,7 @@ import io.dunlin.daemon.api.request.ServiceRequests.UpdateService;
 import io.dunlin.daemon.api.spec.PublishedChange;
 import io.dunlin.daemon.api.spec.TaskChange;
 import io.dunlin.daemon.errors.BadInput;
+import io.dunlin.swarm.SwarmTask;
 import java.io.IOException;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -16,8 +19,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** The subcommands of {@code overlay-node service} that act on a service's tasks in a swarm. */
@@ -27,9 +33,23 @@ final class ServiceTaskCommands {
     @Command(
             name = "ps",
             aliases = "tasks",
-            description = "List the tasks of a service, with their nodes and states.",
+            description = "List the current and finished tasks of a service, with their nodes, health and errors.",
             footer = {"  overlay-node service ps web", "  overlay-node service tasks web --json"})
     static final class Ps extends ServiceCommand.SingleServiceCommand {
+        private static final String CURRENT = "desired-state=running";
+        private static final String FINISHED = "desired-state=shutdown";
+
+        @Option(
+                names = {"-f", "--filter"},
+                paramLabel = "FILTER",
+                description = "Show only the current tasks (" + CURRENT + ") or only the others (" + FINISHED + ").")
+        private @Nullable String filter;
+
+        @Option(
+                names = {"-q", "--quiet"},
+                description = "Print only task IDs.")
+        private boolean isQuiet;
+
         @Mixin
         private FormatOption format = new FormatOption();
 
@@ -39,12 +59,31 @@ final class ServiceTaskCommands {
         }
 
         @Override
+        void validate() {
+            if (filter != null && !filter.equals(CURRENT) && !filter.equals(FINISHED)) {
+                throw new BadInput("unknown --filter " + filter + ": expected " + CURRENT + " or " + FINISHED);
+            }
+        }
+
+        @Override
         Output execute(ControlClient node) throws IOException {
-            TasksReply tasks = node.send(new ListTasks(network(), service()));
+            TasksReply all = node.send(new ListTasks(network(), service()));
+            var shown = new TasksReply(
+                    all.tasks().stream()
+                            .filter(task ->
+                                    filter == null || task.is(SwarmTask.State.ENDING) == filter.equals(FINISHED))
+                            .toList(),
+                    all.waitsFor(),
+                    CURRENT.equals(filter) ? List.of() : all.history());
+            // Scripts that read JSON lines expect only the current tasks, unless they ask for the others.
+            List<TasksReply.Task> rows = Stream.concat(shown.tasks().stream(), shown.history().stream())
+                    .toList();
             return new Output(
-                    tasks,
-                    tasks.tasks(),
-                    ServiceText.tasks(tasks, InstantSource.system().millis()));
+                    shown,
+                    filter == null ? shown.tasks() : rows,
+                    isQuiet
+                            ? rows.stream().map(TasksReply.Task::id).toList()
+                            : TaskText.table(shown, InstantSource.system().millis()));
         }
     }
 
@@ -52,7 +91,7 @@ final class ServiceTaskCommands {
             name = "scale",
             description = "Scale one or more replicated services.",
             footer = {"  overlay-node service scale web=5", "  overlay-node service scale web=5 api=2"})
-    static final class Scale extends NetworkScopedCommand {
+    static final class Scale extends ConvergingCommand {
         private static final Pattern FORM = Pattern.compile("([^=]+)=(\\d{1,9})");
 
         @Parameters(
@@ -60,6 +99,9 @@ final class ServiceTaskCommands {
                 paramLabel = "SERVICE=COUNT",
                 description = "A service name and its new number of replicas.")
         private List<String> given = new ArrayList<>();
+
+        @Mixin
+        private NetworkOption network = new NetworkOption();
 
         private final Map<String, Integer> counts = new LinkedHashMap<>();
 
@@ -79,13 +121,11 @@ final class ServiceTaskCommands {
             var all = new ArrayList<ServicesReply.Service>();
             for (Map.Entry<String, Integer> each : counts.entrySet()) {
                 var request = UpdateService.of(
-                        network(), each.getKey(), PublishedChange.NONE, TaskChange.scale(each.getValue()));
+                        network.value(), each.getKey(), PublishedChange.NONE, TaskChange.scale(each.getValue()));
                 all.addAll(node.send(request).services());
             }
-            return new Output(
-                    new ServicesReply(all),
-                    all,
-                    all.stream().map(ServiceText::summary).toList());
+            return follow(
+                    node, new ServicesReply(all), Convergence.Goal.UPDATE, each -> List.of(ServiceText.summary(each)));
         }
     }
 
@@ -93,10 +133,14 @@ final class ServiceTaskCommands {
             name = "rollback",
             description = "Roll back a service to its previous configuration.",
             footer = {"  overlay-node service rollback web"})
-    static final class Rollback extends ServiceCommand.SingleServiceCommand {
+    static final class Rollback extends ConvergingCommand {
+        @Mixin
+        private ServiceTarget target = new ServiceTarget();
+
         @Override
         Output execute(ControlClient node) throws IOException {
-            return ServiceCommand.toOutput(node.send(UpdateService.rollBack(network(), service())));
+            ServicesReply reply = node.send(UpdateService.rollBack(target.network(), target.service()));
+            return follow(node, reply, Convergence.Goal.ROLLBACK, ServiceText::details);
         }
     }
 }

@@ -1,15 +1,28 @@
 package io.dunlin.cli;
 
+import io.dunlin.cli.output.ServiceText;
+import io.dunlin.cli.service.Convergence;
+import io.dunlin.cli.service.Mounts;
+import io.dunlin.cli.service.TaskFlags;
 import io.dunlin.daemon.api.client.ControlClient;
+import io.dunlin.daemon.api.reply.ServiceTasks;
+import io.dunlin.daemon.api.reply.ServicesReply;
+import io.dunlin.daemon.api.request.ServiceRequests.InspectService;
 import io.dunlin.daemon.api.request.ServiceRequests.UpdateService;
 import io.dunlin.daemon.api.spec.PublishedChange;
+import io.dunlin.daemon.api.spec.ServiceChange;
 import io.dunlin.daemon.api.spec.TaskChange;
 import io.dunlin.daemon.api.spec.TaskInputs;
 import io.dunlin.daemon.api.spec.TaskWorkload;
 import io.dunlin.daemon.errors.BadInput;
+import io.dunlin.swarm.Replicas;
+import io.dunlin.swarm.TaskOption;
+import io.dunlin.swarm.TaskSpec;
+import io.dunlin.swarm.spec.ShellWords;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Stack;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -20,21 +33,26 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 
-/** {@code overlay-node service update}: changes a service's tasks and published ports. */
+/** {@code overlay-node service update}: changes a service's tasks, labels and published ports. */
 @Command(
         name = "update",
         description = {
             "Update a service.",
             "Changes what the service runs and which ports it publishes. Tasks are replaced in a rolling update, and each task's connections are"
                     + " drained before it stops. Omitted options keep their current values; the defaults below do not apply."
+                    + " An empty value removes an option such as --health-cmd or --hostname, and --init=false turns a flag off."
         },
         footer = {
             "  overlay-node service update --image nginx:1.27 --update-parallelism 2 --update-delay 10s web",
             "  overlay-node service update --args \"--port 8080 --verbose\" --env-add LEVEL=debug api",
+            "  overlay-node service update --network-add back --detach=false api",
             "  overlay-node service update --publish-add 8080:80 web",
             "  overlay-node service update --publish-rm 80 web    # unpublish service port 80"
         })
-final class ServiceUpdateCommand extends ServiceCommand.SingleServiceCommand {
+final class ServiceUpdateCommand extends ConvergingCommand {
+    @Mixin
+    private ServiceTarget target = new ServiceTarget();
+
     @Option(
             names = {"--publish-add", "--publish"},
             paramLabel = "PORT",
@@ -82,15 +100,6 @@ final class ServiceUpdateCommand extends ServiceCommand.SingleServiceCommand {
     private boolean isForced;
 
     @Option(
-            names = "--mount-add",
-            paramLabel = "/HOST:/INSIDE[:ro]",
-            description = "Bind-mount a host directory into the containers.")
-    private List<String> mounts = new ArrayList<>();
-
-    @Option(names = "--mount-rm", paramLabel = "/INSIDE", description = "Remove a mount by its path in the container.")
-    private List<String> withoutMounts = new ArrayList<>();
-
-    @Option(
             names = "--secret-add",
             paramLabel = "SECRET",
             description = "Add a secret, in the format of \"service create --secret\".")
@@ -105,32 +114,86 @@ final class ServiceUpdateCommand extends ServiceCommand.SingleServiceCommand {
     @Option(names = "--constraint-rm", paramLabel = "CONDITION", description = "Remove a placement constraint.")
     private List<String> withoutConstraints = new ArrayList<>();
 
-    private TaskChange taskChange = TaskChange.NONE;
-    private PublishedChange portChange = PublishedChange.NONE;
+    @Option(names = "--label-add", paramLabel = "KEY=VALUE", description = "Add or update a label of the service.")
+    private List<String> labels = new ArrayList<>();
+
+    @Option(names = "--label-rm", paramLabel = "KEY", description = "Remove a label of the service.")
+    private List<String> withoutLabels = new ArrayList<>();
+
+    @Option(names = "--rollback", description = "Roll back to the previous configuration, like \"service rollback\".")
+    private boolean rollsBack;
+
+    @Mixin
+    private TaskFlags flags = TaskFlags.forUpdate();
+
+    private ServiceChange change = ServiceChange.NONE;
 
     @Override
     void validate() {
-        taskChange = new TaskChange(
-                new TaskWorkload(null, image, arguments == null ? null : ShellWords.split(arguments), isForced),
+        TaskChange taskChange = taskChange();
+        change = new ServiceChange(
+                new PublishedChange(PublishedChange.parse(added), PublishedChange.parse(removed)),
+                taskChange.equals(TaskChange.NONE) ? null : taskChange,
+                Labels.parse("--label-add", labels),
+                withoutLabels,
+                null);
+        boolean isChanged = !change.equals(ServiceChange.NONE) || tasks.sendsRegistryLogin();
+        if (rollsBack == isChanged) {
+            throw new BadInput(
+                    rollsBack
+                            ? "--rollback cannot be combined with other changes: roll back first, then update"
+                            : "nothing to update: specify --publish-add, --publish-rm, --image or another option");
+        }
+    }
+
+    private TaskChange taskChange() {
+        Mounts mounts = Mounts.of(flags.values(TaskOption.MOUNT));
+        return new TaskChange(
+                new TaskWorkload(null, image, arguments == null ? null : split(arguments), isForced),
                 new TaskInputs(
                         environment,
                         withoutEnvironment,
-                        TaskOptions.mounts(mounts),
-                        withoutMounts,
+                        mounts.plain(),
+                        flags.removals(TaskOption.MOUNT),
                         secrets,
                         withoutSecrets),
                 tasks.process(null),
-                tasks.placement(false, constraints, withoutConstraints, List.of()),
-                tasks.rollout());
-        portChange = new PublishedChange(PublishedChange.parse(added), PublishedChange.parse(removed));
-        if (portChange.equals(PublishedChange.NONE) && taskChange.equals(TaskChange.NONE)) {
-            throw new BadInput("nothing to update: specify --publish-add, --publish-rm, --image or another option");
+                tasks.placement(Replicas.Mode.REPLICATED, constraints, withoutConstraints, List.of()),
+                tasks.rollout(),
+                flags.change(Map.of(TaskOption.MOUNT, mounts.options())),
+                tasks.rollbackPolicy());
+    }
+
+    private static List<String> split(String arguments) {
+        try {
+            return ShellWords.split(arguments);
+        } catch (IllegalArgumentException e) {
+            throw new BadInput(e.getMessage() + " in: " + arguments, e);
         }
     }
 
     @Override
     Output execute(ControlClient node) throws IOException {
-        TaskChange changed = taskChange.equals(TaskChange.NONE) ? null : taskChange;
-        return ServiceCommand.toOutput(node.send(UpdateService.of(network(), service(), portChange, changed)));
+        if (rollsBack) {
+            ServicesReply reply = node.send(UpdateService.rollBack(target.network(), target.service()));
+            return follow(node, reply, Convergence.Goal.ROLLBACK, ServiceText::details);
+        }
+        ServiceChange complete = tasks.sendsRegistryLogin()
+                ? change.registryAuth(
+                        tasks.registryLogin(image == null ? currentImage(node) : image, this::printNotice))
+                : change;
+        ServicesReply reply = node.send(UpdateService.of(target.network(), target.service(), complete));
+        return follow(node, reply, Convergence.Goal.UPDATE, ServiceText::details);
+    }
+
+    /** Returns the image that the service runs, or null if it runs none. */
+    private @Nullable String currentImage(ControlClient node) throws IOException {
+        ServiceTasks current = node.send(new InspectService(target.network(), target.service()))
+                .services()
+                .getFirst()
+                .tasks();
+        return current != null && current.kind().equals(TaskSpec.IMAGE)
+                ? current.runs().getFirst()
+                : null;
     }
 }

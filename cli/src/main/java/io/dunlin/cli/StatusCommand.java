@@ -3,6 +3,7 @@ package io.dunlin.cli;
 import io.dunlin.cli.output.NetworkText;
 import io.dunlin.cli.output.ServiceText;
 import io.dunlin.cli.output.Table;
+import io.dunlin.cli.output.Terminal;
 import io.dunlin.daemon.api.client.ControlClient;
 import io.dunlin.daemon.api.reply.KeysReply;
 import io.dunlin.daemon.api.reply.ServicesReply;
@@ -74,8 +75,7 @@ final class StatusCommand extends ClientCommand {
         if (!watch || !pause(REFRESH_INTERVAL)) {
             return false;
         }
-        boolean isTerminal = Objects.requireNonNull(System.console()).isTerminal();
-        out.println(isTerminal ? CLEAR : "");
+        out.println(terminal() == Terminal.ANSI ? CLEAR : "");
         return true;
     }
 

@@ -6,7 +6,7 @@ import io.dunlin.daemon.api.spec.TaskWorkload;
 import io.dunlin.daemon.errors.BadInput;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,7 +20,7 @@ record TaskCommand(String service, List<String> image, List<String> program) {
     /**
      * Parses the positional arguments.
      *
-     * @param arguments the complete command line
+     * @param arguments the complete command line, as {@link io.dunlin.cli.service.ImageArguments} has separated it
      * @param words the positional arguments, without the {@code --} separator
      * @param name the value of {@code --name}, or null if the first argument is the service name
      * @throws BadInput if the arguments match none of the forms
@@ -31,7 +31,6 @@ record TaskCommand(String service, List<String> image, List<String> program) {
         List<String> first = words.subList(0, words.size() - trailingCount);
         List<String> last = words.subList(words.size() - trailingCount, words.size());
         if (name != null) {
-            requireOptionsFirst(arguments.subList(0, end < 0 ? arguments.size() : end), first);
             return new TaskCommand(name, first.isEmpty() ? first : words, first.isEmpty() ? last : List.of());
         }
         if (first.size() == 1) {
@@ -43,24 +42,6 @@ record TaskCommand(String service, List<String> image, List<String> program) {
                         : "unexpected argument \"" + first.get(1)
                                 + "\": to run an image, set the service name with --name, as in --name "
                                 + first.getFirst() + " " + first.get(1));
-    }
-
-    /**
-     * Rejects options that follow the image name. Docker passes such options to the container, whereas picocli would
-     * parse them as options of this command.
-     */
-    private static void requireOptionsFirst(List<String> arguments, List<String> words) {
-        int image = words.isEmpty() ? -1 : arguments.lastIndexOf(words.getFirst());
-        if (image < 0) {
-            return; // No image was given, or its name was read from an @FILE argument file.
-        }
-        arguments.subList(image, arguments.size()).stream()
-                .filter(word -> word.startsWith("-"))
-                .findFirst()
-                .ifPresent(option -> {
-                    throw new BadInput("\"" + option + "\" follows the image " + words.getFirst()
-                            + ": put options of this command before the image, and the image's arguments after --");
-                });
     }
 
     /** Returns the image or program to run, which is {@link TaskWorkload#NONE} if there is neither. */
@@ -87,7 +68,7 @@ record TaskCommand(String service, List<String> image, List<String> program) {
     /**
      * Returns the task settings to send to the node, or null if the service has no tasks.
      *
-     * @param hasTaskMode whether {@code --mode} is {@code replicated} or {@code global}
+     * @param hasTaskMode whether {@code --mode} is a mode of tasks, such as {@code global}
      * @throws BadInput if task options are given without an image or a program
      */
     @Nullable
@@ -100,7 +81,9 @@ record TaskCommand(String service, List<String> image, List<String> program) {
         }
         List<String> arguments = RequestCodec.encodeFields(tasks)
                 .propertyStream()
-                .map(Map.Entry::getKey)
+                .flatMap(field -> field.getKey().equals("options")
+                        ? tasks.optionChange().options().keySet().stream()
+                        : Stream.of(field.getKey()))
                 .toList();
         throw new BadInput("service \"" + service + "\" has no image or program, but task options are set"
                 + (arguments.isEmpty() ? "" : " (" + String.join(", ", arguments) + ")")

@@ -1,22 +1,31 @@
 package io.dunlin.cli;
 
+import io.dunlin.cli.service.DockerLogins;
+import io.dunlin.cli.service.PolicyFlags;
+import io.dunlin.daemon.api.spec.RegistryLogin;
 import io.dunlin.daemon.api.spec.TaskPlacement;
 import io.dunlin.daemon.api.spec.TaskProcess;
 import io.dunlin.daemon.api.spec.TaskRollout;
 import io.dunlin.daemon.errors.BadInput;
+import io.dunlin.swarm.Replicas;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
+import java.util.Optional;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
- * The task options that {@code service create} and {@code service update} share. An absent option leaves its setting
+ * The task options that {@code service create} and {@code service update} share, apart from the
+ * {@linkplain io.dunlin.cli.service.TaskFlags generated ones}. An absent option leaves its setting
  * unchanged.
  */
 final class TaskOptions {
-    @Option(names = "--replicas", paramLabel = "COUNT", description = "Set the number of tasks. Default: 1.")
+    @Option(
+            names = "--replicas",
+            paramLabel = "COUNT",
+            description = "Set the number of tasks, or the number that a job must complete. Default: 1.")
     private @Nullable Integer replicas;
 
     @Option(
@@ -70,28 +79,21 @@ final class TaskOptions {
     private @Nullable String signal;
 
     @Option(
-            names = "--update-parallelism",
+            names = "--max-concurrent",
             paramLabel = "COUNT",
-            description = "Set how many tasks a rolling update replaces at a time; 0 replaces all at once. Default: 1.")
-    private @Nullable Integer parallelism;
+            description = "Set how many tasks of a replicated job run at a time. Default: all.")
+    private @Nullable Integer maxConcurrent;
 
     @Option(
-            names = "--update-delay",
-            paramLabel = "TIME",
-            description = "Set how long a new task must run before the next task is replaced. Default: 0s.")
-    private @Nullable String delay;
+            names = "--with-registry-auth",
+            description = "Send the swarm the credentials that \"docker login\" has stored for the image's registry.")
+    private boolean sendsRegistryLogin;
 
-    @Option(
-            names = "--update-order",
-            paramLabel = "stop-first|start-first",
-            description = "Set whether the old task stops before or after its replacement starts. Default: stop-first.")
-    private @Nullable String order;
+    @Mixin
+    private PolicyFlags updates = PolicyFlags.forUpdates();
 
-    @Option(
-            names = "--update-failure-action",
-            paramLabel = "pause|rollback",
-            description = "Set whether a rolling update pauses or rolls back when a new task fails. Default: pause.")
-    private @Nullable String onFailure;
+    @Mixin
+    private PolicyFlags rollbacks = PolicyFlags.forRollbacks();
 
     /**
      * Returns the task's process settings. The working directory is {@code defaultDirectory} unless {@code --workdir}
@@ -107,61 +109,56 @@ final class TaskOptions {
      * and {@code service update} do not share.
      */
     TaskPlacement placement(
-            boolean isGlobal, List<String> constraints, List<String> withoutConstraints, List<String> preferences) {
+            Replicas.Mode mode, List<String> constraints, List<String> withoutConstraints, List<String> preferences) {
         return new TaskPlacement(
                 replicas,
-                isGlobal,
+                mode == Replicas.Mode.GLOBAL || mode == Replicas.Mode.GLOBAL_JOB,
                 constraints,
                 withoutConstraints,
                 spread(preferences),
                 maxPerNode,
                 reservedCpus,
-                reservedMemory);
+                reservedMemory,
+                mode == Replicas.Mode.REPLICATED_JOB || mode == Replicas.Mode.GLOBAL_JOB,
+                maxConcurrent);
     }
 
     TaskRollout rollout() {
-        return new TaskRollout(
-                parallelism,
-                delay,
-                checked("--update-order", order, "stop-first", "start-first"),
-                checked("--update-failure-action", onFailure, "pause", "rollback"));
+        return updates.change();
     }
 
-    private static @Nullable String checked(String option, @Nullable String value, String... allowed) {
-        if (value != null && !List.of(allowed).contains(value.toLowerCase(Locale.ROOT))) {
-            throw new BadInput("invalid " + option + " " + value + ": expected " + String.join(" or ", allowed));
-        }
-        return value;
+    /** Returns the change to the rollback policy, or null if there is none. */
+    @Nullable
+    TaskRollout rollbackPolicy() {
+        TaskRollout change = rollbacks.change();
+        return change.equals(TaskRollout.NONE) ? null : change;
+    }
+
+    boolean sendsRegistryLogin() {
+        return sendsRegistryLogin;
     }
 
     /**
-     * Converts mounts in Docker's long syntax, such as {@code type=bind,source=/srv,target=/www,readonly}, to the short
-     * syntax.
+     * Returns the credentials to send, or null if {@code --with-registry-auth} is absent or the user has none. As in
+     * Docker, the latter is not an error, because the image may be public.
+     *
+     * @param image the service's image, or null if it runs none
      */
-    static List<String> mounts(List<String> given) {
-        return given.stream().map(TaskOptions::mount).toList();
-    }
-
-    private static String mount(String text) {
-        if (text.startsWith("/")) {
-            return text;
+    @Nullable
+    RegistryLogin registryLogin(@Nullable String image, Consumer<String> warnings) {
+        if (!sendsRegistryLogin) {
+            return null;
         }
-        var parts = new HashMap<String, String>();
-        for (String part : text.split(",", -1)) {
-            String[] pair = part.split("=", 2);
-            parts.put(pair[0].toLowerCase(Locale.ROOT), pair.length == 1 ? "true" : pair[1]);
+        if (image == null) {
+            throw new BadInput("--with-registry-auth applies only to a service that runs an image: remove it");
         }
-        String source = parts.getOrDefault("source", parts.getOrDefault("src", ""));
-        String target = parts.getOrDefault("target", parts.getOrDefault("dst", parts.getOrDefault("destination", "")));
-        String isReadOnly = parts.getOrDefault("readonly", parts.getOrDefault("ro", "false"));
-        if (source.isEmpty()
-                || target.isEmpty()
-                || !parts.getOrDefault("type", "bind").equals("bind")) {
-            throw new BadInput(
-                    "invalid mount \"" + text
-                            + "\": expected /on/the/host:/inside[:ro] or type=bind,source=/on/the/host,target=/inside[,readonly]");
+        var logins = new DockerLogins(System.getenv());
+        Optional<RegistryLogin> login = logins.find(image);
+        if (login.isEmpty()) {
+            warnings.accept("warning: " + logins.file() + " has no credentials for " + DockerLogins.registry(image)
+                    + ": run \"docker login\" first if the image is private");
         }
-        return source + ":" + target + (isReadOnly.equals("false") ? "" : ":ro");
+        return login.orElse(null);
     }
 
     /**

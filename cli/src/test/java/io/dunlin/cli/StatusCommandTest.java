@@ -7,6 +7,7 @@ import io.dunlin.daemon.api.reply.ServicesReply;
 import io.dunlin.daemon.api.reply.StatusReply;
 import io.dunlin.node.Problem;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -37,7 +38,10 @@ class StatusCommandTest {
                 List.of("host1"),
                 List.of(),
                 null,
-                null);
+                null,
+                null,
+                Map.of(),
+                List.of());
         var status = new StatusReply(
                 "host1",
                 "192.168.39.1 port 4789",

@@ -44,11 +44,19 @@ class TaskCommandTest {
     @CsvSource(delimiter = '|', textBlock = """
             create | web nginx | unexpected argument "nginx": to run an image, set the service name with --name, as in --name web nginx
             create | -- sleep 9 | missing service name: set it with --name
-            create | --name web nginx --replicas 3 | "--replicas" follows the image nginx: put options of this command before the image, and the image's arguments after --
             create | --replicas 3 web | service "web" has no image or program, but task options are set (replicas): specify an image after --name web, or a program after --
             create | --mode replicated web | service "web" has no image or program, but task options are set: specify an image after --name web, or a program after --
             create | --name web --update-order newest nginx | invalid --update-order newest: expected stop-first or start-first
-            create | --name web --mount type=volume,source=a,target=/b nginx | invalid mount "type=volume,source=a,target=/b": expected /on/the/host:/inside[:ro] or type=bind,source=/on/the/host,target=/inside[,readonly]
+            create | --name web --mount type=pipe,source=a,target=/b nginx | invalid mount: unknown type "pipe": expected volume, bind or tmpfs
+            create | busybox httpd -f -h /www | unexpected argument "httpd": to run an image, set the service name with --name, as in --name busybox httpd
+            create | --hostname h web | service "web" has no image or program, but task options are set (hostname): specify an image after --name web, or a program after --
+            create | --name web --mode job nginx | unknown mode "job": expected replicated, global, replicated-job or global-job
+            create | --name web --rollback-failure-action rollback nginx | invalid --rollback-failure-action rollback: expected pause or continue
+            create | --name web --label =x nginx | invalid --label "=x": expected KEY=VALUE
+            create | --name web --env-file /nonexistent nginx | cannot read --env-file /nonexistent: no such file
+            create | --name web --with-registry-auth -- sleep 9 | --with-registry-auth applies only to a service that runs an image: remove it
+            update | --rollback --replicas 2 web | --rollback cannot be combined with other changes: roll back first, then update
+            ps | --filter a=b web | unknown --filter a=b: expected desired-state=running or desired-state=shutdown
             scale | web | invalid argument "web": expected SERVICE=COUNT, such as web=5
             scale | web=-1 | invalid argument "web=-1": expected SERVICE=COUNT, such as web=5
             update | web | nothing to update: specify --publish-add, --publish-rm, --image or another option

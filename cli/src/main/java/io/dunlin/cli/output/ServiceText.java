@@ -1,29 +1,27 @@
 package io.dunlin.cli.output;
 
 import io.dunlin.daemon.api.reply.PublishedPorts;
+import io.dunlin.daemon.api.reply.ServiceTasks;
 import io.dunlin.daemon.api.reply.ServicesReply;
-import io.dunlin.daemon.api.reply.TasksReply;
 import io.dunlin.node.HealthCheck;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 
-/** Formats services and their tasks. */
+/** Formats services. */
 public final class ServiceText {
     private ServiceText() {}
 
-    /** Returns the one line that {@code service ls} prints for a service. */
+    /** Returns the one line that {@code service ls} prints for a service, unless it prints to a terminal. */
     public static String summary(ServicesReply.Service service) {
-        long healthy = service.backends().stream()
-                .filter(backend -> backend.state().equals("healthy"))
-                .count();
         String published = published(service);
-        ServicesReply.Tasks tasks = service.tasks();
+        ServiceTasks tasks = service.tasks();
         return service.network() + "/" + service.name() + ": "
                 + (service.vips().isEmpty() ? service.mode() : String.join(", ", service.vips())) + ", "
                 + (service.ports().isEmpty() ? "all ports" : String.join(", ", service.ports()))
                 + (published.isEmpty() ? "" : ", published " + published) + ", "
-                + (tasks == null ? "" : count(tasks) + " tasks, ") + healthy + " of "
+                + (tasks == null ? "" : count(tasks) + " tasks, " + completed(tasks)) + healthy(service) + " of "
                 + service.backends().size() + " backends healthy";
     }
 
@@ -46,18 +44,29 @@ public final class ServiceText {
         if (!published(service).isEmpty()) {
             lines.add("  published: " + published(service));
         }
-        ServicesReply.Tasks tasks = service.tasks();
+        ServiceTasks tasks = service.tasks();
         if (tasks != null) {
             lines.add("  tasks: " + count(tasks) + " of " + tasks.kind() + " " + String.join(" ", tasks.runs())
                     + (tasks.waitsFor().isEmpty() ? "" : "; " + tasks.waitsFor()));
-            tasks.secrets().forEach(secret -> lines.add("  secret: " + secret));
+            TaskText.settings(tasks).forEach(line -> lines.add("  " + line));
         }
+        if (service.networks().size() > 1
+                || service.networks().stream().anyMatch(each -> !each.aliases().isEmpty())) {
+            service.networks().forEach(network -> lines.add("  network: " + describe(network)));
+        }
+        service.labels().forEach((key, value) -> lines.add("  label: " + key + "=" + value));
         for (ServicesReply.Backend backend : service.backends()) {
             lines.add("  " + backend.name() + " on " + backend.node() + ": " + String.join(", ", backend.addresses())
                     + ", weight " + backend.weight() + ", " + backend.state() + ", flows from this node "
                     + backend.flows());
         }
         return lines;
+    }
+
+    private static String describe(ServicesReply.Network network) {
+        return network.name()
+                + (network.vips().isEmpty() ? "" : ", VIP " + String.join(", ", network.vips()))
+                + (network.aliases().isEmpty() ? "" : ", aliases " + String.join(", ", network.aliases()));
     }
 
     private static String announcers(ServicesReply.Service service) {
@@ -72,37 +81,50 @@ public final class ServiceText {
         return ports == null ? "" : ports.format();
     }
 
-    private static String count(ServicesReply.Tasks tasks) {
+    private static String completed(ServiceTasks tasks) {
+        return tasks.runsToCompletion() ? tasks.completed() + "/" + tasks.desired() + " completed, " : "";
+    }
+
+    private static String count(ServiceTasks tasks) {
         return tasks.running() + "/" + (tasks.replicas() == null ? "every node" : tasks.replicas());
     }
 
-    /** Returns the table that {@code service ps} prints, given the current time in milliseconds since the epoch. */
-    public static List<String> tasks(TasksReply reply, long nowMillis) {
-        var table = new Table("ID", "NAME", "RUNS", "NODE", "STATE", "WHY");
-        for (TasksReply.Task task : reply.tasks()) {
+    /** Returns the table that {@code service ls} prints on a terminal: Docker's columns, and the networks. */
+    public static List<String> table(List<ServicesReply.Service> services) {
+        var table = new Table("ID", "NAME", "MODE", "REPLICAS", "IMAGE", "PORTS", "NETWORKS");
+        for (ServicesReply.Service service : services) {
+            ServiceTasks tasks = service.tasks();
+            List<String> networks =
+                    service.networks().stream().map(ServicesReply.Network::name).toList();
             table.row(
-                    task.id(),
-                    task.name(),
-                    task.runs(),
-                    task.node(),
-                    task.state() + " " + ago(nowMillis - task.sinceMillis()),
-                    task.why());
+                    Objects.requireNonNullElse(service.id(), ""),
+                    service.name(),
+                    tasks == null ? "" : Objects.requireNonNullElse(tasks.mode(), ""),
+                    tasks == null ? healthy(service) + "/" + service.backends().size() + " backends" : replicas(tasks),
+                    tasks == null ? "" : tasks.runs().stream().findFirst().orElse(""),
+                    published(service),
+                    networks.isEmpty() ? service.network() : String.join(",", networks));
         }
-        var lines = new ArrayList<>(table.lines(""));
-        if (!reply.waitsFor().isEmpty()) {
-            lines.add(reply.waitsFor());
-        }
-        return lines;
+        return table.lines("");
     }
 
-    private static String ago(long millis) {
-        Duration age = Duration.ofMillis(Math.max(0, millis));
-        if (age.toSeconds() < 60) {
-            return age.toSeconds() + " s ago";
+    private static String replicas(ServiceTasks tasks) {
+        if (tasks.mode() == null) {
+            return count(tasks);
         }
-        if (age.toMinutes() < 120) {
-            return age.toMinutes() + " min ago";
+        if (tasks.runsToCompletion()) {
+            return tasks.running() + " running, " + tasks.completed() + "/" + tasks.desired() + " completed";
         }
-        return age.toHours() < 48 ? age.toHours() + " h ago" : age.toDays() + " days ago";
+        ServiceTasks.Update update = tasks.update();
+        return tasks.running() + "/" + tasks.desired()
+                + (update != null && update.completed() == null
+                        ? " (" + update.state().replace('_', ' ') + ")"
+                        : "");
+    }
+
+    private static long healthy(ServicesReply.Service service) {
+        return service.backends().stream()
+                .filter(backend -> backend.state().equals("healthy"))
+                .count();
     }
 }

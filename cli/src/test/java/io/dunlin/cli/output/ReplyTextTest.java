@@ -8,6 +8,7 @@ import io.dunlin.daemon.api.reply.PublishedPorts;
 import io.dunlin.daemon.api.reply.ServicesReply;
 import io.dunlin.daemon.api.reply.TasksReply;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -28,7 +29,10 @@ class ReplyTextTest {
                 List.of("n"),
                 List.of(new ServicesReply.Backend("web.1", "n", List.of("10.0.0.2"), 2, "healthy", 0)),
                 new PublishedPorts(published),
-                null);
+                null,
+                null,
+                Map.of(),
+                List.of());
     }
 
     @Test
@@ -61,8 +65,8 @@ class ReplyTextTest {
     @ParameterizedTest
     @CsvSource({"-5, 0 s", "59, 59 s", "60, 1 min", "7199, 119 min", "7200, 2 h", "172799, 47 h", "172800, 2 days"})
     void aTasksAgeIsRoundedDownToOneUnit(long seconds, String age) {
-        var task = new TasksReply.Task("id", "web.1", "web", "n", "nginx", "running", 0, "");
-        assertThat(ServiceText.tasks(new TasksReply(List.of(task), ""), seconds * 1000)
+        var task = new TasksReply.Task("id", "web.1", "web", "n", "nginx", "running", 0, "", 1, "", 0, null, true);
+        assertThat(TaskText.table(new TasksReply(List.of(task), "", List.of()), seconds * 1000)
                         .getLast())
                 .contains(" running " + age + " ago ");
     }

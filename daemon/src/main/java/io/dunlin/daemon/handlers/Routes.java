@@ -2,6 +2,9 @@ package io.dunlin.daemon.handlers;
 
 import io.dunlin.daemon.api.Route;
 import io.dunlin.daemon.api.RouteTable;
+import io.dunlin.daemon.api.request.ConfigRequests.CreateConfig;
+import io.dunlin.daemon.api.request.ConfigRequests.ListConfigs;
+import io.dunlin.daemon.api.request.ConfigRequests.RemoveConfig;
 import io.dunlin.daemon.api.request.EndpointRequests.AttachEndpoint;
 import io.dunlin.daemon.api.request.EndpointRequests.DetachEndpoint;
 import io.dunlin.daemon.api.request.EndpointRequests.ForwardPort;
@@ -163,6 +166,7 @@ public final class Routes {
     private static List<Route> swarmResources(Supplier<Swarm> swarm, Supplier<List<Problem>> problems) {
         var tasks = new TaskHandler(swarm);
         var secrets = new SecretHandler(swarm);
+        var configs = new ConfigHandler(swarm);
         var members = new MemberHandler(swarm, problems);
         return rejectingConflicts(
                 Route.of(ListTasks.class, tasks::list),
@@ -170,6 +174,9 @@ public final class Routes {
                 Route.of(ListSecrets.class, secrets::list),
                 Route.of(CreateSecret.class, secrets::create),
                 Route.of(RemoveSecret.class, secrets::remove),
+                Route.of(ListConfigs.class, configs::list),
+                Route.of(CreateConfig.class, configs::create),
+                Route.of(RemoveConfig.class, configs::remove),
                 Route.of(ListNodes.class, members::list),
                 Route.of(UpdateNode.class, members::update),
                 Route.of(RemoveNode.class, members::remove));

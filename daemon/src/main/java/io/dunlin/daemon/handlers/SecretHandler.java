@@ -20,19 +20,20 @@ record SecretHandler(Supplier<Swarm> swarm) {
     }
 
     SecretsReply create(CreateSecret request) throws IOException {
-        return SecretsReply.of(List.of(swarm.get().createSecret(request.secret(), decode(request.data()))));
+        return SecretsReply.of(List.of(swarm.get().createSecret(request.secret(), decode(request.data(), "secret"))));
     }
 
     SecretsReply remove(RemoveSecret request) throws IOException {
         return SecretsReply.of(List.of(swarm.get().removeSecret(request.secret())));
     }
 
-    private static byte[] decode(String data) {
+    /** Decodes the content of a secret or a config. */
+    static byte[] decode(String data, String kind) {
         try {
             return Base64.getDecoder().decode(data.replaceAll("\\s", ""));
             // The cause is omitted, because the decoder's message quotes a character of the secret.
         } catch (IllegalArgumentException _) {
-            throw new BadInput("invalid value for \"data\": expected the secret's content in Base64 (RFC 4648)");
+            throw new BadInput("invalid value for \"data\": expected the " + kind + "'s content in Base64 (RFC 4648)");
         }
     }
 }

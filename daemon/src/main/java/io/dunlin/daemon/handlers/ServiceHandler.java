@@ -6,7 +6,6 @@ import io.dunlin.daemon.api.request.ServiceRequests.DrainBackend;
 import io.dunlin.daemon.api.request.ServiceRequests.InspectService;
 import io.dunlin.daemon.api.request.ServiceRequests.RemoveService;
 import io.dunlin.daemon.api.request.ServiceRequests.UpdateService;
-import io.dunlin.daemon.api.spec.PublishedChange;
 import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.daemon.handlers.plane.ControlPlane;
 import io.dunlin.daemon.handlers.plane.LocalServices;
@@ -29,18 +28,11 @@ record ServiceHandler(ControlPlane plane, LocalServices local) {
     }
 
     ServicesReply create(CreateService request) throws IOException {
-        return reply(plane.createService(
-                request.network(),
-                request.service().toSpec(),
-                PublishedChange.parse(request.publish()),
-                request.tasks()));
+        return reply(plane.createService(request.network(), request.service().toSpec(), request.change()));
     }
 
     ServicesReply update(UpdateService request) throws IOException {
-        var ports = new PublishedChange(
-                PublishedChange.parse(request.publishAdd()), PublishedChange.parse(request.publishRemove()));
-        return reply(
-                plane.updateService(request.network(), request.service(), ports, request.tasks(), request.rollback()));
+        return reply(plane.updateService(request.network(), request.service(), request.change(), request.rollback()));
     }
 
     ServicesReply remove(RemoveService request) throws IOException {

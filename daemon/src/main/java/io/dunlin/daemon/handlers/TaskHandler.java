@@ -10,7 +10,6 @@ import io.dunlin.swarm.SwarmTask;
 import io.dunlin.swarm.TaskOutput;
 import java.io.IOException;
 import java.util.List;
-import java.util.Locale;
 import java.util.Objects;
 import java.util.function.Supplier;
 
@@ -31,23 +30,15 @@ record TaskHandler(Supplier<Swarm> swarm) {
     private static final int MIN_LENGTH = 256;
 
     TasksReply list(ListTasks request) throws IOException {
-        List<TasksReply.Task> tasks = swarm.get().tasks(request.network(), request.service()).stream()
-                .map(TaskHandler::describe)
-                .toList();
+        Swarm manager = swarm.get();
         return new TasksReply(
-                tasks, swarm.get().service(request.network(), request.service()).waitsFor());
-    }
-
-    private static TasksReply.Task describe(SwarmTask task) {
-        return new TasksReply.Task(
-                task.id(),
-                task.name(),
-                task.service(),
-                task.node(),
-                String.join(" ", task.spec().command()),
-                task.state().name().toLowerCase(Locale.ROOT),
-                task.since().toEpochMilli(),
-                task.why());
+                manager.tasks(request.network(), request.service()).stream()
+                        .map(TasksReply.Task::of)
+                        .toList(),
+                manager.service(request.network(), request.service()).waitsFor(),
+                manager.taskHistory(request.network(), request.service()).stream()
+                        .map(TasksReply.Task::ofFinished)
+                        .toList());
     }
 
     /**

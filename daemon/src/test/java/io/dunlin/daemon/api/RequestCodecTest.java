@@ -26,6 +26,7 @@ import io.dunlin.daemon.api.spec.NetworkJson;
 import io.dunlin.daemon.api.spec.PublishedChange;
 import io.dunlin.daemon.api.spec.TaskChange;
 import io.dunlin.daemon.api.spec.TaskInputs;
+import io.dunlin.daemon.api.spec.TaskOptionChange;
 import io.dunlin.daemon.api.spec.TaskPlacement;
 import io.dunlin.daemon.api.spec.TaskProcess;
 import io.dunlin.daemon.api.spec.TaskRollout;
@@ -78,7 +79,9 @@ class RequestCodecTest {
                 TaskInputs.NONE,
                 new TaskProcess(null, "", null, null, null, null, null),
                 TaskPlacement.NONE,
-                TaskRollout.NONE);
+                TaskRollout.NONE,
+                TaskOptionChange.NONE,
+                null);
         assertSentAs(
                 UpdateService.of(null, "a", PublishedChange.NONE, change),
                 "{'ask':'update-service','service':'a','tasks':{'arguments':[],'user':''}}");

@@ -78,7 +78,10 @@ class ServiceRequestsTest extends NodeUnderControl {
                 List.of("n"),
                 List.of(backend),
                 new PublishedPorts(List.of()),
-                null);
+                null,
+                null,
+                Map.of(),
+                List.of());
 
         assertThat(ask(client -> client.sendAndWait(CreateService.of(null, web("80:8080", "53/udp"), List.of(), null)))
                         .services())

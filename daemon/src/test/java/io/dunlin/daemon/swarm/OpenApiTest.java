@@ -7,15 +7,18 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.dunlin.daemon.api.NodeUnderControl;
 import io.dunlin.daemon.api.Route;
+import io.dunlin.daemon.api.reply.ConfigsReply;
 import io.dunlin.daemon.api.reply.EndpointsReply;
 import io.dunlin.daemon.api.reply.NetworksReply;
 import io.dunlin.daemon.api.reply.NodesReply;
 import io.dunlin.daemon.api.reply.OutputReply;
 import io.dunlin.daemon.api.reply.SecretsReply;
+import io.dunlin.daemon.api.reply.ServiceTasks;
 import io.dunlin.daemon.api.reply.ServicesReply;
 import io.dunlin.daemon.api.reply.SwarmReply;
 import io.dunlin.daemon.api.reply.TasksReply;
 import io.dunlin.daemon.api.reply.TrustReply;
+import io.dunlin.daemon.api.request.ConfigRequests;
 import io.dunlin.daemon.api.request.EndpointRequests;
 import io.dunlin.daemon.api.request.MemberRequests;
 import io.dunlin.daemon.api.request.NetworkRequests;
@@ -28,7 +31,9 @@ import io.dunlin.daemon.api.request.ServiceRequests;
 import io.dunlin.daemon.api.request.SwarmRequests;
 import io.dunlin.daemon.api.spec.EndpointJson;
 import io.dunlin.daemon.api.spec.NetworkJson;
+import io.dunlin.daemon.api.spec.RegistryLogin;
 import io.dunlin.daemon.api.spec.TaskChange;
+import io.dunlin.daemon.api.spec.TaskRollout;
 import io.dunlin.daemon.handlers.Routes;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.swarm.overlay.ServiceJson;
@@ -98,6 +103,7 @@ class OpenApiTest extends NodeUnderControl {
                         EndpointRequests.class,
                         ServiceRequests.class,
                         SecretRequests.class,
+                        ConfigRequests.class,
                         MemberRequests.class,
                         SwarmRequests.class)
                 .flatMap(holder -> Stream.of(holder.getClasses()));
@@ -133,7 +139,11 @@ class OpenApiTest extends NodeUnderControl {
                         "NewService",
                         ServiceJson.class,
                         "TaskChange",
-                        TaskChange.class)
+                        TaskChange.class,
+                        "PolicyChange",
+                        TaskRollout.class,
+                        "RegistryLogin",
+                        RegistryLogin.class)
                 .forEach((name, type) -> assertThat(api.at("/components/schemas/" + name + "/properties")
                                 .fieldNames())
                         .toIterable()
@@ -144,7 +154,12 @@ class OpenApiTest extends NodeUnderControl {
     @Test
     void eachAnswerIsAsDescribed() {
         Map.ofEntries(
-                        Map.entry("Running", ServicesReply.Tasks.class),
+                        Map.entry("Running", ServiceTasks.class),
+                        Map.entry("UpdatePolicy", ServiceTasks.Policy.class),
+                        Map.entry("UpdateStatus", ServiceTasks.Update.class),
+                        Map.entry("ServiceNetwork", ServicesReply.Network.class),
+                        Map.entry("Tasks", TasksReply.class),
+                        Map.entry("Config", ConfigsReply.Config.class),
                         Map.entry("Task", TasksReply.Task.class),
                         Map.entry("Output", OutputReply.Output.class),
                         Map.entry("Secret", SecretsReply.Secret.class),

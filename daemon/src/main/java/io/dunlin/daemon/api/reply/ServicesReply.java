@@ -7,13 +7,13 @@ import com.fasterxml.jackson.annotation.Nulls;
 import io.dunlin.node.HealthCheck;
 import io.dunlin.node.PublishedPort;
 import io.dunlin.node.ServiceStatus;
-import io.dunlin.swarm.Replicas;
 import io.dunlin.swarm.SwarmService;
-import io.dunlin.swarm.TaskSecret;
-import io.dunlin.swarm.TaskSpec;
 import io.dunlin.vxlan.wire.IpAddress;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,6 +43,8 @@ public record ServicesReply(List<Service> services) {
      * @param nodes the nodes that announce the service
      * @param endpoint the published ports, or null if the replying node's version does not report them
      * @param tasks the tasks that the swarm runs for the service, or null if there are none
+     * @param id the ID of a swarm service, or null outside a swarm
+     * @param networks all networks of a swarm service, starting with {@code network}
      */
     public record Service(
             String network,
@@ -59,15 +61,26 @@ public record ServicesReply(List<Service> services) {
             @JsonProperty(PublishedPorts.NAME) @Nullable PublishedPorts endpoint,
 
             @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
-            Tasks tasks) {
+            ServiceTasks tasks,
+
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
+            String id,
+
+            @JsonSetter(nulls = Nulls.AS_EMPTY) @JsonInclude(JsonInclude.Include.NON_EMPTY)
+            Map<String, String> labels,
+
+            @JsonSetter(nulls = Nulls.AS_EMPTY) @JsonInclude(JsonInclude.Include.NON_EMPTY)
+            List<Network> networks) {
         public Service {
+            labels = Collections.unmodifiableSortedMap(new TreeMap<>(labels));
+            networks = List.copyOf(networks);
             vips = List.copyOf(vips);
             ports = List.copyOf(ports);
             nodes = List.copyOf(nodes);
             backends = List.copyOf(backends);
         }
 
-        /** Creates the reply entry for a service that has no swarm tasks. */
+        /** Creates the reply entry for a service outside a swarm. */
         public static Service of(String network, ServiceStatus status, List<PublishedPort> published) {
             return of(network, status, published, null);
         }
@@ -75,15 +88,11 @@ public record ServicesReply(List<Service> services) {
         /** Creates the reply entry for a swarm service. */
         public static Service of(SwarmService service, List<PublishedPort> published) {
             var status = new ServiceStatus(service.spec(), SWARM, service.nodes(), service.backends());
-            return of(
-                    service.network(),
-                    status,
-                    published,
-                    service.tasks().map(spec -> Tasks.of(service, spec)).orElse(null));
+            return of(service.network(), status, published, service);
         }
 
         private static Service of(
-                String network, ServiceStatus status, List<PublishedPort> published, @Nullable Tasks tasks) {
+                String network, ServiceStatus status, List<PublishedPort> published, @Nullable SwarmService swarm) {
             var spec = status.spec();
             HealthCheck health = spec.health();
             return new Service(
@@ -99,46 +108,30 @@ public record ServicesReply(List<Service> services) {
                     status.nodes(),
                     status.backends().stream().map(Backend::of).toList(),
                     PublishedPorts.of(published),
-                    tasks);
+                    swarm == null
+                            ? null
+                            : swarm.tasks()
+                                    .map(tasks -> ServiceTasks.of(swarm, tasks))
+                                    .orElse(null),
+                    swarm == null ? null : swarm.id(),
+                    swarm == null ? Map.of() : swarm.labels(),
+                    swarm == null
+                            ? List.of()
+                            : swarm.networks().stream().map(Network::of).toList());
         }
     }
 
     /**
-     * A summary of a swarm service's tasks. Environment variables are omitted, because they may contain passwords.
+     * A service's presence in one network.
      *
-     * @param kind {@code program} or {@code image}
-     * @param runs the program or image, followed by its arguments
-     * @param running the number of running tasks
-     * @param replicas the desired number of tasks, or null for a global service (one task per node)
-     * @param waitsFor the reason why fewer tasks are running than desired, or empty if the managers report no reason
-     * @param secrets the secrets that the tasks receive, in {@code --secret} syntax
+     * @param aliases the service's further names in this network
      */
-    public record Tasks(
-            String kind,
-            List<String> runs,
-            int running,
-            @Nullable Integer replicas,
-            List<String> constraints,
-            String waitsFor,
-
-            @JsonSetter(nulls = Nulls.AS_EMPTY) @JsonInclude(JsonInclude.Include.NON_EMPTY)
-            List<String> secrets) {
-        public Tasks {
-            runs = List.copyOf(runs);
-            constraints = List.copyOf(constraints);
-            secrets = List.copyOf(secrets);
-        }
-
-        static Tasks of(SwarmService service, TaskSpec spec) {
-            Replicas replicas = service.replicas();
-            return new Tasks(
-                    spec.kind(),
-                    spec.command(),
-                    service.running(),
-                    replicas.isOnEveryNode() ? null : replicas.count(),
-                    replicas.constraints(),
-                    service.waitsFor(),
-                    spec.secrets().stream().map(TaskSecret::toString).toList());
+    public record Network(String name, List<String> aliases, List<String> vips) {
+        static Network of(SwarmService.Network network) {
+            return new Network(
+                    network.name(),
+                    network.aliases(),
+                    network.vips().stream().map(IpAddress::toString).toList());
         }
     }
 

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.dunlin.daemon.api.spec.Confidential;
 import io.dunlin.daemon.errors.BadInput;
+import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.util.Arrays;
 import java.util.List;
@@ -15,7 +16,7 @@ import java.util.stream.Stream;
  * unsuitable: it coerces scalars, and its error messages expose Java class names and quote values that may be
  * passwords.
  *
- * <p>A component must be a string, a boolean, an integer, a list or map of strings, or a record. It is optional unless
+ * <p>A component must be a string, a boolean, an integer, a list or map of strings, a map of such lists, or a record. It is optional unless
  * it is marked {@code @JsonProperty(required = true)}. The fields of a {@code @JsonUnwrapped} record are flattened into
  * the enclosing object.
  */
@@ -53,7 +54,7 @@ public final class RequestSchema {
     }
 
     private static void checkField(JsonNode value, RecordComponent field) {
-        JsonType shape = JsonType.of(field.getType());
+        JsonType shape = JsonType.of(field);
         if (value.isMissingNode() || value.isNull()) {
             JsonProperty property = field.getAccessor().getAnnotation(JsonProperty.class);
             if (property != null && property.required()) {
@@ -87,6 +88,7 @@ public final class RequestSchema {
         LONG("a 64-bit integer"),
         LIST("an array of strings"),
         MAP("an object with string values"),
+        MAP_OF_LISTS("an object whose values are arrays of strings"),
         RECORD("an object");
 
         private final String description;
@@ -95,7 +97,8 @@ public final class RequestSchema {
             this.description = description;
         }
 
-        static JsonType of(Class<?> type) {
+        static JsonType of(RecordComponent field) {
+            Class<?> type = field.getType();
             if (type.isRecord()) {
                 return RECORD;
             }
@@ -105,9 +108,13 @@ public final class RequestSchema {
                 case "int", "Integer" -> INT;
                 case "long", "Long" -> LONG;
                 case "List" -> LIST;
-                case "Map" -> MAP;
+                case "Map" -> hasListValues((ParameterizedType) field.getGenericType()) ? MAP_OF_LISTS : MAP;
                 default -> throw new UnsupportedOperationException("a request field cannot have the type " + type);
             };
+        }
+
+        private static boolean hasListValues(ParameterizedType map) {
+            return map.getActualTypeArguments()[1] instanceof ParameterizedType;
         }
 
         boolean matches(JsonNode value) {
@@ -118,6 +125,7 @@ public final class RequestSchema {
                 case LONG -> value.isIntegralNumber() && value.canConvertToLong();
                 case LIST -> value.isArray() && value.valueStream().allMatch(JsonNode::isTextual);
                 case MAP -> value.isObject() && value.valueStream().allMatch(JsonNode::isTextual);
+                case MAP_OF_LISTS -> value.isObject() && value.valueStream().allMatch(LIST::matches);
                 case RECORD -> value.isObject();
             };
         }

@@ -7,7 +7,10 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import io.dunlin.daemon.api.reply.OutputReply;
 import io.dunlin.daemon.api.reply.ServicesReply;
 import io.dunlin.daemon.api.reply.TasksReply;
+import io.dunlin.daemon.api.spec.Confidential;
 import io.dunlin.daemon.api.spec.PublishedChange;
+import io.dunlin.daemon.api.spec.RegistryLogin;
+import io.dunlin.daemon.api.spec.ServiceChange;
 import io.dunlin.daemon.api.spec.TaskChange;
 import io.dunlin.node.PublishedPort;
 import io.dunlin.node.ServiceSpec;
@@ -44,19 +47,37 @@ public final class ServiceRequests {
             @Nullable String network,
             @JsonProperty(required = true) ServiceJson service,
             List<String> publish,
-            @Nullable TaskChange tasks)
+            @Nullable TaskChange tasks,
+            Map<String, String> labels,
+            @Confidential @Nullable RegistryLogin registryAuth)
             implements Request<ServicesReply> {
         public static CreateService of(
                 @Nullable String network,
                 ServiceSpec service,
                 List<PublishedPort> published,
                 @Nullable TaskChange tasks) {
-            return new CreateService(network, ServiceJson.of(service), PublishedChange.format(published), tasks);
+            return of(network, service, ServiceChange.of(new PublishedChange(published, List.of()), tasks));
+        }
+
+        public static CreateService of(@Nullable String network, ServiceSpec service, ServiceChange settings) {
+            return new CreateService(
+                    network,
+                    ServiceJson.of(service),
+                    PublishedChange.format(settings.ports().added()),
+                    settings.tasks(),
+                    settings.labels(),
+                    settings.registryAuth());
+        }
+
+        /** Returns the settings besides the {@link #service} itself. */
+        public ServiceChange change() {
+            var ports = new PublishedChange(PublishedChange.parse(publish), List.of());
+            return new ServiceChange(ports, tasks, labels, List.of(), registryAuth);
         }
     }
 
     /**
-     * Updates a service's published ports or task settings, and returns the service.
+     * Updates a service's published ports, labels or task settings in one step, and returns the service.
      *
      * @param tasks the update to the task settings, or null for none; swarm only
      * @param rollback whether to roll back to the previous task specification; swarm only
@@ -68,21 +89,37 @@ public final class ServiceRequests {
             List<String> publishAdd,
             List<String> publishRemove,
             @Nullable TaskChange tasks,
-            boolean rollback)
+            boolean rollback,
+            Map<String, String> labels,
+            List<String> withoutLabels,
+            @Confidential @Nullable RegistryLogin registryAuth)
             implements Request<ServicesReply> {
         public static UpdateService of(
                 @Nullable String network, String service, PublishedChange ports, @Nullable TaskChange tasks) {
+            return of(network, service, ServiceChange.of(ports, tasks));
+        }
+
+        public static UpdateService of(@Nullable String network, String service, ServiceChange change) {
             return new UpdateService(
                     network,
                     service,
-                    PublishedChange.format(ports.added()),
-                    PublishedChange.format(ports.removed()),
-                    tasks,
-                    false);
+                    PublishedChange.format(change.ports().added()),
+                    PublishedChange.format(change.ports().removed()),
+                    change.tasks(),
+                    false,
+                    change.labels(),
+                    change.withoutLabels(),
+                    change.registryAuth());
         }
 
         public static UpdateService rollBack(@Nullable String network, String service) {
-            return new UpdateService(network, service, List.of(), List.of(), null, true);
+            return new UpdateService(network, service, List.of(), List.of(), null, true, Map.of(), List.of(), null);
+        }
+
+        /** Returns the requested change, apart from the rollback. */
+        public ServiceChange change() {
+            var ports = new PublishedChange(PublishedChange.parse(publishAdd), PublishedChange.parse(publishRemove));
+            return new ServiceChange(ports, tasks, labels, withoutLabels, registryAuth);
         }
     }
 
@@ -108,7 +145,7 @@ public final class ServiceRequests {
             boolean resume)
             implements Request<ServicesReply> {}
 
-    /** Lists a swarm service's tasks. */
+    /** Lists a swarm service's current and finished tasks. */
     @Operation(name = "tasks", kind = QUERY)
     public record ListTasks(
             @Nullable String network,

@@ -1,35 +1,43 @@
 package io.dunlin.daemon.api.spec;
 
-import io.dunlin.daemon.errors.BadInput;
-import java.util.Locale;
-import java.util.Map;
-import java.util.regex.Matcher;
+import io.dunlin.daemon.config.NodeFile;
+import io.dunlin.swarm.spec.Durations;
+import java.time.Duration;
 import java.util.regex.Pattern;
 
-/** Parses CPU and memory quantities in the syntax of Docker's command-line options. */
-final class Quantities {
-    private static final Pattern SIZE = Pattern.compile("(\\d+(?:\\.\\d+)?)\\s*([kmgt]?)(?:i?b)?");
+/** Parses the numbers and durations of a service's settings. Invalid text causes an {@link IllegalArgumentException}. */
+public final class Quantities {
     private static final Pattern NUMBER = Pattern.compile("[-+]?(\\d+\\.?\\d*|\\.\\d+)([eE][-+]?\\d+)?");
-    private static final Map<String, Integer> SHIFTS = Map.of("", 0, "k", 10, "m", 20, "g", 30, "t", 40);
 
     private Quantities() {}
 
     static double cpus(String text) {
+        return number(text, "invalid CPU count \"" + text + "\": expected a number such as 0.5 or 2");
+    }
+
+    static double ratio(String text) {
+        return number(text, "invalid failure ratio \"" + text + "\": expected a number from 0 to 1, such as 0.2");
+    }
+
+    private static double number(String text, String error) {
         // Check the syntax first, because Double.parseDouble would also accept Infinity, 0x1p3 and 2d.
         if (!NUMBER.matcher(text.strip()).matches()) {
-            throw new BadInput("invalid CPU count \"" + text + "\": expected a number such as 0.5 or 2");
+            throw new IllegalArgumentException(error);
         }
         return Double.parseDouble(text);
     }
 
-    /** Parses a number of bytes, or a size such as 512k, 64M, 64MB or 1.5g. Units are powers of 1024. */
-    static long bytes(String text) {
-        Matcher size = SIZE.matcher(text.strip().toLowerCase(Locale.ROOT));
-        Integer shift = size.matches() ? SHIFTS.get(size.group(2)) : null;
-        if (shift == null) {
-            throw new BadInput("invalid memory size \"" + text
-                    + "\": expected a number of bytes, or a size such as 512k, 64M or 1.5G");
+    /** Parses a duration in the syntax of the configuration file, or in Docker's, which adds units such as {@code ms}. */
+    public static Duration duration(String text) {
+        try {
+            return NodeFile.duration(text);
+        } catch (IllegalArgumentException failure) {
+            try {
+                return Durations.parse(text);
+            } catch (IllegalArgumentException other) {
+                failure.addSuppressed(other);
+                throw failure;
+            }
         }
-        return Math.round(Double.parseDouble(size.group(1)) * (1L << shift));
     }
 }

@@ -3,24 +3,36 @@ package io.dunlin.daemon.api.spec;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.swarm.Replicas;
+import io.dunlin.swarm.TaskMount;
+import io.dunlin.swarm.TaskOption;
 import io.dunlin.swarm.TaskSpec;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The task settings of a new service, or an update to the task settings of an existing service. An absent field keeps
  * its current or default value.
  *
- * <p>The JSON representation is one flat object with the fields of all five components, such as
- * {@code {"image":"nginx","replicas":3}}. To add a task option, add a field to one of the component records and apply
- * it in that record's {@code applyTo} method.
+ * <p>The JSON representation is one flat object with the fields of the unwrapped components, such as
+ * {@code {"image":"nginx","replicas":3}}. A new {@link TaskOption} needs no change here: {@link TaskOptionChange}
+ * carries it by name.
+ *
+ * @param rollbackPolicy the change to the policy for rollbacks, or null for none
  */
 public record TaskChange(
         @JsonUnwrapped TaskWorkload workload,
         @JsonUnwrapped TaskInputs inputs,
         @JsonUnwrapped TaskProcess process,
         @JsonUnwrapped TaskPlacement placement,
-        @JsonUnwrapped TaskRollout rollout) {
+        @JsonUnwrapped TaskRollout rollout,
+        @JsonUnwrapped TaskOptionChange optionChange,
+        @Nullable TaskRollout rollbackPolicy) {
     /** The empty change, which leaves all task settings unchanged. */
     public static final TaskChange NONE = ofPlacement(TaskPlacement.NONE);
+
+    /** The options that configure a service's TCP or UDP check as well as a health command. */
+    public static final List<TaskOption<?>> HEALTH_TIMING =
+            List.of(TaskOption.HEALTH_INTERVAL, TaskOption.HEALTH_TIMEOUT, TaskOption.HEALTH_RETRIES);
 
     /** The task specification and the scheduling settings of a service. */
     public record Tasks(TaskSpec spec, Replicas replicas) {}
@@ -31,7 +43,20 @@ public record TaskChange(
     }
 
     private static TaskChange ofPlacement(TaskPlacement placement) {
-        return new TaskChange(TaskWorkload.NONE, TaskInputs.NONE, TaskProcess.NONE, placement, TaskRollout.NONE);
+        return new TaskChange(
+                TaskWorkload.NONE,
+                TaskInputs.NONE,
+                TaskProcess.NONE,
+                placement,
+                TaskRollout.NONE,
+                TaskOptionChange.NONE,
+                null);
+    }
+
+    /** Returns a copy that does not set the health interval, timeout and retries of the tasks. */
+    TaskChange withoutHealthTiming() {
+        TaskOptionChange rest = optionChange.except(HEALTH_TIMING);
+        return new TaskChange(workload, inputs, process, placement, rollout, rest, rollbackPolicy);
     }
 
     /**
@@ -54,9 +79,16 @@ public record TaskChange(
      */
     public Tasks applyTo(Tasks before) {
         try {
-            return new Tasks(
-                    process.applyTo(inputs.applyTo(workload.applyTo(before.spec()))),
-                    rollout.applyTo(placement.applyTo(before.replicas())));
+            TaskSpec spec = workload.applyTo(before.spec());
+            for (TaskMount mount : optionChange.values(TaskOption.MOUNT)) {
+                spec = TaskInputs.withoutPlainMount(spec, mount.target());
+            }
+            Replicas replicas = placement.applyTo(before.replicas());
+            replicas = replicas.update(rollout.applyTo(replicas.update(), "update"));
+            if (rollbackPolicy != null) {
+                replicas = replicas.rollback(rollbackPolicy.applyTo(replicas.rollback(), "rollback"));
+            }
+            return new Tasks(optionChange.applyTo(process.applyTo(inputs.applyTo(spec))), replicas);
         } catch (IllegalArgumentException e) {
             throw new BadInput(e);
         }

@@ -1,6 +1,7 @@
 package io.dunlin.daemon.api.spec;
 
 import io.dunlin.daemon.errors.BadInput;
+import io.dunlin.swarm.TaskOption;
 import io.dunlin.swarm.TaskSecret;
 import io.dunlin.swarm.TaskSpec;
 import java.util.List;
@@ -13,7 +14,7 @@ import java.util.regex.Pattern;
  * @param environment the variables to set, each as {@code NAME=VALUE}
  * @param withoutEnvironment the names of the variables to remove
  * @param mounts the bind mounts to add, each as {@code /SOURCE:/TARGET[:ro]}
- * @param withoutMounts the targets of the mounts to remove
+ * @param withoutMounts the targets of the mounts to remove, including those of {@link TaskOption#MOUNT}
  * @param secrets the secrets to add, as {@link TaskSecret#parse} reads them
  * @param withoutSecrets the names of the secrets to remove
  */
@@ -82,7 +83,7 @@ public record TaskInputs(
     private TaskSpec applyMounts(TaskSpec before) {
         TaskSpec spec = before;
         for (String target : withoutMounts) {
-            spec = spec.noMount(target);
+            spec = withoutPlainMount(spec, target).remove(TaskOption.MOUNT, normalize(target));
         }
         if (!mounts.isEmpty() && !before.kind().equals(TaskSpec.IMAGE)) {
             throw new BadInput(
@@ -90,8 +91,33 @@ public record TaskInputs(
                             + mounts.getFirst());
         }
         for (String mount : mounts) {
-            spec = spec.mount(mount);
+            if (!spec.mounts().contains(mount)) {
+                String target = targetOf(spec.mount(mount).mounts().getLast()); // Validates the mount.
+                spec = withoutPlainMount(spec, target)
+                        .remove(TaskOption.MOUNT, normalize(target))
+                        .mount(mount);
+            }
         }
         return spec;
+    }
+
+    /** Removes the plain bind mounts at a path. A specification without any is returned unchanged. */
+    static TaskSpec withoutPlainMount(TaskSpec before, String target) {
+        TaskSpec spec = before;
+        for (String mount : before.mounts()) {
+            if (normalize(targetOf(mount)).equals(normalize(target))) {
+                spec = spec.noMount(targetOf(mount));
+            }
+        }
+        return spec;
+    }
+
+    private static String targetOf(String mount) {
+        return mount.split(":", -1)[1];
+    }
+
+    /** Removes repeated and trailing slashes. */
+    private static String normalize(String path) {
+        return path.replaceAll("/+", "/").replaceFirst("(?<=.)/$", "");
     }
 }

@@ -1,7 +1,7 @@
 package io.dunlin.daemon.api.spec;
 
-import io.dunlin.daemon.config.NodeFile;
 import io.dunlin.swarm.TaskSpec;
+import io.dunlin.swarm.spec.Sizes;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
@@ -29,11 +29,11 @@ public record TaskProcess(
         TaskSpec spec = directory == null ? before : before.directory(directory);
         spec = user == null ? spec : spec.user(user);
         spec = cpus == null ? spec : spec.cpus(Quantities.cpus(cpus));
-        spec = memory == null ? spec : spec.memory(Quantities.bytes(memory));
+        spec = memory == null ? spec : spec.memory(Sizes.bytes(memory));
         if (stopSignal != null || stopGrace != null) {
             spec = spec.stop(
                     stopSignal == null ? null : stopSignal.toUpperCase(Locale.ROOT),
-                    stopGrace == null ? spec.stopGrace() : NodeFile.duration(stopGrace));
+                    stopGrace == null ? spec.stopGrace() : Quantities.duration(stopGrace));
         }
         return restart == null ? spec : spec.restart(TaskSpec.Restart.parse(restart));
     }

@@ -1,44 +1,58 @@
 package io.dunlin.daemon.api.spec;
 
-import io.dunlin.daemon.config.NodeFile;
 import io.dunlin.daemon.errors.BadInput;
-import io.dunlin.swarm.Replicas;
+import io.dunlin.swarm.UpdatePolicy;
+import io.dunlin.swarm.UpdatePolicy.FailureAction;
+import java.util.List;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The part of a {@link TaskChange} that configures rolling updates.
+ * The part of a {@link TaskChange} that configures rolling updates or rollbacks.
  *
  * @param atATime the number of tasks replaced at a time, or 0 for all
  * @param pause how long a new task must run before the next one is replaced, such as {@code 10s}
  * @param order {@code start-first} or {@code stop-first}
- * @param onFailure the action when a new task fails: {@code rollback} or {@code pause}
+ * @param onFailure the action when too many new tasks fail: {@code pause}, {@code continue} or {@code rollback}
+ * @param monitor how long each new task is watched for a failure, such as {@code 5s}
+ * @param maxFailureRatio the fraction of tasks that may fail, such as {@code 0.2}
  */
 public record TaskRollout(
         @Nullable Integer atATime,
         @Nullable String pause,
         @Nullable String order,
-        @Nullable String onFailure) {
-    public static final TaskRollout NONE = new TaskRollout(null, null, null, null);
-
-    Replicas applyTo(Replicas replicas) {
-        Replicas.Exchange before = replicas.exchange();
-        return replicas.exchange(new Replicas.Exchange(
-                atATime == null ? before.atATime() : atATime,
-                pause == null ? before.pause() : NodeFile.duration(pause),
-                order == null ? before.isStartFirst() : isFirst("update order", order, "start-first", "stop-first"),
-                onFailure == null
-                        ? before.isTakenBack()
-                        : isFirst("update failure action", onFailure, "rollback", "pause")));
-    }
+        @Nullable String onFailure,
+        @Nullable String monitor,
+        @Nullable String maxFailureRatio) {
+    public static final TaskRollout NONE = new TaskRollout(null, null, null, null, null, null);
 
     /**
-     * Parses a setting with two allowed values, ignoring case. Returns true for {@code first} and false for
-     * {@code second}.
+     * Returns the changed policy.
+     *
+     * @param purpose {@code update} or {@code rollback}, for error messages
      */
-    private static boolean isFirst(String setting, String value, String first, String second) {
-        if (!value.equalsIgnoreCase(first) && !value.equalsIgnoreCase(second)) {
-            throw new BadInput("invalid " + setting + " \"" + value + "\": expected " + first + " or " + second);
+    UpdatePolicy applyTo(UpdatePolicy before, String purpose) {
+        UpdatePolicy policy = atATime == null ? before : before.parallelism(atATime);
+        policy = pause == null ? policy : policy.delay(Quantities.duration(pause));
+        policy = monitor == null ? policy : policy.monitor(Quantities.duration(monitor));
+        policy = maxFailureRatio == null ? policy : policy.maxFailureRatio(Quantities.ratio(maxFailureRatio));
+        if (order != null) {
+            String chosen = oneOf(purpose + " order", order, List.of("start-first", "stop-first"));
+            policy = policy.startFirst(chosen.equals("start-first"));
         }
-        return value.equalsIgnoreCase(first);
+        if (onFailure != null) {
+            String chosen = oneOf(purpose + " failure action", onFailure, List.of("pause", "continue", "rollback"));
+            policy = policy.failureAction(FailureAction.valueOf(chosen.toUpperCase(Locale.ROOT)));
+        }
+        return policy;
+    }
+
+    /** Returns the allowed value that equals the given one, ignoring case. */
+    private static String oneOf(String setting, String value, List<String> allowed) {
+        return allowed.stream()
+                .filter(value::equalsIgnoreCase)
+                .findFirst()
+                .orElseThrow(() -> new BadInput(
+                        "invalid " + setting + " \"" + value + "\": expected " + String.join(" or ", allowed)));
     }
 }

@@ -3,10 +3,8 @@ package io.dunlin.daemon.handlers.plane;
 import io.dunlin.daemon.api.reply.NetworksReply;
 import io.dunlin.daemon.api.reply.ServicesReply;
 import io.dunlin.daemon.api.spec.NetworkJson;
-import io.dunlin.daemon.api.spec.PublishedChange;
-import io.dunlin.daemon.api.spec.TaskChange;
+import io.dunlin.daemon.api.spec.ServiceChange;
 import io.dunlin.daemon.errors.BadInput;
-import io.dunlin.node.PublishedPort;
 import io.dunlin.node.ServiceSpec;
 import java.io.IOException;
 import java.util.List;
@@ -36,17 +34,12 @@ public sealed interface ControlPlane permits StandaloneControlPlane, SwarmContro
 
     ServicesReply.Service service(@Nullable String network, String name) throws IOException;
 
-    /** Creates a service and returns it. If {@code tasks} is null, the service has no tasks. */
-    ServicesReply.Service createService(
-            @Nullable String network, ServiceSpec spec, List<PublishedPort> published, @Nullable TaskChange tasks)
+    /** Creates a service and returns it. */
+    ServicesReply.Service createService(@Nullable String network, ServiceSpec spec, ServiceChange settings)
             throws IOException;
 
-    /**
-     * Updates a service and returns the result. The changes are applied in this order: the published ports, the
-     * rollback if requested, and the task settings.
-     */
-    ServicesReply.Service updateService(
-            @Nullable String network, String name, PublishedChange ports, @Nullable TaskChange tasks, boolean rollback)
+    /** Updates a service and returns the result. A rollback, if requested, precedes the change. */
+    ServicesReply.Service updateService(@Nullable String network, String name, ServiceChange change, boolean rollback)
             throws IOException;
 
     /** Removes a service and returns its state before the removal. */

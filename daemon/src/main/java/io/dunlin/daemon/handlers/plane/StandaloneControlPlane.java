@@ -3,8 +3,7 @@ package io.dunlin.daemon.handlers.plane;
 import io.dunlin.daemon.api.reply.NetworksReply;
 import io.dunlin.daemon.api.reply.ServicesReply;
 import io.dunlin.daemon.api.spec.NetworkJson;
-import io.dunlin.daemon.api.spec.PublishedChange;
-import io.dunlin.daemon.api.spec.TaskChange;
+import io.dunlin.daemon.api.spec.ServiceChange;
 import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.OverlayNetwork;
@@ -61,10 +60,11 @@ public record StandaloneControlPlane(
      * Creates a service. If another node has already created an identical service, this node starts announcing it too.
      */
     @Override
-    public ServicesReply.Service createService(
-            @Nullable String network, ServiceSpec spec, List<PublishedPort> published, @Nullable TaskChange tasks)
+    public ServicesReply.Service createService(@Nullable String network, ServiceSpec spec, ServiceChange settings)
             throws IOException {
-        rejectTasks(tasks != null);
+        rejectTasks(settings.tasks() != null || settings.registryAuth() != null);
+        rejectLabels(settings);
+        List<PublishedPort> published = settings.ports().added();
         OverlayNetwork overlay = localServices.network(network);
         String networkName = overlay.spec().name();
         boolean isReconciled = reconciler.wanted().network(networkName).isPresent() || !published.isEmpty();
@@ -85,14 +85,14 @@ public record StandaloneControlPlane(
 
     @Override
     public ServicesReply.Service updateService(
-            @Nullable String network, String name, PublishedChange ports, @Nullable TaskChange tasks, boolean rollback)
-            throws IOException {
-        rejectTasks(tasks != null || rollback);
+            @Nullable String network, String name, ServiceChange change, boolean rollback) throws IOException {
+        rejectTasks(change.tasks() != null || change.registryAuth() != null || rollback);
+        rejectLabels(change);
         OverlayNetwork overlay = localServices.network(network);
         String networkName = overlay.spec().name();
         ServiceSpec spec = localServices.status(overlay, name).spec();
         List<PublishedPort> before = reconciler.wanted().published(networkName, spec.name());
-        List<PublishedPort> after = ports.applyTo(spec.name(), before);
+        List<PublishedPort> after = change.ports().applyTo(spec.name(), before);
         PublishedPort.check(spec, after);
         if (!after.equals(before)) {
             reconciler.applyCommand(
@@ -117,6 +117,13 @@ public record StandaloneControlPlane(
             var _ = reconciler.change(desired -> desired.withdraw(networkName, name));
         }
         return before;
+    }
+
+    private static void rejectLabels(ServiceChange change) {
+        if (!change.labels().isEmpty() || !change.withoutLabels().isEmpty()) {
+            throw new BadInput(
+                    "only the services of a swarm have labels, and this node is not part of one: remove the labels");
+        }
     }
 
     private static void rejectTasks(boolean hasTasks) {

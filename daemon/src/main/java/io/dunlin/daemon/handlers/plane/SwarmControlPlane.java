@@ -3,16 +3,14 @@ package io.dunlin.daemon.handlers.plane;
 import io.dunlin.daemon.api.reply.NetworksReply;
 import io.dunlin.daemon.api.reply.ServicesReply;
 import io.dunlin.daemon.api.spec.NetworkJson;
-import io.dunlin.daemon.api.spec.PublishedChange;
-import io.dunlin.daemon.api.spec.TaskChange;
+import io.dunlin.daemon.api.spec.ServiceChange;
 import io.dunlin.daemon.errors.BadInput;
 import io.dunlin.daemon.swarm.SwarmControl;
-import io.dunlin.node.PublishedPort;
 import io.dunlin.node.ServiceSpec;
+import io.dunlin.swarm.ServiceDefinition;
 import io.dunlin.swarm.Swarm;
 import io.dunlin.swarm.SwarmNetwork;
 import io.dunlin.swarm.SwarmService;
-import io.dunlin.swarm.TaskSpec;
 import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -58,49 +56,35 @@ public record SwarmControlPlane(SwarmControl control, LocalNetworks localNetwork
     }
 
     @Override
-    public ServicesReply.Service createService(
-            @Nullable String network, ServiceSpec spec, List<PublishedPort> published, @Nullable TaskChange tasks)
+    public ServicesReply.Service createService(@Nullable String network, ServiceSpec spec, ServiceChange settings)
             throws IOException {
-        if (tasks == null) {
-            return describe(swarm().createService(network, spec, published));
-        }
-        TaskChange.Tasks created = tasks.create();
-        return describe(swarm().createService(network, spec, published, created.spec(), created.replicas()));
+        return describe(
+                swarm().createService(settings.create(ServiceDefinition.of(spec).network(network))));
     }
 
     @Override
     public ServicesReply.Service updateService(
-            @Nullable String network, String name, PublishedChange ports, @Nullable TaskChange tasks, boolean rollback)
-            throws IOException {
+            @Nullable String network, String name, ServiceChange change, boolean rollback) throws IOException {
         SwarmService service = swarm().service(network, name);
-        // Validate the task update first, so that an invalid update leaves the published ports unchanged.
-        TaskChange.Tasks updated = tasks == null ? null : validate(service, tasks);
-        if (!ports.equals(PublishedChange.NONE)) {
-            service = swarm().publish(
-                            service.network(),
-                            service.id(),
-                            ports.applyTo(service.spec().name(), service.published()));
-        }
-        if (rollback) {
-            service = swarm().rollBack(service.network(), service.id());
-        }
-        if (updated != null) {
-            service = swarm().updateTasks(service.network(), service.id(), updated.spec(), updated.replicas());
-        }
-        return describe(service);
-    }
-
-    /** Validates a task update without applying it, and returns the resulting task settings. */
-    private static TaskChange.Tasks validate(SwarmService service, TaskChange change) {
         if (!service.error().isEmpty()) {
             throw new BadInput("service " + service.spec().name() + " cannot be updated: " + service.error());
         }
-        TaskSpec before = service.tasks()
-                .orElseThrow(() -> new BadInput("service " + service.spec().name()
-                        + " has no tasks to update: its backends were attached individually"));
-        TaskChange.Tasks after = change.applyTo(new TaskChange.Tasks(before, service.replicas()));
-        SwarmControl.checkUpdate(before, service.replicas(), after.spec(), after.replicas());
-        return after;
+        boolean isChanged = !change.equals(ServiceChange.NONE);
+        if (rollback) {
+            if (isChanged) {
+                validate(service, change);
+            }
+            service = swarm().rollBack(service.network(), service.id());
+        }
+        return describe(isChanged ? swarm().updateService(service.network(), service.id(), change::applyTo) : service);
+    }
+
+    /** Validates a change without applying it, so that an invalid request does not roll the service back. */
+    private static void validate(SwarmService service, ServiceChange change) {
+        ServiceDefinition after = change.applyTo(service.definition());
+        service.tasks()
+                .ifPresent(before -> SwarmControl.checkUpdate(
+                        before, service.replicas(), after.tasks().orElseThrow(), after.replicas()));
     }
 
     @Override

@@ -1,9 +1,8 @@
-package io.dunlin.cli;
+package io.dunlin.swarm.spec;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.dunlin.daemon.errors.BadInput;
 import org.junit.jupiter.api.Test;
 
 class ShellWordsTest {
@@ -13,7 +12,7 @@ class ShellWordsTest {
                 .containsExactly("--port", "8080", "--name", "a b", "it's", "c d", "");
         assertThat(ShellWords.split(" ")).isEmpty();
         assertThatThrownBy(() -> ShellWords.split("sh -c 'echo"))
-                .isInstanceOf(BadInput.class)
+                .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("unterminated quote");
     }
 }

@@ -1,0 +1,57 @@
+package io.dunlin.cli.service;
+
+import io.dunlin.daemon.errors.BadInput;
+import io.dunlin.swarm.TaskMount;
+import io.dunlin.swarm.TaskOption;
+import io.dunlin.swarm.spec.Fields;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The values of {@code --mount}, divided by how they are stored. Plain bind mounts keep the form of version 0.2.0, so
+ * that nodes of that version can run the service.
+ *
+ * @param plain the bind mounts without further settings, as {@code /SOURCE:/TARGET[:ro]}
+ * @param options the other mounts, as values of {@link TaskOption#MOUNT}
+ */
+public record Mounts(List<String> plain, List<String> options) {
+    /**
+     * Divides mounts in the short or the long syntax.
+     *
+     * @throws BadInput if a mount in the long syntax is invalid
+     */
+    public static Mounts of(List<String> given) {
+        var plain = new ArrayList<String>();
+        var options = new ArrayList<String>();
+        for (String text : given) {
+            if (text.startsWith("/")) {
+                plain.add(text);
+                continue;
+            }
+            TaskMount mount = parse(text);
+            if (mount.type() == TaskMount.Type.BIND
+                    && mount.propagation().isEmpty()
+                    && !(mount.source() + mount.target()).contains(":")) {
+                plain.add(mount.source() + ":" + mount.target() + (mount.isReadOnly() ? ":ro" : ""));
+            } else {
+                options.add(mount.toString());
+            }
+        }
+        return new Mounts(plain, options);
+    }
+
+    /** Docker's default type is a volume. A source that is an absolute path selects a bind mount, as in 0.2.0. */
+    private static TaskMount parse(String text) {
+        try {
+            List<Map.Entry<String, String>> fields = Fields.parse(text);
+            boolean isBind = fields.stream().noneMatch(field -> field.getKey().equals("type"))
+                    && fields.stream()
+                            .anyMatch(field -> List.of("source", "src").contains(field.getKey())
+                                    && field.getValue().startsWith("/"));
+            return TaskOption.MOUNT.parse(isBind ? "type=bind," + text : text);
+        } catch (IllegalArgumentException e) {
+            throw new BadInput(e);
+        }
+    }
+}

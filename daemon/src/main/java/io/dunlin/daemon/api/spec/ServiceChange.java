@@ -1,0 +1,119 @@
+package io.dunlin.daemon.api.spec;
+
+import static io.dunlin.swarm.TaskOption.HEALTH_CMD;
+import static io.dunlin.swarm.TaskOption.HEALTH_INTERVAL;
+import static io.dunlin.swarm.TaskOption.HEALTH_RETRIES;
+import static io.dunlin.swarm.TaskOption.HEALTH_TIMEOUT;
+
+import io.dunlin.daemon.errors.BadInput;
+import io.dunlin.node.HealthCheck;
+import io.dunlin.swarm.ServiceDefinition;
+import io.dunlin.swarm.TaskSpec;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Everything that a request sets on a new service or changes on an existing one, apart from its load balancing.
+ *
+ * @param tasks the change to the task settings, or null for none
+ * @param labels the labels to add or replace
+ * @param withoutLabels the keys of the labels to remove
+ * @param registryAuth the credentials for pulling the image, or null to keep the stored ones
+ */
+public record ServiceChange(
+        PublishedChange ports,
+        @Nullable TaskChange tasks,
+        Map<String, String> labels,
+        List<String> withoutLabels,
+        @Nullable RegistryLogin registryAuth) {
+    public static final ServiceChange NONE = of(PublishedChange.NONE, null);
+
+    /** Returns a change to the published ports and the task settings only. */
+    public static ServiceChange of(PublishedChange ports, @Nullable TaskChange tasks) {
+        return new ServiceChange(ports, tasks, Map.of(), List.of(), null);
+    }
+
+    /** Returns a copy with other registry credentials. */
+    public ServiceChange registryAuth(@Nullable RegistryLogin other) {
+        return new ServiceChange(ports, tasks, labels, withoutLabels, other);
+    }
+
+    /**
+     * Completes the definition of a new service.
+     *
+     * @throws BadInput if a value is invalid
+     */
+    public ServiceDefinition create(ServiceDefinition plain) {
+        ServiceDefinition service = plain.published(ports.added());
+        return withMetadata(tasks == null ? service : with(service, tasks.create()));
+    }
+
+    /**
+     * Returns the definition of an existing service after this change.
+     *
+     * @throws BadInput if a value is invalid
+     */
+    public ServiceDefinition applyTo(ServiceDefinition before) {
+        ServiceDefinition service = before.published(ports.applyTo(before.spec().name(), before.published()));
+        try {
+            return withMetadata(tasks == null ? service : withHealthAndTasks(service, tasks));
+        } catch (IllegalArgumentException e) {
+            throw new BadInput(e);
+        }
+    }
+
+    /**
+     * Applies a task change. The health interval, timeout and retries configure the service's TCP or UDP check if it
+     * has one. They then become task options only if there is a health command too, so that no task is replaced
+     * needlessly.
+     */
+    private static ServiceDefinition withHealthAndTasks(ServiceDefinition service, TaskChange change) {
+        HealthCheck check = service.spec().health();
+        if (check == null) {
+            return withTasks(service, change);
+        }
+        TaskOptionChange options = change.optionChange();
+        for (Duration interval : options.values(HEALTH_INTERVAL)) {
+            check = check.interval(interval);
+        }
+        for (Duration timeout : options.values(HEALTH_TIMEOUT)) {
+            check = check.timeout(timeout);
+        }
+        for (int retries : options.values(HEALTH_RETRIES)) {
+            check = check.retries(retries);
+        }
+        ServiceDefinition checked = service.spec(service.spec().health(check));
+        boolean hasCommand = !options.values(HEALTH_CMD).isEmpty()
+                || service.tasks().flatMap(spec -> spec.get(HEALTH_CMD)).isPresent();
+        TaskChange rest = hasCommand ? change : change.withoutHealthTiming();
+        return rest.equals(TaskChange.NONE) ? checked : withTasks(checked, rest);
+    }
+
+    private static ServiceDefinition withTasks(ServiceDefinition service, TaskChange change) {
+        TaskSpec before = service.tasks()
+                .orElseThrow(() -> new BadInput("service " + service.spec().name()
+                        + " has no tasks to update: its backends were attached individually"));
+        return with(service, change.applyTo(new TaskChange.Tasks(before, service.replicas())));
+    }
+
+    private static ServiceDefinition with(ServiceDefinition service, TaskChange.Tasks tasks) {
+        return service.tasks(tasks.spec()).replicas(tasks.replicas());
+    }
+
+    private ServiceDefinition withMetadata(ServiceDefinition service) {
+        var all = new TreeMap<>(service.labels());
+        withoutLabels.forEach(all::remove);
+        all.putAll(labels);
+        if (registryAuth == null) {
+            return service.labels(all);
+        }
+        if (service.tasks().filter(spec -> spec.kind().equals(TaskSpec.IMAGE)).isEmpty()) {
+            throw new BadInput("registry credentials apply only to images, and service "
+                    + service.spec().name() + " runs none: remove them");
+        }
+        return service.labels(all).registryCredentials(registryAuth.toCredentials());
+    }
+}

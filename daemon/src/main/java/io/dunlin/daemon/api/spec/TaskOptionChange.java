@@ -1,0 +1,108 @@
+package io.dunlin.daemon.api.spec;
+
+import io.dunlin.daemon.errors.BadInput;
+import io.dunlin.swarm.TaskOption;
+import io.dunlin.swarm.TaskSpec;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/**
+ * The part of a {@link TaskChange} that sets and removes {@link TaskOption}s by name. Removals are applied first.
+ *
+ * <p>As in Docker, some options affect others: a health command and {@code no-healthcheck} replace each other, adding
+ * a dropped capability or dropping an added one restores the engine's default, and a new log driver discards the
+ * options of the old one.
+ *
+ * @param options the values to set or add, in command-line syntax
+ * @param withoutOptions the keys of the values to remove; an empty list removes the whole option
+ */
+public record TaskOptionChange(
+        @Confidential Map<String, List<String>> options, Map<String, List<String>> withoutOptions) {
+    public static final TaskOptionChange NONE = new TaskOptionChange(Map.of(), Map.of());
+
+    /** Returns the values that this change sets for an option. */
+    <T> List<T> values(TaskOption<T> option) {
+        return options.getOrDefault(option.name(), List.of()).stream()
+                .map(option::parse)
+                .toList();
+    }
+
+    /** Returns a copy that does not set the given options. */
+    TaskOptionChange except(List<TaskOption<?>> others) {
+        var rest = new HashMap<>(options);
+        others.forEach(option -> rest.remove(option.name()));
+        return new TaskOptionChange(rest, withoutOptions);
+    }
+
+    TaskSpec applyTo(TaskSpec before) {
+        TaskSpec spec = withoutSuperseded(before);
+        for (Map.Entry<String, List<String>> removal : withoutOptions.entrySet()) {
+            TaskOption<?> option = named(removal.getKey());
+            spec = removal.getValue().isEmpty() ? spec.unset(option) : spec;
+            for (String key : removal.getValue()) {
+                spec = spec.remove(option, key);
+            }
+        }
+        for (String name : options.keySet()) {
+            spec = set(spec, named(name));
+        }
+        spec = cancel(before, spec, TaskOption.CAP_ADD, TaskOption.CAP_DROP);
+        spec = cancel(before, spec, TaskOption.CAP_DROP, TaskOption.CAP_ADD);
+        if (!before.all(TaskOption.NETWORK).isEmpty()
+                && spec.all(TaskOption.NETWORK).isEmpty()) {
+            throw new BadInput("cannot remove the last network of a service: add another network in the same update");
+        }
+        return spec;
+    }
+
+    private TaskSpec withoutSuperseded(TaskSpec before) {
+        boolean hasCommand = !values(TaskOption.HEALTH_CMD).isEmpty();
+        boolean isDisabled = values(TaskOption.NO_HEALTHCHECK).contains(true);
+        if (hasCommand && isDisabled) {
+            throw new BadInput("health-cmd and no-healthcheck cannot be combined: use only one");
+        }
+        TaskSpec spec = hasCommand ? before.unset(TaskOption.NO_HEALTHCHECK) : before;
+        spec = isDisabled ? spec.unset(TaskOption.HEALTH_CMD) : spec;
+        List<String> driver = values(TaskOption.LOG_DRIVER);
+        return driver.isEmpty() || driver.equals(before.all(TaskOption.LOG_DRIVER))
+                ? spec
+                : spec.unset(TaskOption.LOG_OPT);
+    }
+
+    private <T> TaskSpec set(TaskSpec before, TaskOption<T> option) {
+        List<T> values = values(option);
+        if (values.size() > 1 && !option.isRepeatable()) {
+            throw new BadInput("option " + option + " has " + values.size() + " values: expected one");
+        }
+        TaskSpec spec = before;
+        for (T value : values) {
+            spec = spec.set(option, value);
+        }
+        return spec;
+    }
+
+    /** Removes from both lists each capability that this change puts into one list while it was in the other. */
+    private TaskSpec cancel(TaskSpec before, TaskSpec after, TaskOption<String> list, TaskOption<String> opposite) {
+        TaskSpec spec = after;
+        for (String capability : values(list)) {
+            if (before.all(opposite).contains(capability)) {
+                spec = spec.remove(list, capability).remove(opposite, capability);
+            }
+        }
+        return spec;
+    }
+
+    private static TaskOption<?> named(String name) {
+        return TaskOption.named(name)
+                .orElseThrow(() -> new BadInput("unknown task option \"" + name + "\": expected one of "
+                        + TaskOption.all().stream().map(TaskOption::name).collect(Collectors.joining(", "))));
+    }
+
+    /** Returns a string representation that omits the values, which may contain passwords. */
+    @Override
+    public String toString() {
+        return "TaskOptionChange[options=" + options.keySet() + ", withoutOptions=" + withoutOptions + "]";
+    }
+}
