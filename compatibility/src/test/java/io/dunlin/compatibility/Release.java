@@ -5,6 +5,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * A release, as archived in {@code released/VERSION}. The files of a release never change ({@link ReleaseTest}).
@@ -15,13 +16,31 @@ import java.util.List;
  * typed.txt     the commands, keys and output fields that this release introduced
  * SHA256SUMS    the checksums of all other files
  * </pre>
+ *
+ * <p>For a release that runs tasks, {@code programs/VERSION} holds the rest of {@code overlay-node}.
  */
 public record Release(Path folder) {
     private static final Path ALL = Path.of("released");
+    private static final Path PROGRAMS = Path.of("programs");
 
     /** Returns all archived releases. The current build is compared with each of them. */
     public static List<Release> all() {
         return entries(ALL).stream().map(Release::new).toList();
+    }
+
+    public static Release named(String version) {
+        return new Release(ALL.resolve(version));
+    }
+
+    /** Returns the folders that hold the archived command lines. */
+    static List<Path> programs() {
+        return entries(PROGRAMS);
+    }
+
+    /** Returns the class path of this release's {@code overlay-node}, without third-party libraries. */
+    public List<Path> program() {
+        return Stream.concat(Stream.of(PROGRAMS.resolve(name()).resolve("cli.jar")), jars().stream())
+                .toList();
     }
 
     /** Returns the version, such as 0.2.0. */

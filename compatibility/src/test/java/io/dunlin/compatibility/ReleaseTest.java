@@ -22,7 +22,7 @@ class ReleaseTest {
 
     static Stream<Path> archives() {
         return Stream.concat(
-                        Release.all().stream().map(Release::folder),
+                        Stream.concat(Release.all().stream().map(Release::folder), Release.programs().stream()),
                         StoredSwarm.all().stream().map(StoredSwarm::folder))
                 .distinct();
     }

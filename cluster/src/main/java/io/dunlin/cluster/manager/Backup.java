@@ -55,7 +55,7 @@ public final class Backup {
         return index;
     }
 
-    ClusterState state() throws IOException {
+    public ClusterState state() throws IOException {
         try {
             return ClusterState.read(state);
         } catch (MalformedBytesException e) {

@@ -113,10 +113,12 @@ public record EncodedTaskSpec(List<String> secrets, List<Network> networks, bool
     /** Returns the lowest state format level that the swarm and a node need to run a task with this specification. */
     public static int minLevel(String text) {
         int secretsEnd = secretsEnd(text);
-        if (lineEnd(text, secretsEnd, EXTENDED_PREFIX) > secretsEnd) {
+        List<String> secrets = secretsOf(text);
+        if (lineEnd(text, secretsEnd, EXTENDED_PREFIX) > secretsEnd
+                || secrets.stream().anyMatch(SecretEntry::isExtendedName)) {
             return ClusterState.EXTENDED_LEVEL;
         }
-        return secretsOf(text).isEmpty() ? ClusterState.TASKS_LEVEL : ClusterState.SECRETS_LEVEL;
+        return secrets.isEmpty() ? ClusterState.TASKS_LEVEL : ClusterState.SECRETS_LEVEL;
     }
 
     public String text() {

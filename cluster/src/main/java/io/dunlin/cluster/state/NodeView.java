@@ -73,7 +73,7 @@ public record NodeView(
      * @param run the encoded task specification
      * @param isWanted whether the task's desired state is running, as opposed to shut down
      * @param isComplete whether the task has completed and must not be restarted
-     * @param isStarted whether the managers have received any report on the task, so that it may have run already
+     * @param isStarted whether the task {@linkplain TaskEntry#hasStarted() may have run already}
      * @param attempts the number of restart attempts that the slot's earlier tasks have used
      * @param failures the highest failure count that the node has reported
      * @param networks the IDs of the task's networks if the view is extended; use {@link NodeView#networksOf}
@@ -108,10 +108,7 @@ public record NodeView(
                     task.phase() == TaskPhase.COMPLETE);
             return isExtended
                     ? base.extension(
-                            task.phase() != TaskPhase.ASSIGNED,
-                            task.attempts(),
-                            task.details().failures(),
-                            task.networks())
+                            task.hasStarted(), task.attempts(), task.details().failures(), task.networks())
                     : base;
         }
 

@@ -46,6 +46,9 @@ public record ServiceEntry(
     /** The prefix of the settings keys that need {@link ClusterState#EXTENDED_LEVEL}. */
     public static final String EXTENDED_PREFIX = "tasks.v7.";
 
+    /** The settings key that marks a job. It is the only task setting that nodes receive with the service. */
+    public static final String JOB = EXTENDED_PREFIX + "job";
+
     private static final String CONTAINERS = "image";
 
     /** The key prefixes of the settings that describe tasks. */
@@ -179,7 +182,9 @@ public record ServiceEntry(
             return this;
         }
         var remaining = new TreeMap<>(settings);
-        remaining.keySet().removeIf(key -> TASK_KEY_PREFIXES.stream().anyMatch(key::startsWith));
+        remaining
+                .keySet()
+                .removeIf(key -> !key.equals(JOB) && TASK_KEY_PREFIXES.stream().anyMatch(key::startsWith));
         return settings(remaining);
     }
 

@@ -19,6 +19,8 @@ import java.util.List;
  * @param attempts the number of restart attempts that the slot's earlier tasks have used
  * @param networks the IDs of the task's networks, which the state machine records. It is empty below
  *     {@link ClusterState#EXTENDED_LEVEL}, so use {@link ClusterState#networksOf}
+ * @param hasStarted whether the task may have run, because its node acknowledged it while it was wanted or reported it
+ *     as running. It is always false below {@link ClusterState#EXTENDED_LEVEL}
  */
 public record TaskEntry(
         String id,
@@ -33,7 +35,8 @@ public record TaskEntry(
         TaskDetails details,
         int attempts,
         List<String> networks,
-        TaskResult result) {
+        TaskResult result,
+        boolean hasStarted) {
     private static final int SHORT_ID_LENGTH = 6;
 
     public TaskEntry {
@@ -64,7 +67,8 @@ public record TaskEntry(
                 TaskDetails.NONE,
                 0,
                 List.of(),
-                TaskResult.NONE);
+                TaskResult.NONE,
+                false);
     }
 
     /** Returns a newly assigned task, which its node has not acknowledged yet. */
@@ -83,18 +87,63 @@ public record TaskEntry(
 
     private TaskEntry extension(TaskDetails otherDetails, int used, List<String> ids, TaskResult otherResult) {
         return new TaskEntry(
-                id, service, slot, node, run, isWanted, phase, text, sinceMillis, otherDetails, used, ids, otherResult);
+                id,
+                service,
+                slot,
+                node,
+                run,
+                isWanted,
+                phase,
+                text,
+                sinceMillis,
+                otherDetails,
+                used,
+                ids,
+                otherResult,
+                hasStarted);
     }
 
     private TaskEntry status(boolean wanted, TaskPhase other, String message, long millis) {
         return new TaskEntry(
-                id, service, slot, node, run, wanted, other, message, millis, details, attempts, networks, result);
+                id,
+                service,
+                slot,
+                node,
+                run,
+                wanted,
+                other,
+                message,
+                millis,
+                details,
+                attempts,
+                networks,
+                result,
+                hasStarted);
     }
 
     /** Returns a planned task as it enters the cluster state. */
     TaskEntry assigned(List<String> ids, long nowMillis) {
         return status(isWanted, TaskPhase.ASSIGNED, "", nowMillis)
-                .extension(TaskDetails.NONE, attempts, ids, TaskResult.NONE);
+                .extension(TaskDetails.NONE, attempts, ids, TaskResult.NONE)
+                .started(false);
+    }
+
+    TaskEntry started(boolean started) {
+        return new TaskEntry(
+                id,
+                service,
+                slot,
+                node,
+                run,
+                isWanted,
+                phase,
+                text,
+                sinceMillis,
+                details,
+                attempts,
+                networks,
+                result,
+                started);
     }
 
     TaskEntry markedForShutdown() {
@@ -107,12 +156,16 @@ public record TaskEntry(
     }
 
     private TaskResult currentResult() {
-        if (phase == TaskPhase.COMPLETE) {
-            return details.exitCode().orElse(0) == 0 ? TaskResult.COMPLETE : TaskResult.FAILED;
+        if (phase == TaskPhase.FAILED || details.health() == TaskDetails.Health.UNHEALTHY) {
+            return TaskResult.FAILED;
         }
-        return phase == TaskPhase.FAILED || details.health() == TaskDetails.Health.UNHEALTHY
-                ? TaskResult.FAILED
-                : TaskResult.SHUTDOWN;
+        if (phase != TaskPhase.COMPLETE) {
+            return TaskResult.SHUTDOWN;
+        }
+        // There is no exit code if the task was lost in a reboot, or if its node's version reports none.
+        boolean isSuccess =
+                details.exitCode().isPresent() ? details.exitCode().getAsInt() == 0 : details.failures() == 0;
+        return isSuccess ? TaskResult.COMPLETE : TaskResult.FAILED;
     }
 
     /** Returns whether the task had exited or failed before it was stopped. Its message then says why. */
@@ -186,10 +239,11 @@ public record TaskEntry(
 
     void writeExtension(ByteWriter out) {
         details.write(out);
-        out.int32(attempts).list(networks, ByteWriter::string).constant(result);
+        out.int32(attempts).list(networks, ByteWriter::string).constant(result).bool(hasStarted);
     }
 
     TaskEntry readExtension(ByteReader in) {
-        return extension(TaskDetails.read(in), in.int32(), in.list(ByteReader::string), in.constant(TaskResult.class));
+        return extension(TaskDetails.read(in), in.int32(), in.list(ByteReader::string), in.constant(TaskResult.class))
+                .started(in.bool());
     }
 }

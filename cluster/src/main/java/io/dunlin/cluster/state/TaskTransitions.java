@@ -26,10 +26,10 @@ final class TaskTransitions {
         this.data = data;
     }
 
-    /** Records the networks of the tasks that were created below the extended level. */
+    /** Completes the tasks that were created below the extended level. */
     void onExtendedLevel() {
         for (TaskEntry task : List.copyOf(data.tasks.all())) {
-            data.tasks.put(task.networks(data.networksOf(task)));
+            data.tasks.put(task.networks(data.networksOf(task)).started(task.phase() != TaskPhase.ASSIGNED));
         }
     }
 
@@ -84,13 +84,21 @@ final class TaskTransitions {
     Outcome report(ReportTasks command) {
         for (TaskReport report : command.reports()) {
             // The task may have been removed already.
-            data.tasks.reported(command.node(), report, data.nowMillis).ifPresent(data.tasks::put);
+            data.tasks
+                    .reported(command.node(), report, data.nowMillis)
+                    .map(this::withStart)
+                    .ifPresent(data.tasks::put);
             data.tasks
                     .find(report.task())
                     .filter(task -> task.node().equals(command.node()) && report.phase() == TaskPhase.ENDED)
                     .ifPresent(task -> end(List.of(task)));
         }
         return Outcome.DONE;
+    }
+
+    private TaskEntry withStart(TaskEntry reported) {
+        boolean hasStarted = reported.isRunning() || reported.isWanted() && reported.phase() != TaskPhase.ENDING;
+        return hasStarted && data.isExtended() ? reported.started(true) : reported;
     }
 
     void removeNode(String node) {

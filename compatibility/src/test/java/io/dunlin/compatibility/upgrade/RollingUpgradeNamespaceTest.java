@@ -1,0 +1,206 @@
+package io.dunlin.compatibility.upgrade;
+
+import static java.util.stream.Collectors.joining;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.dunlin.cluster.state.ClusterState;
+import io.dunlin.cluster.state.NodeCapacity;
+import io.dunlin.cluster.state.ServiceEntry;
+import io.dunlin.cluster.state.TaskEntry;
+import io.dunlin.cluster.state.TaskPhase;
+import io.dunlin.compatibility.ClassPath;
+import io.dunlin.compatibility.Release;
+import io.dunlin.testkit.Await;
+import io.dunlin.testkit.NamespaceLab;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Upgrades a three-node swarm of version 0.2.0 one node at a time, while a client requests a published port on the
+ * nodes that are up. No request may fail, and the stored services must not change.
+ *
+ * <p>The web servers run on h1 and h2, which shut down gracefully. h3 is killed instead, and its task must be adopted.
+ */
+@Tag("slow")
+class RollingUpgradeNamespaceTest {
+    private static final int PORT = 8080;
+    private static final String SERVER = " -- /usr/bin/python3 -m http.server 80";
+
+    /** Reading the state writes a backup, so polling it continuously would slow down the nodes. */
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
+
+    @TempDir(cleanup = CleanupMode.ON_SUCCESS) // The nodes' logs are kept after a failure.
+    private Path directory;
+
+    private final List<SwarmHost> hosts = new ArrayList<>();
+    private NamespaceLab lab;
+    private SteadyClient client;
+    private SwarmHost h1;
+    private SwarmHost h2;
+    private SwarmHost h3;
+
+    @BeforeEach
+    void startReleasedNodes() throws IOException {
+        Optional<String> obstacle = NamespaceLab.obstacle("bash", "curl", "python3", "nsenter", "unshare", "pgrep");
+        assumeTrue(obstacle.isEmpty(), () -> "namespaces suite skipped: " + obstacle.orElse(""));
+        lab = new NamespaceLab(1500);
+        var released = new ArrayList<>(Release.named("0.2.0").program());
+        released.addAll(ClassPath.libraries());
+        for (int i = 1; i <= 3; i++) {
+            hosts.add(new SwarmHost(lab, directory, i));
+            hosts.getLast().start(released);
+        }
+        h1 = hosts.get(0);
+        h2 = hosts.get(1);
+        h3 = hosts.get(2);
+        client = new SteadyClient(lab, directory, PORT);
+    }
+
+    @AfterEach
+    void removeHosts() {
+        if (lab != null) {
+            lab.close();
+        }
+    }
+
+    @Test
+    void threeManagersAreUpgradedOneAtATime() throws IOException {
+        List<ServiceEntry> stored = createSwarm("manager");
+        String keeper = keeperProcess();
+
+        upgrade(h3, "KILL");
+        upgrade(h1, "TERM");
+        assertThat(h1.state().level()).as("level while h2 runs 0.2.0").isEqualTo(ClusterState.SECRETS_LEVEL);
+        upgrade(h2, "TERM");
+
+        awaitState(ClusterState::isExtended);
+        finish(stored, keeper);
+    }
+
+    @Test
+    void releasedWorkersKeepWorkingAfterTheManagerHasRaisedTheLevel() throws IOException {
+        List<ServiceEntry> stored = createSwarm("worker");
+        String keeper = keeperProcess();
+
+        upgrade(h1, "TERM");
+        assertThat(h1.state().level()).as("level while workers run 0.2.0").isEqualTo(ClusterState.SECRETS_LEVEL);
+        h1.overlayNode("network create back");
+        h1.overlayNode(
+                "service create --name both --network back --network shop --publish 8081:80 --replicas 2 --workdir "
+                        + directory + SERVER);
+        awaitState(state -> running(state, "both").size() == 2);
+        assertThat(h1.state().isExtended()).isTrue();
+        assertThat(running(h1.state(), "both")).containsOnly("h1");
+        await(() -> client.answers(h2, 8081));
+        h1.overlayNode("service create --name plain --network shop --mode global -- sleep 2000");
+        awaitState(state -> running(state, "plain").size() == 3);
+
+        upgrade(h3, "KILL");
+        upgrade(h2, "TERM");
+        finish(stored, keeper);
+    }
+
+    /** Creates the swarm and its services with the released version, and returns the services as they are stored. */
+    private List<ServiceEntry> createSwarm(String role) throws IOException {
+        h1.overlayNode("swarm init --advertise-addr " + h1.address());
+        Path token = Files.writeString(directory.resolve("token"), h1.overlayNode("swarm join-token --quiet " + role));
+        for (SwarmHost host : List.of(h2, h3)) {
+            host.overlayNode(
+                    "swarm join --token-file " + token + " --advertise-addr " + host.address() + " " + h1.address());
+        }
+        h1.overlayNode("network create --opt encrypted shop");
+        h1.overlayNode("secret create password " + Files.writeString(directory.resolve("password"), "42 ducks"));
+        h1.overlayNode(
+                "service create --name keeper --network shop --constraint node.hostname==h3 --secret password -- sleep 1001");
+        awaitState(state -> state.capacities().size() == 3);
+        h1.overlayNode("service create --name web --network shop --constraint node.hostname!=h3 --replicas 2 --publish "
+                + PORT + ":80 --workdir " + directory + SERVER);
+        awaitState(RollingUpgradeNamespaceTest::hasConverged);
+        assertThat(running(h1.state(), "web")).containsExactlyInAnyOrder("h1", "h2");
+        client.use(hosts);
+        return List.copyOf(h1.state().services());
+    }
+
+    private void upgrade(SwarmHost host, String signal) throws IOException {
+        client.use(hosts.stream().filter(other -> !other.equals(host)).toList());
+        host.stop(signal);
+        host.start(ClassPath.all());
+        client.use(hosts);
+        awaitState(state -> hasConverged(state)
+                && state.nodes().stream()
+                        .anyMatch(node -> node.name().equals(host.name())
+                                && node.level() == ClusterState.NEWEST_LEVEL
+                                && acceptsTasks(state, node.id())));
+        assertThat(client.lost())
+                .as(() -> "requests lost while upgrading " + host.name() + logs())
+                .isEmpty();
+    }
+
+    private void finish(List<ServiceEntry> stored, String keeper) throws IOException {
+        awaitState(state -> state.nodes().stream()
+                .allMatch(node -> state.description(node.id()).hostname().equals(node.name())));
+        client.use(hosts);
+        assertThat(h1.state().services()).containsAll(stored);
+        assertThat(keeperProcess()).isEqualTo(keeper);
+        assertThat(h3.run("cat", "/proc/" + keeper + "/root/run/secrets/password")
+                        .output())
+                .isEqualTo("42 ducks");
+        assertThat(client.lost()).as(this::logs).isEmpty();
+        System.out.println("rolling upgrade: " + client.results().size() + " requests, none lost");
+    }
+
+    private String keeperProcess() {
+        return h3.run("pgrep", "-xf", "(/.*/)?sleep 1001").orFail().output().strip();
+    }
+
+    private static boolean hasConverged(ClusterState state) {
+        return running(state, "web").size() == 2
+                && running(state, "keeper").equals(List.of("h3"))
+                && state.tasks().stream().allMatch(TaskEntry::isWanted);
+    }
+
+    private static boolean acceptsTasks(ClusterState state, String node) {
+        NodeCapacity capacity = state.capacities().get(node);
+        return capacity != null && !capacity.kinds().isEmpty();
+    }
+
+    /** Returns the node name of each running task of a service. */
+    private static List<String> running(ClusterState state, String service) {
+        return state.tasks().stream()
+                .filter(task -> task.isWanted() && task.phase() == TaskPhase.RUNNING)
+                .filter(task ->
+                        state.service(task.service()).orElseThrow().name().equals(service))
+                .map(task -> state.node(task.node()).orElseThrow().name())
+                .toList();
+    }
+
+    private void awaitState(Predicate<ClusterState> condition) {
+        await(() -> condition.test(h1.state()));
+    }
+
+    private void await(BooleanSupplier condition) {
+        Await.await(() -> h1.state().tasks() + logs(), () -> {
+            LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+            return condition.getAsBoolean();
+        });
+    }
+
+    private String logs() {
+        return hosts.stream().map(SwarmHost::log).collect(joining());
+    }
+}
